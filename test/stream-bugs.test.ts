@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import count from '../scenarios/stream-count.ts';
 import joins from '../scenarios/stream-joins.ts';
 import average from '../scenarios/stream-windowed-average.ts';
+import { runTrial } from '../src/explain/explained-trial.ts';
 import { swapped } from '../src/kafka-suite/bugs/exhibit.ts';
 import { exhibitOf } from '../src/kafka-suite/bugs/registry.ts';
-import { runTrial } from '../src/trial/run/trial.ts';
 
 // The search of seeds 1 to 40 starts at one that is known to find the bug.
 it.each([

@@ -12,7 +12,8 @@ const directlyBelow: Record<string, readonly string[]> = {
   audit: ['sweep'],
   sweep: ['report', 'processes'],
   processes: ['services'],
-  report: ['trial'],
+  report: ['explain'],
+  explain: ['trial'],
   live: ['trial', 'real'],
   trial: ['kafka-services', 'confluent'],
   'kafka-services': ['kafka-suite', 'dependencies'],
@@ -47,6 +48,7 @@ const deterministicWings = [
   'kafka-suite',
   'kafka-services',
   'trial',
+  'explain',
 ];
 
 /** The files whose task it is to touch what is banned elsewhere. */
@@ -143,6 +145,14 @@ describe('tidiness', () => {
     expect(
       checks.filter((file) => !/^\/\*\* Verifies .* does not verify /.test(opening(file))),
     ).toEqual([]);
+  });
+
+  it('one file writes a verdict', () => {
+    const writes = /\bverdict\b( =|:) [^;\n]*(?<![=!]== )'(pass|fail|inconclusive)'|decided\('/;
+    const writers = sources.filter((file) =>
+      linesOfCode(file).some(([line]) => writes.test(line) && !line.includes('z.enum')),
+    );
+    expect(writers).toEqual(['src/harness/run/verdict.ts']);
   });
 
   it('docs holds no code and no plans', () => {

@@ -5,7 +5,7 @@
 
 import { cpus } from 'node:os';
 import type { Micros } from '../base/ids.ts';
-import type { Strain } from '../services/commands/runner.ts';
+import type { Strain } from '../harness/run/verdict.ts';
 import type { Kernel } from '../sim/kernel.ts';
 
 /** Events run up to this much early, so that one wake-up serves a request with its replication. */

@@ -3,15 +3,11 @@
 import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
+import type { Strain } from '../harness/run/verdict.ts';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { Address } from '../host/network.ts';
 import { placeholder, type RealMachine } from '../services/commands/fields.ts';
-import type {
-  CommandMachine,
-  CommandRunner,
-  RunningCommand,
-  Strain,
-} from '../services/commands/runner.ts';
+import type { CommandMachine, CommandRunner, RunningCommand } from '../services/commands/runner.ts';
 import { type Launch, launchOf, type Wiring } from '../services/commands/wiring.ts';
 import { addressName } from '../services/machines/router.ts';
 import { servicesIn } from '../services/machines/schema.ts';

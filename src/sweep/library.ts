@@ -65,7 +65,10 @@ export async function anyTrial(
   try {
     const options = { plan: checkedPlan(plan), watch };
     const scenario = anyScenario(given);
-    return (await timedTrial(scenario, seedOf(scenario, seed, plan), options, true)).outcome;
+    const { outcome } = await timedTrial(scenario, seedOf(scenario, seed, plan), options, true);
+    // An abort during the replay of a failure ends only that replay.
+    signal?.throwIfAborted();
+    return outcome;
   } catch (error) {
     signal?.throwIfAborted();
     throw error;

@@ -1,5 +1,6 @@
 /** A scenario or plan with the field `system` is for a custom system. Any other is for Kafka. */
 
+import { runLocated, runTrial } from '../explain/explained-trial.ts';
 import type { SystemScenario, SystemScenarioInput } from '../harness/custom/schemas.ts';
 import { customPlanSchema } from '../harness/custom/schemas.ts';
 import { customSearch, systemScenario } from '../harness/custom/system.ts';
@@ -18,9 +19,7 @@ import type { Survey } from '../services/explore/experiments.ts';
 import type { ServerRunner } from '../services/lock-step/real-server.ts';
 import { hasCommands } from '../services/machines/schema.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
-import { runRegression } from '../trial/run/regression.ts';
 import type { TrialResult } from '../trial/run/result.ts';
-import { runTrial } from '../trial/run/trial.ts';
 import { hasCluster, type ServiceScenarioInput } from '../trial/scenario/no-cluster.ts';
 import type { Plan } from '../trial/scenario/plan.ts';
 import { planSchemaOf } from '../trial/scenario/plan.ts';
@@ -104,7 +103,7 @@ export function runAnyTrial(
     );
   const own = { servers: realServers, ...options } as KafkaOptions;
   const all = isRealTime(given, options) ? withRealProcesses(own) : own;
-  if (isKafka(given)) return (locates ? runRegression : runTrial)(given, seed, all);
+  if (isKafka(given)) return (locates ? runLocated : runTrial)(given, seed, all);
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
 }
 

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import respondFirst from '../../examples/own-dependency/respond-first.ts';
 import welcome from '../../examples/own-dependency/welcome.ts';
+import { runTrial } from '../../src/explain/explained-trial.ts';
 import { scenario, trial } from '../../src/index.ts';
 import { causeOf } from '../../src/kafka-services/steps.ts';
 import { SimRandom } from '../../src/sim/random.ts';
 import { drawPlan } from '../../src/trial/generate/draw.ts';
-import { runTrial } from '../../src/trial/run/trial.ts';
 
 const crash = { kind: 'crash', target: 'api', when: { seen: 'http-response' }, durationMs: 100 };
 

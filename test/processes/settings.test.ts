@@ -7,7 +7,6 @@ import { Wiring } from '../../src/services/commands/wiring.ts';
 import { EffectFaults } from '../../src/services/faults/effect-faults.ts';
 import { Kernel } from '../../src/sim/kernel.ts';
 import { hasRoom } from '../../src/sweep/workers/host-load.ts';
-import { inRealTime } from '../../src/trial/run/real-time.ts';
 import { id, script } from '../kafka-services/kit.ts';
 import { billing } from './kit.ts';
 
@@ -90,51 +89,18 @@ it('bounds the output that waits for an event', () => {
 describe('a slow host', () => {
   afterEach(() => vi.restoreAllMocks());
 
-  const violation = (property, cause) => ({
-    verdict: 'fail',
-    violations: [{ property, about: { cause } }],
-  });
-  const results = [
-    { verdict: 'pass', violations: [] },
-    violation('service-stops', 'stays-alive'),
-    violation('flow-at-least-once', 'unread'),
-    violation('flow-at-least-once', 'commit-before-output'),
-  ];
-
-  it.each(['busy', 'behind'])('keeps a duplicate beside a timeout if the host is %s', (level) => {
-    const violations = [results[1], violation('flow-at-most-once', 'redelivered')].flatMap(
-      (one) => one.violations,
-    );
-    expect(inRealTime({ verdict: 'fail', violations }, { level, reason: 'late' })).toMatchObject({
-      verdict: 'fail',
-      violations: [{ property: 'flow-at-most-once' }],
-    });
-  });
-
   it.each([
-    [1_000, 'pass fail fail fail'],
-    [3_000, 'pass inconclusive inconclusive fail'],
-    [9_000, 'inconclusive inconclusive inconclusive fail'],
-  ])('with a stall of %i ms uses no virtual time, and gives: %s', (stallMs, verdicts) => {
+    [1_000, undefined],
+    [3_000, 'busy'],
+    [9_000, 'behind'],
+  ])('with a stall of %i ms uses no virtual time, and is %s', (stallMs, level) => {
     const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
     const [pacer, after] = [new Pacer(new Kernel(null)), vi.fn()];
     clock.mockReturnValue(stallMs);
     pacer.queue(after)(() => {});
     expect(after.mock.calls[0][0]).toBe(0);
-    expect(results.map((one) => inRealTime(one, pacer.strain(0)).verdict).join(' ')).toBe(verdicts);
+    expect(pacer.strain(0)?.level).toBe(level);
   });
-});
-
-it.each([
-  ['dropped', 'killed', 'fail'],
-  ['commit-before-output', 'commit', 'fail'],
-  ['dropped', 'commit', 'inconclusive'],
-  ['unprocessed', 'killed', 'inconclusive'],
-])('on a host that is far behind, a loss that is %s after a %s is a %s', (cause, did, verdict) => {
-  const evidence = [{ is: 'service', did }];
-  const violations = [{ property: 'flow-at-least-once', about: { cause }, evidence }];
-  const strain = { level: 'behind', reason: 'late' };
-  expect(inRealTime({ verdict: 'fail', violations }, strain).verdict).toBe(verdict);
 });
 
 it.each([

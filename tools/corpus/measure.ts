@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import swarm from '../../scenarios/swarm.ts';
+import { runTrial } from '../../src/explain/explained-trial.ts';
 import type { RpcEvent } from '../../src/kafka/rpc/tap.ts';
 import type { TrialResult } from '../../src/trial/run/result.ts';
-import { runTrial } from '../../src/trial/run/trial.ts';
 import type { Plan } from '../../src/trial/scenario/plan.ts';
 import { Coverage } from '../../src/trial/search/coverage/coverage.ts';
 

@@ -5,6 +5,7 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
+import { captured } from '../../services/checks/findings.ts';
 import { type Blamed, serviceProperty } from '../../services/checks/property.ts';
 import type { DependencyTrial } from '../../services/dependency.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
@@ -91,27 +92,30 @@ export class Invariant {
     const { since, row, suspects } = this.#broken!;
     const origin = since[0]!;
     const service = context.processes.of(origin)?.service ?? database;
-    const story = new Story(context);
-    const first = tellTransaction(context, story, origin, null);
-    const toUs = Math.min(context.now(), origin.atUs + interruptedWithinUs);
-    const isInterrupted = tellInterruption(context, story, origin, toUs) !== undefined;
-    const events = context.effects.of<SqlEvent>('sql').filter((one) => one.database === database);
-    const transactions = new Transactions(events);
-    const [stale] = since
-      .slice(0, suspects)
-      .filter(isSql)
-      .flatMap((commit) => transactions.tellStaleRead(story, commit) ?? []);
-    // Correct code can break an invariant for a moment. A later commit should restore it.
-    const later = since
-      .slice(1, isInterrupted || stale ? suspects : undefined)
-      .filter((one) => isSql(one) || isStored(one));
-    for (const commit of later.slice(0, 2 * mostCommits))
-      tellTransaction(context, story, commit, null);
-    if (suspects === 1 && later.every(({ site }) => site === origin.site))
-      story.blame(stale ?? first);
+    const tell = captured<object>(() => {
+      const story = new Story(context);
+      const first = tellTransaction(context, story, origin, null);
+      const toUs = Math.min(context.now(), origin.atUs + interruptedWithinUs);
+      const isInterrupted = tellInterruption(context, story, origin, toUs) !== undefined;
+      const events = context.effects.of<SqlEvent>('sql').filter((one) => one.database === database);
+      const transactions = new Transactions(events);
+      const [stale] = since
+        .slice(0, suspects)
+        .filter(isSql)
+        .flatMap((commit) => transactions.tellStaleRead(story, commit) ?? []);
+      // Correct code can break an invariant for a moment. A later commit should restore it.
+      const later = since
+        .slice(1, isInterrupted || stale ? suspects : undefined)
+        .filter((one) => isSql(one) || isStored(one));
+      for (const commit of later.slice(0, 2 * mostCommits))
+        tellTransaction(context, story, commit, null);
+      if (suspects === 1 && later.every(({ site }) => site === origin.site))
+        story.blame(stale ?? first);
+      return { story };
+    });
     this.isDone = true;
     atRisk(sqlInvariant);
     const about = { service, cause: this.#invariant.name, database, row };
-    context.findings.violation(sqlInvariant, about, story);
+    context.findings.violation(sqlInvariant, about, tell);
   }
 }

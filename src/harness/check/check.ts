@@ -3,7 +3,7 @@
 import type { Micros } from '../../base/ids.ts';
 import type { Subscriber } from './channel.ts';
 import type { Excuse } from './excuse.ts';
-import type { About, BaseProperty } from './property.ts';
+import type { About, AnyBaseProperty, BaseProperty } from './property.ts';
 
 /** A check sees events as they happen, examines what it has collected at the end, or both. */
 export interface Check<Events> {
@@ -33,6 +33,10 @@ export interface BaseFinding<Case extends About = About> {
   readonly excusedBy?: Excuse | null;
   /** The setting under which it is not a violation, such as `acks=1`. */
   readonly allowedBy?: string | null;
+  /** The services that can have caused it. Only what one of them lacked excuses it. */
+  readonly services?: readonly string[];
+  /** More time would not have prevented it, although its property depends on time. */
+  readonly isFinal?: boolean;
 }
 
 export type BaseReport = <Case extends About>(
@@ -42,6 +46,7 @@ export type BaseReport = <Case extends About>(
 
 export interface BaseViolation extends Required<Omit<BaseFinding, 'excusedBy' | 'allowedBy'>> {
   readonly property: string;
+  readonly definition: AnyBaseProperty;
   /** Properties that were violated in the same scope as a consequence. */
   readonly brokeWith: readonly string[];
 }

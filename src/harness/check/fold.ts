@@ -4,31 +4,24 @@
  */
 import type { BaseViolation } from './check.ts';
 
-export function foldConsequences(
-  violations: readonly BaseViolation[],
-  causesOf: (property: string) => readonly string[],
-): BaseViolation[] {
-  const causeOf = (violation: BaseViolation): BaseViolation | undefined => {
-    for (const cause of causesOf(violation.property)) {
-      const found = violations.find(
-        (other) => other.property === cause && other.scope === violation.scope,
-      );
-      if (found !== undefined) return found;
-    }
-    return undefined;
-  };
-  const kept = violations.filter((violation) => causeOf(violation) === undefined);
-  return kept.map((violation) => {
-    const folded = violations.filter((other) => rootOf(other, causeOf) === violation);
-    const brokeWith = [...new Set(folded.map(({ property }) => property))];
-    return { ...violation, brokeWith: brokeWith.filter((name) => name !== violation.property) };
-  });
+type All = readonly BaseViolation[];
+
+/** The first violation of each possible cause. */
+export const causesOf = ({ definition, scope }: BaseViolation, all: All): BaseViolation[] =>
+  (definition.follows ?? []).flatMap(
+    (cause) => all.find((one) => one.property === cause && one.scope === scope) ?? [],
+  );
+
+function rootOf(violation: BaseViolation, all: All): BaseViolation {
+  const [cause] = causesOf(violation, all);
+  return cause === undefined ? violation : rootOf(cause, all);
 }
 
-function rootOf(
-  violation: BaseViolation,
-  causeOf: (violation: BaseViolation) => BaseViolation | undefined,
-): BaseViolation {
-  const cause = causeOf(violation);
-  return cause === undefined ? violation : rootOf(cause, causeOf);
-}
+/** `peersOf` gives the violations that one may be folded with. */
+export const foldConsequences = (all: All, peersOf = (_: BaseViolation) => all): BaseViolation[] =>
+  all.flatMap((violation) => {
+    const peers = peersOf(violation);
+    const folded = peers.filter((one) => rootOf(one, peers) === violation);
+    const names = new Set(folded.map(({ property }) => property));
+    return names.delete(violation.property) ? { ...violation, brokeWith: [...names] } : [];
+  });

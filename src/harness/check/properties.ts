@@ -6,6 +6,7 @@ export const converges = {
   headline: 'The cluster does not recover',
   sentence: 'after healing, the cluster did not become healthy within the time limit',
   risk: 'the cluster is unhealthy when the faults end',
+  dependsOn: 'time',
   say: (c: { obstacle: string }) => c.obstacle,
 } as const satisfies BaseProperty<never>;
 

@@ -17,6 +17,11 @@ export interface BaseProperty<Case extends About = About, Name extends string = 
    * reported as its consequence.
    */
   readonly follows?: readonly string[];
+  /**
+   * `time`: a host that is too slow for a trial in real time can violate it, and so excuses it.
+   * Nothing else about the host excuses a violation.
+   */
+  readonly dependsOn?: 'time';
   say(about: Case): string;
 }
 

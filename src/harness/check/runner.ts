@@ -8,9 +8,7 @@ import { secondsToMicros } from '../../base/time.ts';
 import { EscapeError } from '../../sim/guard.ts';
 import type { Channel } from './channel.ts';
 import type { BaseReport, BaseViolation, Check, FailedCheck } from './check.ts';
-import { foldConsequences } from './fold.ts';
 import { Ledger } from './ledger.ts';
-import type { AnyBaseProperty } from './property.ts';
 
 /** The cause of a consequence is detected within this time, or never. */
 const causeWithinUs = secondsToMicros(10);
@@ -22,9 +20,10 @@ export class CheckRunner<Events> {
   readonly #events: Channel<Events>;
   readonly #checks: Check<Events>[] = [];
   readonly #errors = new Map<Check<Events>, unknown>();
-  readonly #violations: BaseViolation[] = [];
+  /** In the order in which they were reported. */
+  readonly violations: BaseViolation[] = [];
   readonly #counts = new Map<string, number>();
-  readonly #violated = new Map<string, AnyBaseProperty>();
+  readonly #violated = new Set<string>();
 
   constructor(events: Channel<Events>) {
     this.#events = events;
@@ -41,18 +40,15 @@ export class CheckRunner<Events> {
     if (this.ledger.absorbs(violated, finding)) return;
     const property = violated.name;
     const { about, atUs, scope = null, subject = {}, evidence } = finding;
-    const kind = `${property}/${scope}`;
+    const { services = [], isFinal = false } = finding;
+    const kind = `${property}/${scope}/${services}/${isFinal}`;
     const count = (this.#counts.get(kind) ?? 0) + 1;
     this.#counts.set(kind, count);
-    this.#violated.set(property, violated);
+    this.#violated.add(property);
     if (count > mostOfAKind) return;
-    this.#violations.push({ property, about, atUs, scope, subject, evidence, brokeWith: [] });
+    const facts = { about, atUs, scope, subject, evidence, services, isFinal };
+    this.violations.push({ property, definition: violated, ...facts, brokeWith: [] });
   };
-
-  /** The definition of a property that has been reported. */
-  propertyOf(name: string): AnyBaseProperty {
-    return this.#violated.get(name)!;
-  }
 
   hasFound(name: string): boolean {
     return this.#violated.has(name);
@@ -60,9 +56,9 @@ export class CheckRunner<Events> {
 
   /** Whether a property other than `known` is violated, and its cause cannot still be detected. */
   hasFoundCause(known: readonly string[], nowUs: Micros): boolean {
-    return this.#violations.some(({ property, atUs }) => {
+    return this.violations.some(({ property, definition, atUs }) => {
       if (known.includes(property)) return false;
-      return (this.propertyOf(property).follows ?? []).length === 0 || nowUs - atUs > causeWithinUs;
+      return (definition.follows ?? []).length === 0 || nowUs - atUs > causeWithinUs;
     });
   }
 
@@ -79,11 +75,6 @@ export class CheckRunner<Events> {
       return undefined;
     }
   };
-
-  /** The violations so far, with consequences folded into their causes. */
-  get violations(): readonly BaseViolation[] {
-    return foldConsequences(this.#violations, (name) => this.propertyOf(name).follows ?? []);
-  }
 
   get failedChecks(): readonly FailedCheck[] {
     return [...this.#errors].map(([{ name, properties }, error]) => ({

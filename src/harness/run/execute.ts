@@ -4,15 +4,14 @@ import type { Micros } from '../../base/ids.ts';
 import { atRisk, countRisksIn } from '../../base/mark.ts';
 import { microsToMs } from '../../base/time.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
+import type { BaseViolation } from '../check/check.ts';
 import { unhandledException } from '../check/properties.ts';
 import type { BasePlan } from '../scenario/plan.ts';
 import { Inconclusive } from '../system.ts';
 import { runPhases } from './phases.ts';
-import type { BaseResult } from './result.ts';
-import { describeFailedCheck } from './result.ts';
+import type { BaseResult, BaseViolationReport } from './result.ts';
 import { EndedEarly, type Trial } from './trial.ts';
-import { verdictOf } from './verdict.ts';
-import { reportOf } from './violation-report.ts';
+import { type Facts, verdictOf } from './verdict.ts';
 
 export interface BaseOutcome {
   readonly result: BaseResult;
@@ -24,11 +23,20 @@ export interface BaseOutcome {
   readonly thrown: Error | null;
 }
 
-export async function execute(trial: Trial): Promise<BaseOutcome> {
+/** A trial that has run, and has no verdict yet. */
+export interface Finished {
+  readonly trial: Trial;
+  readonly facts: Facts;
+  readonly measured: Omit<BaseResult, 'verdict' | 'reason' | 'violations' | 'expected'>;
+}
+
+export const execute = async (trial: Trial): Promise<BaseOutcome> => judge(await finish(trial));
+
+export async function finish(trial: Trial): Promise<Finished> {
   const endCount = trial.options.coverage?.begin();
   try {
     trial.running.listen?.();
-    return conclude(trial, await whyUnfinished(trial));
+    return gather(trial, await whyUnfinished(trial));
   } finally {
     endCount?.();
     countRisksIn(null);
@@ -46,8 +54,8 @@ async function whyUnfinished(trial: Trial): Promise<string | null> {
   }
 }
 
-function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
-  const { system, scenario, seed, world, checks, running } = trial;
+function gather(trial: Trial, unfinished: string | null): Finished {
+  const { scenario, seed, world, checks, running } = trial;
   const faults = trial.faultReports();
   if (faults.some(({ tookEffect }) => tookEffect)) atRisk(unhandledException);
   if (world.failure === null && !trial.canStop) checks.finish();
@@ -55,33 +63,65 @@ function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
   trial.options.coverage?.points(world.points.held);
   const { exercised, anomalies } = checks.ledger;
   trial.options.coverage?.properties(exercised);
-  const { violations, failedChecks, firstError } = checks;
+  const { violations, failedChecks } = checks;
   const { operations, whyUnchecked, extra } = running.summarize();
-  const labelOf = system.labelOf ?? String;
-  const failures = failedChecks.map((one) => describeFailedCheck(one, labelOf));
-  const reason = unfinished ?? (failures.join('; ') || null);
-  const { breaks: expected = null, mayBreak } = scenario;
+  const ended = world.failure && 'an exception ended the trial before its final checks';
   return {
-    plan: trial.plan,
-    digests: trial.digests,
-    chaosUs: trial.times.chaosUs,
-    thrown: world.failure ?? (firstError instanceof Error ? firstError : null),
-    result: {
+    trial,
+    facts: {
+      violations: [...violations],
+      failedChecks,
+      unfinished,
+      unchecked: ended ?? whyUnchecked,
+    },
+    measured: {
       scenario: scenario.name,
       seed,
-      ...verdictOf({ violations, expected, mayBreak, reason, whyUnchecked, labelOf }),
       digest: world.digest,
       virtualMs: microsToMs(world.now),
       events: world.events,
       operations,
       faults,
       points: Object.fromEntries(world.points.held),
-      violations: violations.map((violation) => reportOf(violation, trial)),
       exercised,
       anomalies,
       ...(failedChecks.length === 0 ? {} : { failedChecks }),
       ...extra,
-      expected,
+    },
+  };
+}
+
+export function judge({ trial, facts, measured }: Finished): BaseOutcome {
+  const { system, world, checks } = trial;
+  const { breaks, mayBreak } = trial.scenario;
+  const { verdict, reason, violations, excused } = verdictOf(facts, {
+    breaks,
+    mayBreak,
+    labelOf: system.labelOf,
+  });
+  /** That of a custom property includes its messages. */
+  const reportOf = (violation: BaseViolation): BaseViolationReport => {
+    const { property, definition, about, subject, atUs, evidence, brokeWith } = violation;
+    const report = { property, about, subject, at: microsToMs(atUs), evidence, brokeWith };
+    if (system.builtInProperties.includes(property)) return report;
+    const words = { sentence: definition.sentence, said: definition.say(about as never) };
+    return { ...report, words };
+  };
+  const { scenario, seed, anomalies = [], ...rest } = measured;
+  return {
+    plan: trial.plan,
+    digests: trial.digests,
+    chaosUs: trial.times.chaosUs,
+    thrown: world.failure ?? (checks.firstError instanceof Error ? checks.firstError : null),
+    result: {
+      scenario,
+      seed,
+      verdict,
+      reason,
+      ...rest,
+      violations: violations.map(reportOf),
+      anomalies: [...anomalies, ...excused],
+      expected: breaks ?? null,
     },
   };
 }

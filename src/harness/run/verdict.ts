@@ -1,35 +1,113 @@
-import type { BaseResult } from './result.ts';
+/**
+ * The only place that decides a verdict. It is a pure function of what the checks and the trial
+ * found, and of what the scenario expects. Each violation is classified alone. Only then are
+ * consequences folded into causes of their own class, so that no exemption covers a consequence.
+ */
 
-export interface VerdictInput {
-  readonly violations: readonly { readonly property: string }[];
+import { microsToMs } from '../../base/time.ts';
+import type { BaseViolation, FailedCheck } from '../check/check.ts';
+import { notProvided, slowHost } from '../check/excuses.ts';
+import { causesOf, foldConsequences } from '../check/fold.ts';
+import type { Anomalies } from '../check/ledger.ts';
+import { type BaseResult, describeFailedCheck } from './result.ts';
+
+/** `behind`: too late for a pass to mean anything. `busy`: too late for a timeout to. */
+export interface Strain {
+  readonly level: 'behind' | 'busy';
+  readonly reason: string;
+}
+
+export interface Facts {
+  readonly violations?: readonly BaseViolation[];
+  readonly failedChecks?: readonly FailedCheck[];
+  /** Why the trial did not run as planned. */
+  readonly unfinished?: string | null;
+  /** Why the checks saw too little. */
+  readonly unchecked?: string | null;
+  /** Set if the host was too slow for real time. */
+  readonly strain?: Strain | null;
+  /** By service, what it needed and the trial did not provide. */
+  readonly lacks?: ReadonlyMap<string, string>;
+}
+
+export interface Expectations {
   /** The property that must be violated, and those that may be. */
-  readonly expected: string | null;
-  readonly mayBreak: readonly string[];
-  /** Why the trial did not finish or a check did not run; null if all did. */
-  readonly reason: string | null;
-  /** Why the checks saw too little; null if they saw enough. */
-  readonly whyUnchecked: string | null;
-  readonly labelOf: (property: string) => string;
+  readonly breaks?: string | undefined;
+  readonly mayBreak?: readonly string[];
+  readonly labelOf?: ((property: string) => string) | undefined;
 }
 
-/** The verdict of a finished trial, with a reason if the violations do not explain it. */
-export function verdictOf(trial: VerdictInput): Pick<BaseResult, 'verdict' | 'reason'> {
-  const { violations, expected, mayBreak, reason, whyUnchecked, labelOf } = trial;
-  const unexpected = violations.find(
-    ({ property }) => property !== expected && !mayBreak.includes(property),
-  );
-  if (unexpected !== undefined) {
-    const why =
-      expected &&
-      `${labelOf(unexpected.property)} was violated, but only ${labelOf(expected)} is expected`;
-    return { verdict: 'fail', reason: why };
-  }
-  if (reason !== null) return { verdict: 'inconclusive', reason };
-  // The expected violation is proof enough, however little else happened.
-  if (violations.some(({ property }) => property === expected))
-    return { verdict: 'pass', reason: null };
-  if (whyUnchecked !== null) return { verdict: 'inconclusive', reason: whyUnchecked };
-  if (expected === null) return { verdict: 'pass', reason: null };
-  const why = `expected a violation of ${labelOf(expected)}, but there was none`;
-  return { verdict: 'fail', reason: why };
+export interface Judgement extends Pick<BaseResult, 'verdict' | 'reason'> {
+  readonly violations: readonly BaseViolation[];
+  readonly excused: readonly Anomalies[];
 }
+
+type Class = 'expected' | 'tolerated' | 'slow' | 'lacking' | 'failing';
+
+export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgement {
+  const { violations: all = [], failedChecks = [], strain } = facts;
+  const { breaks, mayBreak = [], labelOf = String } = expectations;
+  const lackOf = ({ services }: BaseViolation): string | undefined =>
+    services.flatMap((service) => facts.lacks?.get(service) ?? [])[0];
+  const isExpected = (one: BaseViolation): boolean =>
+    one.property === breaks || causesOf(one, all).some(isExpected);
+  const classOf = (one: BaseViolation): Class => {
+    const isTolerated = mayBreak.includes(one.property);
+    if (strain && !isTolerated && one.definition.dependsOn === 'time' && !one.isFinal)
+      return 'slow';
+    if (isExpected(one)) return 'expected';
+    if (isTolerated) return 'tolerated';
+    return lackOf(one) === undefined ? 'failing' : 'lacking';
+  };
+  const of = (...classes: Class[]): BaseViolation[] =>
+    all.filter((one) => classes.includes(classOf(one)));
+  const namesOf = (some: readonly BaseViolation[]): string =>
+    [...new Set(some.map(({ property }) => labelOf(property)))].join(', ');
+
+  const [slow, lacking] = [of('slow'), of('lacking')];
+  const doubts: string[] = [];
+  if (lacking[0] !== undefined)
+    doubts.push(
+      `${lackOf(lacking[0])}. Until then, a violation of ${namesOf(lacking)} does not count`,
+    );
+  if (slow.length > 0 || strain?.level === 'behind') {
+    const names = slow.length === 0 ? '' : ` That may explain the violation of ${namesOf(slow)}.`;
+    const remedy = 'Use fewer --workers, or a lower load';
+    doubts.push(`the host was too slow for real time: ${strain!.reason}.${names} ${remedy}`);
+  }
+  const doubt = doubts.join('; ') || null;
+  const violations = foldConsequences(of('expected', 'tolerated', 'failing'), (one) =>
+    of(classOf(one)),
+  );
+  const excused = [...counted(slow, slowHost.name), ...counted(lacking, notProvided.name)];
+  const decided = (verdict: Judgement['verdict'], reason: string | null = null): Judgement => ({
+    verdict,
+    reason,
+    violations,
+    excused,
+  });
+
+  const [failure] = foldConsequences(of('failing'));
+  if (failure !== undefined && breaks === undefined) return decided('fail', doubt);
+  if (failure !== undefined)
+    return decided(
+      'fail',
+      `${namesOf([failure])} was violated, but only ${labelOf(breaks!)} is expected`,
+    );
+  const thrown = failedChecks.map((one) => describeFailedCheck(one, labelOf)).join('; ') || null;
+  const reason = doubt ?? facts.unfinished ?? thrown;
+  if (reason !== null) return decided('inconclusive', reason);
+  // The expected violation is proof enough, however little else happened.
+  if (of('expected').length > 0) return decided('pass');
+  if (facts.unchecked) return decided('inconclusive', facts.unchecked);
+  if (breaks === undefined) return decided('pass');
+  return decided('fail', `expected a violation of ${labelOf(breaks)}, but there was none`);
+}
+
+const counted = (excused: readonly BaseViolation[], rule: string): Anomalies[] =>
+  excused.flatMap(({ property, definition, about, atUs }, at) => {
+    const same = excused.filter((one) => one.property === property);
+    if (same[0] !== excused[at]) return [];
+    const first = { at: microsToMs(atUs), about, message: definition.say(about as never) };
+    return { property, kind: 'excused', rule, count: same.length, first };
+  });

@@ -5,6 +5,7 @@
 
 import type { Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
+import type { Narrated } from '../../services/checks/findings.ts';
 import { Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { CommitEvent, DeliveryEvent } from '../observe/observed.ts';
@@ -65,15 +66,18 @@ interface Overshoot {
 
 function report(context: KafkaContext, { service, end, commit, delivery }: Overshoot): void {
   const { machine, partition, offset } = commit;
-  const story = new Story(context);
-  if (delivery)
-    story.add<KafkaFacts>(delivery, {
-      did: 'receive',
-      partition,
-      offset: delivery.to - 1,
-      times: 1,
-    });
-  story.blame(tellCommit(story, commit));
+  const tell = (): Narrated => {
+    const story = new Story(context);
+    if (delivery)
+      story.add<KafkaFacts>(delivery, {
+        did: 'receive',
+        partition,
+        offset: delivery.to - 1,
+        times: 1,
+      });
+    story.blame(tellCommit(story, commit));
+    return { story };
+  };
   const about = { service, cause: 'beyond-delivered', machine, partition, offset, end };
-  context.findings.violation(serviceCommitsDelivered, about, story);
+  context.findings.violation(serviceCommitsDelivered, about, tell);
 }

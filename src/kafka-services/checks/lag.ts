@@ -7,6 +7,7 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../base/time.ts';
+import type { Narrated } from '../../services/checks/findings.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
@@ -84,19 +85,22 @@ export function checkLag(
     return [{ partition, growth, records: waiting.length }];
   });
   for (const { partition, growth, records } of growing.sort((a, b) => b.records - a.records)) {
-    const story = new Story(context);
-    for (const { record, commit } of growth) {
-      tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
-      tellCommit(story, commit);
-    }
     const [from, to] = growth;
-    const owner = context.observer.processes.of(to.commit);
-    story.blame(owner && story.waited(owner, from.atUs, to.atUs));
+    const tell = (): Narrated => {
+      const story = new Story(context);
+      for (const { record, commit } of growth) {
+        tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
+        tellCommit(story, commit);
+      }
+      const owner = context.observer.processes.of(to.commit);
+      story.blame(owner && story.waited(owner, from.atUs, to.atUs));
+      return { story };
+    };
     const [fromMs, toMs, overMs] = [from.lagUs, to.lagUs, to.atUs - from.atUs].map((us) =>
       Math.round(microsToMs(us)),
     ) as [number, number, number];
     const about = { service, cause: 'lag', group, partition, fromMs, toMs, overMs, records };
-    context.findings.violation(serviceKeepsUp, about, story);
+    context.findings.violation(serviceKeepsUp, about, tell);
   }
 }
 

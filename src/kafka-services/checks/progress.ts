@@ -7,6 +7,7 @@
 import type { Micros, Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
+import { captured } from '../../services/checks/findings.ts';
 import { isOfCluster } from '../../services/faults/reach.ts';
 import { callsOfStuck } from '../../services/story/calls/record-calls.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
@@ -129,20 +130,22 @@ function reportOne(context: KafkaContext, behind: Behind, trail: RecordTrail): b
   const { reader, log, record } = behind;
   const { service, group } = reader;
   const { partition } = log;
-  const story = new Story(context);
-  tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
-  const cause = tellWhy(context, story, behind, trail);
+  const tell = captured(() => {
+    const story = new Story(context);
+    tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
+    return { story, about: { cause: tellWhy(context, story, behind, trail) } };
+  });
   const generations = context.history.observed
     .of('assignment')
     .filter((one) => one.group === group && one.atUs >= record.write.atUs)
     .map(({ generation }) => generation);
   const about = {
-    ...{ service, cause, reader: nameOfReader(reader), partition },
+    ...{ service, cause: 'unexplained', reader: nameOfReader(reader), partition },
     ...{ offset: record.offset, end: log.readableEnd, deliveries: trail.deliveries.length },
     rebalances: new Set(generations).size,
     withinMs: context.machines[service]!.catchUpWithinMs,
   };
-  return context.findings.violation(serviceMakesProgress, about, story);
+  return context.findings.violation(serviceMakesProgress, about, tell);
 }
 
 /** Returns the cause. */

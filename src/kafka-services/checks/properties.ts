@@ -29,12 +29,14 @@ const stuckBecause: Readonly<Record<string, string>> = {
 
 export const serviceMakesProgress = property({
   name: 'service-makes-progress',
+  dependsOn: 'time',
   sentence: 'a consumer did not reach the end of its partition after all faults had ended',
   risk: 'a service reads a partition that has records',
   say: (c: Stuck) =>
     `${c.reader} is at offset ${c.offset} of ${c.partition}, which ends at ${c.end}, after ` +
     `${seconds(c.withinMs)} to catch up. That record was delivered ${times(c.deliveries)}, with ` +
-    `${c.rebalances} rebalance${c.rebalances === 1 ? '' : 's'} meanwhile. ${stuckBecause[c.cause]}`,
+    `${c.rebalances} rebalance${c.rebalances === 1 ? '' : 's'} meanwhile` +
+    (c.cause in stuckBecause ? `. ${stuckBecause[c.cause]}` : ''),
 });
 
 type Lagging = Blamed & {
@@ -48,6 +50,7 @@ type Lagging = Blamed & {
 
 export const serviceKeepsUp = property({
   name: 'service-keeps-up',
+  dependsOn: 'time',
   sentence: 'the lag of a partition grows under steady load, with no fault in effect',
   risk: 'a group of a service commits for 15 seconds without a fault or a rebalance',
   say: (c: Lagging) =>
@@ -63,6 +66,7 @@ const leftOpen: Readonly<Record<string, string>> = {
 
 export const serviceEndsTransactions = property({
   name: 'service-ends-transactions',
+  dependsOn: 'time',
   sentence: 'a service left a transaction open, which blocks every read_committed consumer',
   risk: 'a service begins a transaction',
   say: (c: Blamed & { machine: string; transactionalId: string; openMs: number }) =>

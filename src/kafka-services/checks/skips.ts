@@ -12,6 +12,7 @@ import type { Micros, Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import type { Excuse } from '../../harness/check/excuse.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import type { Narrated } from '../../services/checks/findings.ts';
 import type { WarningRule } from '../../services/checks/warnings.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
@@ -200,16 +201,19 @@ function report(context: KafkaContext, options: SkipOptions, skips: readonly Ski
     context.findings.warnings.add('skipped-beside-expected', service, message, skips.length);
     return;
   }
-  const story = new Story(context);
-  if (before !== undefined) {
-    const trail = new RecordTrail(context, service, partition, before.to - 1);
-    const isOfSpan = (one: (typeof trail.deliveries)[number]): boolean =>
-      trail.processOf(one) === before.client && one.atUs <= span.atUs;
-    trail.tellDelivery(story, trail.deliveries.findLast(isOfSpan));
-    if ((before.client.end?.atUs ?? Infinity) <= span.atUs) story.end(before.client);
-  }
-  tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
-  const resumed = { did: 'resume', partition, offset: span.from } as const;
-  story.blame(story.add<KafkaFacts>({ machine, atUs: span.atUs }, resumed));
-  context.findings.violation(serviceReceivesRecords, about, story);
+  const tell = (): Narrated => {
+    const story = new Story(context);
+    if (before !== undefined) {
+      const trail = new RecordTrail(context, service, partition, before.to - 1);
+      const isOfSpan = (one: (typeof trail.deliveries)[number]): boolean =>
+        trail.processOf(one) === before.client && one.atUs <= span.atUs;
+      trail.tellDelivery(story, trail.deliveries.findLast(isOfSpan));
+      if ((before.client.end?.atUs ?? Infinity) <= span.atUs) story.end(before.client);
+    }
+    tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
+    const resumed = { did: 'resume', partition, offset: span.from } as const;
+    story.blame(story.add<KafkaFacts>({ machine, atUs: span.atUs }, resumed));
+    return { story };
+  };
+  context.findings.violation(serviceReceivesRecords, about, tell);
 }

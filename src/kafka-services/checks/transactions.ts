@@ -5,6 +5,7 @@
 
 import { atRisk } from '../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../base/time.ts';
+import type { Narrated } from '../../services/checks/findings.ts';
 import { explainingFault } from '../../services/checks/runs.ts';
 import { isSameProcess } from '../../services/effects/effects.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
@@ -43,23 +44,27 @@ export function checkUnended(context: KafkaContext, transaction: ObservedTransac
     context.findings.warnings.add(transactionInterrupted, service, message);
     return false;
   }
-  const story = new Story(context);
-  const begun = story.add<KafkaFacts>(begin, { did: 'begin', transactionalId });
-  const write = context.history.observed
-    .of('produce')
-    .find(
-      (one) =>
-        one.transactionalId === transactionalId &&
-        isSameProcess(one, begin) &&
-        one.respondedUs >= begin.atUs,
-    );
-  const wrote = write && tellProduce(story, write, labelOf(write.records[0]), write.offset, 'open');
-  story.blame(story.thrown(owner, begin.atUs, begin.atUs + recoveryUs), begun, wrote);
-  if (hasEnded) story.end(owner);
-  if (end !== null)
-    story.add<KafkaFacts>({ machine, atUs: endUs }, { did: 'timeout', transactionalId });
+  const tell = (): Narrated => {
+    const story = new Story(context);
+    const begun = story.add<KafkaFacts>(begin, { did: 'begin', transactionalId });
+    const write = context.history.observed
+      .of('produce')
+      .find(
+        (one) =>
+          one.transactionalId === transactionalId &&
+          isSameProcess(one, begin) &&
+          one.respondedUs >= begin.atUs,
+      );
+    const wrote =
+      write && tellProduce(story, write, labelOf(write.records[0]), write.offset, 'open');
+    story.blame(story.thrown(owner, begin.atUs, begin.atUs + recoveryUs), begun, wrote);
+    if (hasEnded) story.end(owner);
+    if (end !== null)
+      story.add<KafkaFacts>({ machine, atUs: endUs }, { did: 'timeout', transactionalId });
+    return { story };
+  };
   const cause = hasEnded ? 'exited' : end === null ? 'open' : 'timeout';
   const openMs = Math.round(microsToMs(endUs - begin.atUs));
   const about = { service, cause, machine, transactionalId, openMs };
-  return context.findings.violation(serviceEndsTransactions, about, story);
+  return context.findings.violation(serviceEndsTransactions, about, tell);
 }

@@ -6,6 +6,7 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
+import type { Narrated } from '../../services/checks/findings.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { ProduceEvent } from '../observe/observed.ts';
@@ -41,17 +42,20 @@ export function checkWrites(
   for (const [service, writes] of lost) {
     const write = writes[0]!;
     const { machine, partition, offset, atUs } = write;
-    const story = new Story(context);
-    story.blame(tellProduce(story, write, labelOf(write.records[0]), offset, 'lost'));
-    const there = logs(partition).records.find((one) => one.offset === offset);
-    if (there !== undefined)
-      tellProduce(story, there.write, labelOf(there.content), offset, 'committed');
-    const times = [atUs, there?.write.atUs ?? context.now()];
-    for (const fault of context.disturbances(Math.min(...times), Math.max(...times)).slice(0, 2))
-      story.fault(fault);
+    const tell = (): Narrated => {
+      const story = new Story(context);
+      story.blame(tellProduce(story, write, labelOf(write.records[0]), offset, 'lost'));
+      const there = logs(partition).records.find((one) => one.offset === offset);
+      if (there !== undefined)
+        tellProduce(story, there.write, labelOf(there.content), offset, 'committed');
+      const times = [atUs, there?.write.atUs ?? context.now()];
+      for (const fault of context.disturbances(Math.min(...times), Math.max(...times)).slice(0, 2))
+        story.fault(fault);
+      return { story };
+    };
     const cause = observer.topics.wasAppended(write) ? 'truncated' : 'reused-sequence';
     const count = writes.reduce((sum, one) => sum + one.count, 0);
     const about = { service, cause, machine, partition, offset, count };
-    findings.violation(serviceWritesSurvive, about, story, partition);
+    findings.violation(serviceWritesSurvive, about, tell, { scope: partition });
   }
 }

@@ -14,9 +14,9 @@ import { compareAggregate } from './aggregates.ts';
 import { type Aggregate, endsOfExpected, type Join, sourcesOf } from './declare.ts';
 import { Deliveries } from './deliveries.ts';
 import { compareJoin } from './joins.ts';
-import type { Comparison, Input } from './model.ts';
+import type { Comparison, Input, Mismatch } from './model.ts';
 import { readInput, readOutput } from './read.ts';
-import { resultStory } from './story.ts';
+import { resultStory, wrongResultOf } from './story.ts';
 import { resultOf } from './values.ts';
 
 export class ResultCheck {
@@ -89,14 +89,13 @@ export class ResultCheck {
     if (checked + mismatches.length > 0) atRisk(property);
     else giveUp('the inputs require no result, so nothing was checked');
     if (mismatches.length === 0) return;
-    const { story, about } = resultStory(
-      this.#context,
-      mismatches[0]!,
-      this.#items.at(this.#from),
-      this.#items.at([this.#to]),
-    );
-    if (!isBlocked(about.service, 'unread'))
-      findings.violation(property, { ...about, to, count: mismatches.length }, story);
+    const [mismatch] = mismatches as [Mismatch];
+    const [inputs, outputs] = [this.#items.at(this.#from), this.#items.at([this.#to])];
+    const about = wrongResultOf(this.#context, mismatch, outputs);
+    if (isBlocked(about.service, 'unread')) return;
+    findings.violation(property, { ...about, to, count: mismatches.length }, () => ({
+      story: resultStory(this.#context, mismatch, inputs, outputs),
+    }));
   }
 
   /** Returns the problem if a callback fails. */

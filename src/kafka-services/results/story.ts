@@ -15,7 +15,7 @@ export function resultStory(
   mismatch: Mismatch,
   inputs: readonly Item[],
   outputs: readonly Item[],
-): { story: Story; about: Omit<WrongResult, 'to' | 'count'> } {
+): Story {
   const { processes } = context.observer;
   const story = new Story(context);
   const tell = (item: Item) => tellItem(story, item, labelOf(item.record));
@@ -33,24 +33,33 @@ export function resultStory(
   }
   const output = outputs.find(({ record }) => record === mismatch.output?.record);
   if (output) story.blame(tell(output));
+  return story;
+}
+
+export function wrongResultOf(
+  { observer: { processes }, history, machines }: KafkaContext,
+  mismatch: Mismatch,
+  outputs: readonly Item[],
+): Omit<WrongResult, 'to' | 'count'> {
+  const shown = mismatch.inputs.slice(0, mostRecords);
+  const output = outputs.find(({ record }) => record === mismatch.output?.record) ?? outputs[0];
   const actor =
-    (output ?? outputs[0])?.origin ??
-    deliveries.find(({ partition }) => partition === shown[0]?.lane);
-  const service = (actor && processes.of(actor)?.service) ?? Object.keys(context.machines)[0]!;
+    output?.origin ??
+    history.observed
+      .of('delivery')
+      .find((one) => processes.of(one) && one.partition === shown[0]?.lane);
+  const service = (actor && processes.of(actor)?.service) ?? Object.keys(machines)[0]!;
   const { cause, key, window, expected, actual, role } = mismatch;
   const more = mismatch.inputs.length - shown.length;
   const places = shown.map(({ record }) => placeOf(record)).join(', ');
   const records = places && `${role}: ${places}${more > 0 ? ` and ${more} more` : ''}`;
   return {
-    story,
-    about: {
-      service,
-      cause,
-      key: short(key),
-      window,
-      expected: short(expected),
-      actual: short(actual),
-      records,
-    },
+    service,
+    cause,
+    key: short(key),
+    window,
+    expected: short(expected),
+    actual: short(actual),
+    records,
   };
 }

@@ -5,6 +5,7 @@
  */
 
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
+import type { BaseFinding } from '../../harness/check/check.ts';
 import type { Excuse } from '../../harness/check/excuse.ts';
 import type { About } from '../../harness/check/property.ts';
 import type { Guarantees } from '../config/guarantees.ts';
@@ -25,7 +26,7 @@ export type Proof = readonly [Piece, ...Piece[]];
 type Piece = Evidence | { readonly is: 'service' };
 
 /** One violation, as a checker reports it. */
-export interface Finding<Case extends About> {
+export interface Finding<Case extends About> extends Pick<BaseFinding, 'services' | 'isFinal'> {
   readonly about: Case;
   readonly atUs: Micros;
   readonly partition: string | null;

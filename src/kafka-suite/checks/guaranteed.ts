@@ -52,9 +52,10 @@ export function reportUnder(guarantees: Guarantees, course: Course, report: Base
     );
   };
   return (violated, finding) => {
-    const { about, atUs, partition, evidence, excusedBy = null } = finding;
+    const { about, partition } = finding;
     report(violated, {
-      ...{ about, atUs, scope: partition, evidence, excusedBy },
+      ...finding,
+      scope: partition,
       subject: subjectOfViolation(violated, about),
       allowedBy: finding.allowedBy ?? allowedBy(violated, finding),
     });

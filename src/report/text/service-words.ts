@@ -127,6 +127,8 @@ export function withoutSite(step: ServiceStep): string {
       return `${machine} sends a request with ${step.record} to ${step.server}`;
     case 'has':
       return `${machine} has ${step.record} at the end`;
+    case 'no-story':
+      return `${step.machine} is involved, but Ordeal failed to explain how`;
     case 'no-output':
       return `${step.to} never gets ${step.record}`;
   }

@@ -10,6 +10,7 @@ import { faultsReaching } from '../faults/reach.ts';
 import type { Assertions, Told } from '../machines/process-trial.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { Story } from '../story/story.ts';
+import type { Narrated } from './findings.ts';
 import { serviceAssertions } from './properties.ts';
 
 const mostCharacters = 1_000;
@@ -24,12 +25,16 @@ export function assertionsOf(context: ServiceContext, current: () => ServiceProc
     const cause = `${call}(${textOf(name)})`;
     if (failed.has(cause)) return;
     failed.add(cause);
-    const [story, atUs] = [new Story(context), context.now()];
-    const fault = faultsReaching(context, [machine], startedUs - 1_000_000, atUs).at(-1);
-    if (fault !== undefined) story.fault(fault);
-    story.blame(story.add({ machine, atUs, site: siteOfCaller() }, { did: 'assert', call: cause }));
+    const where = { machine, atUs: context.now(), site: siteOfCaller() };
+    const tell = (): Narrated => {
+      const story = new Story(context);
+      const fault = faultsReaching(context, [machine], startedUs - 1_000_000, where.atUs).at(-1);
+      if (fault !== undefined) story.fault(fault);
+      story.blame(story.add(where, { did: 'assert', call: cause }));
+      return { story };
+    };
     const facts = given === undefined ? '' : textOf(given);
-    context.findings.violation(serviceAssertions, { service, cause, machine, facts }, story);
+    context.findings.violation(serviceAssertions, { service, cause, machine, facts }, tell);
   };
   return {
     always: (name, condition, facts) => check('always', name, condition, facts),

@@ -1,6 +1,7 @@
 /** What the checks of services have found: violations, warnings, and reasons against a pass. */
 
-import type { BaseReport } from '../../harness/check/check.ts';
+import type { Micros } from '../../base/ids.ts';
+import type { BaseFinding, BaseReport } from '../../harness/check/check.ts';
 import type { About, BaseProperty } from '../../harness/check/property.ts';
 import type { Story } from '../story/story.ts';
 import { Warnings } from './warnings.ts';
@@ -27,6 +28,25 @@ export interface FlowFailure {
 export const keyOfFlow = (property: string, { flow, to }: About): string =>
   JSON.stringify([property, flow, to]);
 
+/** Builds the story of a violation, and the details of it that only the story knows. It may throw. */
+export type Tell<Case = About> = () => Narrated & { readonly about?: Partial<Case> };
+
+export interface Narrated {
+  readonly story: Story;
+}
+
+/** For steps that are gone once the process is stopped. An error is thrown later, by the result. */
+export function captured<Case>(tell: Tell<Case>): Tell<Case> {
+  try {
+    const told = tell();
+    return () => told;
+  } catch (error) {
+    return () => {
+      throw error;
+    };
+  }
+}
+
 export class Findings {
   readonly warnings = new Warnings();
   /** Why the trial checked too little to pass. */
@@ -34,11 +54,20 @@ export class Findings {
   readonly standIns: StandIn[] = [];
   /** What the history alone shows about each violation of a flow, by `keyOfFlow`. */
   readonly flows = new Map<string, FlowFailure>();
+  /** By the `about` of each violation. They are called after the verdict. */
+  readonly stories = new Map<About, Tell>();
   readonly #report: BaseReport;
+  readonly #now: () => Micros;
   readonly #machines: Relaxed;
   readonly #mayBreak: readonly string[];
 
-  constructor(report: BaseReport, machines: Relaxed, mayBreak: readonly string[]) {
+  constructor(
+    report: BaseReport,
+    machines: Relaxed,
+    mayBreak: readonly string[],
+    now: () => Micros,
+  ) {
+    this.#now = now;
     this.#report = report;
     this.#machines = machines;
     this.#mayBreak = mayBreak;
@@ -60,17 +89,19 @@ export class Findings {
   violation<Case extends About & { service: string }>(
     property: BaseProperty<Case>,
     about: Case,
-    story: Story,
-    scope: string | null = null,
-    service: string = about.service,
+    tell: Tell<Case>,
+    facts: Pick<BaseFinding, 'scope' | 'services' | 'isFinal'> = {},
   ): boolean {
-    const { name } = property;
+    const [{ name }, { service }] = [property, about];
     if (this.#isRelaxedFor(name, service)) {
       const message = `${name}: ${property.say(about)}`;
       this.warnings.add('relaxed-for-machine', service, message, 1, name);
       return false;
     }
-    this.#report(property, { about, atUs: story.decidedUs, scope, evidence: story.proof() });
+    const atUs = this.#now();
+    const step = { is: 'service', did: 'no-story', machine: service, atUs };
+    this.stories.set(about, tell as Tell);
+    this.#report(property, { about, atUs, evidence: [step], services: [service], ...facts });
     return !this.#mayBreak.includes(name);
   }
 

@@ -15,6 +15,7 @@ import { others, seconds, serviceProperty, times } from './property.ts';
 
 export const serviceRuns = serviceProperty({
   name: 'service-runs',
+  dependsOn: 'time',
   sentence: 'a service fails at start-up, or keeps exiting although no fault explains it',
   risk: 'a scenario has `machines`',
   say: (c: Blamed & { machine: string; exits: number; error: string; hint: string }) =>
@@ -24,6 +25,7 @@ export const serviceRuns = serviceProperty({
 
 export const serviceStops = serviceProperty({
   name: 'service-stops',
+  dependsOn: 'time',
   sentence: 'a process did not exit within its grace period after SIGTERM, on a healthy cluster',
   risk: 'a service receives SIGTERM while no fault is in effect',
   say: (c: Blamed & { machine: string; withinMs: number }) =>
@@ -48,6 +50,7 @@ type OfFlow<Cause extends string> = Blamed & {
 
 export const flowAtLeastOnce = serviceProperty({
   name: 'flow-at-least-once',
+  dependsOn: 'time',
   headline: 'An input has no output',
   sentence: 'an input of a flow has no output',
   risk: 'an at-least-once or exactly-once flow has an input',

@@ -14,6 +14,7 @@ import type { ServiceProcess } from '../machines/processes.ts';
 import { instancesOf } from '../machines/schema.ts';
 import { Story } from '../story/story.ts';
 import { exitDuringFault } from './excuses.ts';
+import type { Narrated } from './findings.ts';
 import { serviceRuns } from './properties.ts';
 import { unreachedBy } from './works.ts';
 
@@ -129,17 +130,23 @@ export class RunsCheck {
     const { service, machine, error, crash } = last;
     if (this.#reported.has(service)) return false;
     this.#reported.add(service);
-    const story = new Story(this.#context);
-    story.add({ machine, atUs: last.startedUs }, { did: 'start' });
-    const sinceUs = this.#context.messaging.tellUnfinished(story, last) ?? 0;
-    const thrown = crash === null ? story.thrown(last, sinceUs, last.end!.atUs) : undefined;
-    story.blame(thrown, story.end(last));
-    story.output(last, sinceUs);
+    const tell = (): Narrated => {
+      const story = new Story(this.#context);
+      story.add({ machine, atUs: last.startedUs }, { did: 'start' });
+      const sinceUs = this.#context.messaging.tellUnfinished(story, last) ?? 0;
+      const thrown = crash === null ? story.thrown(last, sinceUs, last.end!.atUs) : undefined;
+      story.blame(thrown, story.end(last));
+      story.output(last, sinceUs);
+      return { story };
+    };
     const when = exits.some(hasStarted) ? 'crash-loop' : 'start-up';
     const cause = `${when} ${crash?.name ?? `exit code ${last.end!.code}`}`;
     const about = { service, cause, machine, exits: exits.length, error, hint: this.#hint(last) };
     const subject = exits.every((one) => one.machine === machine) ? machine : service;
-    return this.#context.findings.violation(serviceRuns, { ...about, machine: subject }, story);
+    // A process that has connected to nothing cannot have run into a timeout.
+    const isFinal = exits.every(({ peers }) => peers.size === 0);
+    const { findings } = this.#context;
+    return findings.violation(serviceRuns, { ...about, machine: subject }, tell, { isFinal });
   }
 
   /** The two usual mistakes of a first scenario. */

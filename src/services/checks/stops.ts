@@ -10,6 +10,7 @@ import { faultsReaching } from '../faults/reach.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { Story } from '../story/story.ts';
 import { killedDuringFault } from './excuses.ts';
+import { captured } from './findings.ts';
 import { serviceStops } from './properties.ts';
 
 /** A client may still wait for a request that a fault of this age left without a response. */
@@ -37,21 +38,24 @@ export function reportNotStopped(
     context.findings.warnings.add(killedDuringFault, service, message);
     return;
   }
-  const story = new Story(context);
-  const [site] = code.signalHandlers;
-  const signal = story.add({ machine, atUs: sigtermUs, site }, { did: 'sigterm' });
-  const thrown = story.thrown(hung, sigtermUs, nowUs);
-  const waited = story.unfinished(hung, sigtermUs);
-  const handles = waited ? [] : (code.handles?.keptAliveBy() ?? []).filter(({ site }) => site);
-  const bySite = [
-    ...new Map(handles.toReversed().map((one) => [one.site, one])).values(),
-  ].reverse();
-  const alive = bySite.slice(0, 3).map(({ kind: handle, site }) => {
-    return story.add({ machine, atUs: nowUs, site }, { did: 'keep-alive', handle });
+  const tell = captured<object>(() => {
+    const story = new Story(context);
+    const [site] = code.signalHandlers;
+    const signal = story.add({ machine, atUs: sigtermUs, site }, { did: 'sigterm' });
+    const thrown = story.thrown(hung, sigtermUs, nowUs);
+    const waited = story.unfinished(hung, sigtermUs);
+    const handles = waited ? [] : (code.handles?.keptAliveBy() ?? []).filter(({ site }) => site);
+    const bySite = [
+      ...new Map(handles.toReversed().map((one) => [one.site, one])).values(),
+    ].reverse();
+    const alive = bySite.slice(0, 3).map(({ kind: handle, site }) => {
+      return story.add({ machine, atUs: nowUs, site }, { did: 'keep-alive', handle });
+    });
+    story.blame(waited, thrown, alive[0], signal);
+    story.add({ machine, atUs: nowUs }, { did: 'killed', fault: null });
+    return { story };
   });
-  story.blame(waited, thrown, alive[0], signal);
-  story.add({ machine, atUs: nowUs }, { did: 'killed', fault: null });
   const withinMs = context.machines[service]!.stopWithinMs;
   const cause = hung.hasLeft ? 'stays-alive' : 'keeps-consuming';
-  context.findings.violation(serviceStops, { service, cause, machine, withinMs }, story);
+  context.findings.violation(serviceStops, { service, cause, machine, withinMs }, tell);
 }

@@ -48,14 +48,14 @@ const mayNotReach = ({ machines }: ServiceContext, service: string, address: str
  * never listened is not among them. A refused call counts if the service failed on it, or if it
  * recurred in one process: a package that probes for a feature does so once.
  */
-export function lacksOf(context: ServiceContext, service: string, hasExited: boolean): string[] {
+function lacksOf(context: ServiceContext, service: string): string[] {
   const own = context.processes.all.filter((one) => one.service === service);
   const machines = [...instancesOf(context)].flatMap(([name, all]) => [name, ...all]);
   const refusals = context.findings.warnings.all.filter(
     ({ rule, subject, count }) =>
       rule === 'refused-call' &&
       subject === service &&
-      (count > own.length || (hasExited && own.some(({ error }) => error.includes(refusalWords)))),
+      (count > own.length || own.some(({ error }) => error.includes(refusalWords))),
   );
   return [
     ...refusals.map(({ message }) => message),
@@ -66,6 +66,24 @@ export function lacksOf(context: ServiceContext, service: string, hasExited: boo
       .map((address) => `${neverReached(service, address)}: ${remedyFor(context, service)}`),
     ...failingOperations(context, service).flatMap((one) => (one.isDecisive ? one.message : [])),
   ];
+}
+
+/** By service, the first thing that it lacked, or else that a service which it calls lacked. */
+export function lacksOfServices(context: ServiceContext): Map<string, string> {
+  const { processes } = context;
+  return new Map(
+    Object.keys(context.machines).flatMap((service) => {
+      const peers = processes.all.flatMap((one) => (one.service === service ? [...one.peers] : []));
+      const needed = new Set([
+        service,
+        ...peers.flatMap((peer) => processes.on(peer)).map((one) => one.service),
+      ]);
+      return [...needed]
+        .flatMap((one) => lacksOf(context, one))
+        .slice(0, 1)
+        .map((lack) => [service, lack]);
+    }),
+  );
 }
 
 /** A service that catches a refusal takes a path that it does not take in production. */

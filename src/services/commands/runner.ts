@@ -1,5 +1,6 @@
 /** What a trial needs from the code that runs real processes, which is outside the simulation. */
 
+import type { Strain } from '../../harness/run/verdict.ts';
 import type { Program } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import type { Machine } from '../../sim/machine.ts';
@@ -26,12 +27,6 @@ export interface RunningCommand {
   readonly localOf: ((address: Address) => Address | undefined) | null;
   /** Null while the current process accepts connections. */
   whyNotReady(): string | null;
-}
-
-/** `behind`: no verdict can be trusted. `busy`: no timeout can. */
-export interface Strain {
-  readonly level: 'behind' | 'busy';
-  readonly reason: string;
 }
 
 export interface CommandRunner {

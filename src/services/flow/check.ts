@@ -7,7 +7,7 @@
 import { atRisk } from '../../base/mark.ts';
 import type { About, BaseProperty } from '../../harness/check/property.ts';
 import { inputAfterCutoff, spoiledInput, unidentifiedRequest } from '../checks/excuses.ts';
-import { keyOfFlow } from '../checks/findings.ts';
+import { keyOfFlow, type Tell } from '../checks/findings.ts';
 import {
   flowAtLeastOnce,
   flowAtMostOnce,
@@ -16,14 +16,14 @@ import {
   flowOutputHasInput,
   flowProperties,
 } from '../checks/properties.ts';
+import { lacksOfServices } from '../checks/works.ts';
 import type { ServiceContext } from '../context.ts';
 import { brief } from '../story/calls/call.ts';
-import { isProvenLoss } from '../story/flows/causes.ts';
 import { contentStory } from '../story/flows/content.ts';
 import { duplicateStory } from '../story/flows/duplicate.ts';
-import { lossStory } from '../story/flows/loss.ts';
+import { bestLossStory } from '../story/flows/loss.ts';
 import { orderStory } from '../story/flows/order.ts';
-import { explained, type Told } from '../story/flows/told.ts';
+import { type Told, withCode } from '../story/flows/told.ts';
 import { unexpectedStory } from '../story/flows/unexpected.ts';
 import { type FlowCase, failedWrites } from '../story/journey/effects.ts';
 import { compareContent } from './content.ts';
@@ -41,8 +41,9 @@ import {
   repeatedIds,
   withoutSpoiled,
 } from './match.ts';
+import { type Whereabouts, whereaboutsOf } from './whereabouts.ts';
 
-/** Each story reads the whole history, so only this many losses get one. */
+/** Following a record reads the whole history, so only this many losses are followed. */
 const mostSampled = 16;
 
 export class FlowCheck {
@@ -165,6 +166,9 @@ export class FlowCheck {
     }
     if (this.#flow.delivery !== 'at-most-once' && this.#required.length > 0)
       atRisk(flowAtLeastOnce);
+    else if (this.#flow.delivery !== 'at-most-once' && late > 0)
+      this.#problem ??=
+        'every input came while the services were stopping, so loss was not checked';
     if (missing.length === 0) return;
     if (this.#flow.delivery === 'at-most-once') {
       const message = `${missing[0]} never reached ${to}`;
@@ -176,21 +180,19 @@ export class FlowCheck {
       .filter((_, at) => at % stride === 0)
       .map((id) => {
         const item = inputs.get(id)!.find((one) => !one.isOptional)!;
-        return { id, ...explained(given, { item, id }, (view) => lossStory(view, item, id)) };
+        return { id, item, ...whereaboutsOf(given, id, item) };
       })
-      .filter(({ seen }) => !isBlocked(seen.service, seen.cause));
-    // The first loss with the most common cause, among those that have a proven one.
-    const weight = ({ best: { cause } }: (typeof losses)[number]): number =>
-      losses.filter(({ best }) => best.cause === cause).length +
-      (isProvenLoss(cause) ? mostSampled : 0);
-    const [shown] = losses.toSorted((a, b) => weight(b) - weight(a));
-    if (shown === undefined) return;
-    const { id, best } = shown;
-    const about = { id, to, count: missing.length, ...(best.release && { release: best.release }) };
-    // One service's `mayBreak` does not cover what another one has lost.
-    const { seen } =
-      losses.find((one) => !findings.isRelaxed(flowAtLeastOnce, one.seen.service)) ?? losses[0]!;
-    this.#report(flowAtLeastOnce, { seen, best }, about, missing);
+      .filter(({ service, cause }) => !isBlocked(service, cause));
+    // What can excuse one loss does not excuse the others.
+    const lacks = lacksOfServices(this.#context);
+    const rank = (one: Whereabouts): number =>
+      (lacks.has(one.service) ? 0 : 2) + Number(one.isFinal);
+    const firmest = losses.filter((one) => losses.every((other) => rank(other) <= rank(one)));
+    if (firmest[0] === undefined) return;
+    const about = { id: firmest[0].id, to, count: missing.length };
+    this.#report(flowAtLeastOnce, given, firmest[0].item, about, missing, (view) =>
+      bestLossStory(view, firmest),
+    );
   }
 
   #checkRepeated(given: FlowCase): void {
@@ -208,14 +210,9 @@ export class FlowCheck {
       findings.warnings.add('duplicate-at-least-once', name, message, repeated.length);
       return;
     }
-    const told = explained(given, { item: outputs.at(-1)!, id }, (view) =>
+    const about = { id, to, count: repeated.length, outputs: outputs.length };
+    this.#report(flowAtMostOnce, given, outputs.at(-1)!, about, repeated, (view) =>
       duplicateStory(view, id),
-    );
-    this.#report(
-      flowAtMostOnce,
-      told,
-      { id, to, count: repeated.length, outputs: outputs.length },
-      repeated,
     );
   }
 
@@ -245,22 +242,18 @@ export class FlowCheck {
       later,
       lane,
     } = inversion;
-    const told = explained(given, { item, id }, (view) => orderStory(view, inversion));
     const about = { id, to, count: inversions.length, overtaker: later.id, lane };
-    this.#report(
-      flowOrder,
-      told,
-      about,
-      inversions.map(({ earlier }) => earlier.id),
-    );
+    const ids = inversions.map(({ earlier }) => earlier.id);
+    this.#report(flowOrder, given, item, about, ids, (view) => orderStory(view, inversion));
   }
 
   #checkContent(given: FlowCase): void {
     const { compared, wrong } = compareContent(this.#flow, given.inputs, given.outputs);
     if (compared > 0) atRisk(flowContent);
+    else if (this.#flow.value !== undefined && given.outputs.size > 0)
+      this.#problem ??= 'no output is of an intact input, so `value` was not checked';
     if (wrong[0] === undefined) return;
     const { id, output: item, expected, actual } = wrong[0];
-    const told = explained(given, { item, id }, (view) => contentStory(view, id, item));
     const to = nameOfEnds(given.destination);
     const about = {
       id,
@@ -269,12 +262,8 @@ export class FlowCheck {
       expected: brief(expected, 200),
       actual: brief(actual, 200),
     };
-    this.#report(
-      flowContent,
-      told,
-      about,
-      wrong.map((one) => one.id),
-    );
+    const ids = wrong.map((one) => one.id);
+    this.#report(flowContent, given, item, about, ids, (view) => contentStory(view, id, item));
   }
 
   #checkUnexpected(given: FlowCase, all: readonly Item[], mayBeFiltered = false): void {
@@ -290,35 +279,30 @@ export class FlowCheck {
     );
     const [id] = unexpected;
     if (id === undefined) return;
-    const told = explained(given, { item: given.outputs.get(id)![0]!, id }, (view) =>
+    const about = { id, to: nameOfEnds(given.destination), count: unexpected.length };
+    this.#report(flowOutputHasInput, given, given.outputs.get(id)![0]!, about, unexpected, (view) =>
       unexpectedStory(view, id, unfiltered.get(id)?.[0], writeOf(id)),
     );
-    const to = nameOfEnds(given.destination);
-    this.#report(flowOutputHasInput, told, { id, to, count: unexpected.length }, unexpected);
   }
 
-  /** Only `seen` can affect the verdict. */
-  #report<Case extends About & { service: string; cause: string }>(
+  /** `item` is the input or output of `facts.id`, and `ids` are all that fail in this way. */
+  #report<Case extends About & { service: string; cause: string; id: string }>(
     property: BaseProperty<Case>,
-    { seen, best }: Record<'seen' | 'best', Told<Case['cause']>>,
-    facts: Omit<Case, 'service' | 'cause' | 'flow'>,
+    given: FlowCase,
+    item: Item,
+    facts: Omit<Case, 'service' | 'cause' | 'flow'> & { id: string },
     ids: readonly string[],
+    tell: (given: FlowCase) => Told<Case['cause']>,
   ): void {
     const { findings } = this.#context;
-    const about = {
-      service: best.service,
-      cause: best.cause,
-      flow: this.#ends.name,
-      ...facts,
-    } as unknown as Case;
-    const { service, cause, story } = seen;
-    findings.flows.set(keyOfFlow(property.name, about), {
-      ids,
-      service,
-      cause,
-      machines: story.machines,
-    });
-    findings.violation(property, about, best.story, null, service);
+    const { service, cause, machines, ...excusable } = whereaboutsOf(given, facts.id, item);
+    const about = { service, cause, flow: this.#ends.name, ...facts } as unknown as Case;
+    findings.flows.set(keyOfFlow(property.name, about), { ids, service, cause, machines });
+    const told: Tell<Case> = () => {
+      const { story, ...details } = tell(withCode(given));
+      return { story, about: details as Partial<Case> };
+    };
+    findings.violation(property, about, told, excusable);
   }
 
   #allowedWithoutInput(given: FlowCase, inputs: readonly Item[], known: ById): Set<string> {

@@ -52,6 +52,8 @@ export type ProcessFacts =
   | { readonly did: 'mention'; readonly record: string; readonly server: string }
   /** A final record whose writer is unknown. `machine` is the name of the flow's end. */
   | { readonly did: 'has'; readonly record: string }
+  /** The only step of a violation whose story could not be built. */
+  | { readonly did: 'no-story' }
   | { readonly did: 'no-output'; readonly record: string; readonly to: string };
 
 /** Source lines around a site; `lines[0]` has the number `firstLine`. */

@@ -1,5 +1,6 @@
 /** The response of a trial that threw, stalled or lost its worker. */
 
+import { verdictOf } from '../../harness/run/verdict.ts';
 import { atSecond } from '../../report/format.ts';
 import { TaskFailed, WorkerLost, WorkerStalled } from '../workers/worker-process.ts';
 import type { NamedRequest, TrialResponse } from './request.ts';
@@ -11,12 +12,13 @@ export function inconclusiveResponse(
   wallMs: number,
 ): TrialResponse {
   const virtualUs = error instanceof WorkerStalled ? error.virtualUs : 0;
-  const { reason, internal } = causeOf(error);
+  const { unfinished, internal } = causeOf(error);
+  const { verdict, reason } = verdictOf({ unfinished });
   return {
     record: {
       scenario: name,
       seed,
-      verdict: 'inconclusive',
+      verdict,
       reason,
       digest: '',
       virtualMs: Math.max(0, Math.floor(virtualUs / 1000)),
@@ -39,18 +41,21 @@ export function inconclusiveResponse(
 }
 
 /** `internal` is null if the user's code can be the cause. */
-function causeOf(error: unknown): { reason: string; internal: string | null } {
+function causeOf(error: unknown): { unfinished: string; internal: string | null } {
   if (error instanceof WorkerStalled) {
     const { message, virtualUs } = error;
     const where = virtualUs < 0 ? 'before the trial began' : `at ${atSecond(virtualUs / 1000)}`;
-    return { reason: `${message}, ${where}: the trial was stopped`, internal: null };
+    return { unfinished: `${message}, ${where}: the trial was stopped`, internal: null };
   }
   if (error instanceof WorkerLost && /\((SIGABRT|SIGTRAP|code 13[34])\)/.test(error.message)) {
-    const reason = `${error.message}. The runtime aborts when its memory is used up: look for a service that allocates without end`;
-    return { reason, internal: null };
+    const unfinished = `${error.message}. The runtime aborts when its memory is used up: look for a service that allocates without end`;
+    return { unfinished, internal: null };
   }
-  if (error instanceof WorkerLost) return { reason: error.message, internal: error.message };
+  if (error instanceof WorkerLost) return { unfinished: error.message, internal: error.message };
   if (error instanceof TaskFailed)
-    return { reason: `internal error: ${error.message}`, internal: error.stack ?? error.message };
+    return {
+      unfinished: `internal error: ${error.message}`,
+      internal: error.stack ?? error.message,
+    };
   throw error;
 }

@@ -1,5 +1,7 @@
 /** All built-in excuses. A new one only needs to be exported from its subject's file. */
+
 import { type Excuse, isExcuse } from '../../harness/check/excuse.ts';
+import * as general from '../../harness/check/excuses.ts';
 import * as services from '../../kafka-services/checks/excuses.ts';
 import * as admin from '../../kafka-suite/checks/admin/excuses.ts';
 import * as controller from '../../kafka-suite/checks/controller/excuses.ts';
@@ -22,6 +24,7 @@ const subjects = [
   admin,
   liveness,
   services,
+  general,
 ];
 
 /** By subject, then by name. */

@@ -1,5 +1,6 @@
 /** The parts of one Kafka trial, as its phases and audits see them. */
 
+import type { Finished } from '../../harness/run/execute.ts';
 import type { TrialOptions } from '../../harness/run/options.ts';
 import type { FaultContext } from '../../kafka-services/faults/context.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
@@ -25,7 +26,7 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly callSites?: boolean;
   /** Whether a service's trial checks the brokers too. Default: with `callSites` or a trace. */
   readonly brokerChecks?: boolean;
-  /** Called before `runLocated` replays a failure. Null skips the replay. */
+  /** Called before a failure is replayed for its story. Null skips the replay. */
   readonly replayWith?: (result: TrialResult) => Pick<TrialOptions, 'trace'> | null;
   /** Runs only the saved plan of a regression, as a trial with a trace does. */
   readonly isExact?: boolean;
@@ -65,4 +66,10 @@ export interface Experiment extends Setting {
   /** Set if the trial measures coverage. */
   readonly codeCounts: CodeCounts | undefined;
   readonly findsPoints: boolean;
+}
+
+export interface FinishedTrial extends Finished {
+  readonly experiment: Experiment;
+  readonly measured: Finished['measured'] &
+    Pick<TrialResult, 'standIns' | 'realTime' | 'regression'>;
 }

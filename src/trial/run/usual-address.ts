@@ -3,6 +3,7 @@
  * source. Serving that port makes trials take turns, so it needs an attempt without it first.
  */
 
+import { judge } from '../../harness/run/execute.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { isFlow } from '../../kafka-services/results/declare.ts';
 import type { ServiceContext } from '../../services/context.ts';
@@ -12,13 +13,7 @@ import { addressName } from '../../services/machines/router.ts';
 import { routesOf } from '../scenario/addresses.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { Experiment } from './experiment.ts';
-import type { TrialResult } from './result.ts';
-
-interface Attempt {
-  readonly experiment: Experiment;
-  readonly result: TrialResult;
-}
+import type { FinishedTrial } from './experiment.ts';
 
 const usual = 'localhost:9092';
 const standIn = {
@@ -29,19 +24,19 @@ const standIn = {
 /** Whether the services needed it in an earlier trial, by their settings. */
 const needed = new Map<string, boolean>();
 
-export async function withUsualAddress<A extends Attempt>(
+export async function withUsualAddress(
   scenario: Scenario,
-  attempt: (scenario: Scenario) => Promise<A>,
-): Promise<A> {
+  attempt: (scenario: Scenario) => Promise<FinishedTrial>,
+): Promise<FinishedTrial> {
   const { machines, addresses = {} } = scenario;
   const key = JSON.stringify(Object.values(machines).filter(({ command }) => command));
   const isRouted = routesOf(scenario).some(({ address }) => addressName(address) === usual);
   if (isRouted || !hasCluster(scenario) || needed.get(key) === false) return attempt(scenario);
-  const served = async (): Promise<A> => {
+  const served = async (): Promise<FinishedTrial> => {
     const cluster = [...(addresses.cluster ?? []), usual];
     const done = await attempt({ ...scenario, addresses: { ...addresses, cluster } });
-    const standIns = [...(done.result.standIns ?? []), standIn];
-    return { ...done, result: { ...done.result, standIns } };
+    const standIns = [...(done.measured.standIns ?? []), standIn];
+    return { ...done, measured: { ...done.measured, standIns } };
   };
   if (needed.get(key)) return served();
   const first = await attempt(scenario);
@@ -54,12 +49,11 @@ export async function withUsualAddress<A extends Attempt>(
     return needed.get(key) ? second : first;
   } catch (error) {
     if (!(error instanceof InvalidInputError)) throw error;
-    const before = first.result.reason === null ? '' : `${first.result.reason}. `;
-    const reason = `${before}${suspect.service} never reached a broker, and may have ${usual} in its source. But ${error.message.replace('addresses: ', '')}. Its last output: ${suspect.output.at(-1)?.text ?? 'none'}`;
-    return {
-      ...first,
-      result: { ...first.result, verdict: 'inconclusive', reason, violations: [] },
-    };
+    const { facts } = first;
+    const reason = `${suspect.service} never reached a broker, and may have ${usual} in its source. But ${error.message.replace('addresses: ', '')}. Its last output: ${suspect.output.at(-1)?.text ?? 'none'}`;
+    const lacks = new Map([...(facts.lacks ?? []), [suspect.service, reason]]);
+    const unfinished = [facts.unfinished ?? facts.unchecked ?? [], reason].flat().join('. ');
+    return { ...first, facts: { ...facts, lacks, unfinished } };
   }
 }
 
@@ -72,8 +66,10 @@ const usesTopics = ({ expect }: Scenario): boolean =>
   expect.some((one) => !isFlow(one) || allEndsOf(one).some(({ kind }) => kind === 'topic'));
 
 /** In a trial whose services did not work: a process of a real service that reached no broker. */
-function cutOff({ experiment, result }: Attempt): ServiceProcess | undefined {
+function cutOff(first: FinishedTrial): ServiceProcess | undefined {
+  const { experiment } = first;
   if (experiment.services === null) return undefined;
+  const { result } = judge(first);
   const { context } = experiment.services;
   const { processes, machines } = context;
   const hasExited = result.violations.some(({ property }) => property === 'service-runs');

@@ -79,7 +79,7 @@ export function servicesOf(
     isCreatedByService: (topic: string) =>
       experiment.scenario.topics.some((one) => one.name === topic && one.createdByService),
     isCompacted: (topic: string) => experiment.guarantees.topics.get(topic)?.isCompacted,
-    findings: new Findings(reportOfService, machines, mayBreak),
+    findings: new Findings(reportOfService, machines, mayBreak, () => world.now),
     reports: [],
     queries: queriesOf(flows.flatMap(endsOfExpected)),
     spoiled: [],

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
 import { injectedRules, shadowRules } from '../../../src/sweep/trial/injected-bugs.ts';
 import type { KafkaOptions } from '../../../src/trial/run/experiment.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const short = scenario({

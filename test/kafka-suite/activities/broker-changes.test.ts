@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { Admin } from '../../../src/kafka/client/admin/admin.ts';
 import { ReplicationThrottle, Throttle } from '../../../src/kafka/replication/throttle/throttle.ts';
 import { isBrokerChange } from '../../../src/kafka-suite/activities/registry.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { drawPlan } from '../../../src/trial/generate/draw.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
 import { checkPlan } from '../../../src/trial/scenario/check-plan.ts';
 import { configured } from '../../../src/trial/scenario/plan.ts';
 import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';

@@ -3,6 +3,7 @@
 import type { Micros, NodeId } from '../../../src/base/ids.ts';
 import { countRisksIn } from '../../../src/base/mark.ts';
 import { Channel } from '../../../src/harness/check/channel.ts';
+import { foldConsequences } from '../../../src/harness/check/fold.ts';
 import { CheckRunner } from '../../../src/harness/check/runner.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { caseOf, createChecks } from '../../../src/kafka-suite/checks/all.ts';
@@ -157,9 +158,9 @@ export class Judge {
   /** Throws what a check has thrown. */
   soFar(): readonly Violation[] {
     if (this.#judge.failedChecks.length > 0) throw this.#judge.firstError;
-    const { violations } = this.#judge;
-    return violations.map(
-      ({ scope, subject: _, ...rest }) => ({ ...rest, partition: scope }) as unknown as Violation,
+    return foldConsequences(this.#judge.violations).map(
+      ({ property, about, atUs, evidence, brokeWith, scope: partition }) =>
+        ({ property, about, atUs, evidence, brokeWith, partition }) as unknown as Violation,
     );
   }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { defaultNodeSettings, type NodeSettings } from '../../../src/kafka/config.ts';
 import { describeImage } from '../../../src/kafka/metadata/describe-image.ts';
 import { MetadataImage } from '../../../src/kafka/metadata/image.ts';
@@ -13,7 +14,6 @@ import { checkBounded } from '../../../src/kafka-suite/checks/quorum/snapshots.t
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import { kindOf } from '../../../src/trial/faults/registry.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
 import { castOf, clusterOf } from '../../../src/trial/scenario/machines.ts';
 import { beyondBudget } from '../../../src/trial/scenario/survives.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';

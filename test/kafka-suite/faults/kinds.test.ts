@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { faultEffectInWords } from '../../../src/report/text/words.ts';
 import {
   type FaultInput,
   type FaultKindName,
   faultKindNames,
 } from '../../../src/trial/faults/registry.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 /** One fault on a busy cluster, and the words in which its report says that it struck. */

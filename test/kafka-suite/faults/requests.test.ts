@@ -1,13 +1,13 @@
 /** Faults that strike single requests, and the steps of what clients say with coordinators. */
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { currentName } from '../../../src/kafka-suite/faults/aliases.ts';
 import { sightNames, sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { faultEffectInWords } from '../../../src/report/text/words.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import type { FaultInput } from '../../../src/trial/faults/registry.ts';
 import { drawPlan } from '../../../src/trial/generate/draw.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
 import { survivesAll } from '../../../src/trial/scenario/survives.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { partitionFailures } from '../../../src/kafka-suite/faults/partition-errors.ts';
 import type { FaultInput } from '../../../src/trial/faults/registry.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 async function run(workload: object, ...script: FaultInput[]) {

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import moreMembers from '../../../scenarios/more-members-than-partitions.ts';
 import { msToMicros } from '../../../src/base/time.ts';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { clientRules } from '../../../src/kafka/client/rules.ts';
 import type {
   GroupHistory,
@@ -8,7 +9,7 @@ import type {
   Stay,
 } from '../../../src/kafka-suite/history/groups.ts';
 import type { History } from '../../../src/kafka-suite/history/history.ts';
-import { runTrial, type TrialOutcome } from '../../../src/trial/run/trial.ts';
+import type { TrialOutcome } from '../../../src/trial/run/trial.ts';
 import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { mark } from '../../../src/base/mark.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
 import { appended, leaderMark, leads } from '../../kafka-suite/checks/scenes.ts';

@@ -5,7 +5,7 @@
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/trial/run/trial.ts';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { Scenario } from '../../../src/trial/scenario/scenario.ts';
 import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
 import type { SortName } from '../../../src/trial/search/coverage/sorts.ts';

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { properties } from '../../../src/trial/checks/registry.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
 

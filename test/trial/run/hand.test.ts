@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { Move } from '../../../src/harness/run/options.ts';
 import type { Fault } from '../../../src/trial/faults/registry.ts';
-import { runTrial } from '../../../src/trial/run/trial.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const played = scenario({

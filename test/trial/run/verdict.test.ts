@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { verdictOf } from '../../../src/harness/run/verdict.ts';
 import { History, type Send } from '../../../src/kafka-suite/history/history.ts';
-import type { Violation } from '../../../src/trial/checks/contract.ts';
 import { whyNothingWasDone } from '../../../src/trial/run/summary.ts';
 
 function send(history: History): Send {
@@ -15,16 +14,7 @@ function send(history: History): Send {
   });
 }
 
-const inputOf = (history: History) => ({
-  reason: null,
-  known: [],
-  labelOf: String,
-  whyUnchecked: whyNothingWasDone(history),
-});
-
-function verdictOn(history: History) {
-  return verdictOf({ ...inputOf(history), violations: [], expected: null });
-}
+const verdictOn = (history: History) => verdictOf({ unchecked: whyNothingWasDone(history) });
 
 describe('a trial in which nothing was acknowledged', () => {
   it('is inconclusive and names the error that dominated', () => {
@@ -32,7 +22,7 @@ describe('a trial in which nothing was acknowledged', () => {
     for (const cause of ['timeout', 'MESSAGE_TOO_LARGE', 'MESSAGE_TOO_LARGE']) {
       history.failSend(send(history), 1, 'fail', { error: `batch of 3: ${cause}`, cause });
     }
-    expect(verdictOn(history)).toEqual({
+    expect(verdictOn(history)).toMatchObject({
       verdict: 'inconclusive',
       reason: 'nothing was acknowledged: 2 of 3 sends ended in MESSAGE_TOO_LARGE',
     });
@@ -45,12 +35,5 @@ describe('a trial in which nothing was acknowledged', () => {
     expect(verdictOn(history).reason).toBe(
       'nothing was acknowledged: 1 of 1 sends ended in no answer',
     );
-  });
-
-  it('passes where what must break broke all the same', () => {
-    const violations = [{ property: 'aborted-read' }] as unknown as readonly Violation[];
-    const about = { ...inputOf(new History()), expected: 'aborted-read' };
-    expect(verdictOf({ ...about, violations }).verdict).toBe('pass');
-    expect(verdictOf({ ...about, violations: [] }).verdict).toBe('inconclusive');
   });
 });

@@ -23,6 +23,7 @@ export const metadataMadeUp = property({
 
 export const tellsWhatIs = property({
   name: 'tells-what-is',
+  dependsOn: 'time',
   headline: 'A broker reports the wrong cluster state',
   sentence:
     "on an idle cluster, a broker's admin responses kept differing from the real state " +
@@ -56,6 +57,7 @@ export const timeLookUp = property({
 
 export const forwardedInTime = property({
   name: 'forwarded-in-time',
+  dependsOn: 'time',
   headline: 'An admin request gets no response in time',
   sentence:
     'a CreateTopics, DeleteTopics, CreatePartitions or ElectLeaders request waited beyond its ' +

@@ -3,6 +3,7 @@ import { property } from '../property.ts';
 
 export const fencedBySession = property({
   name: 'fenced-by-session',
+  dependsOn: 'time',
   headline: 'A controller fences a broker too early or too late',
   sentence:
     'a controller fenced a broker before its session had expired, or did not fence one whose ' +

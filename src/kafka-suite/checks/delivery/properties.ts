@@ -44,6 +44,7 @@ export const lostWrite = property({
 
 export const unseen = property({
   name: 'unseen',
+  dependsOn: 'time',
   headline: 'An acknowledged write is never read',
   sentence: 'an acknowledged value was still unread at the end, after all faults had healed',
   risk: 'a fault affects a replica of a partition with acknowledged records',
@@ -213,6 +214,7 @@ export const batchJudgedBySequence = property({
 
 export const producerExpiresOnTime = property({
   name: 'producer-expires-on-time',
+  dependsOn: 'time',
   sentence: 'a broker did not expire idle producers as producer.id.expiration.ms says',
   risk: 'a broker looks for idle producers',
   say: (c: { node: number; expirationMs: number; did: string }) =>

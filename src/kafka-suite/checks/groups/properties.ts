@@ -34,6 +34,7 @@ export const committedOffsetDurable = property({
 
 export const offsetExpiresDue = property({
   name: 'offset-expires-due',
+  dependsOn: 'time',
   headline: 'A committed offset expires too early',
   sentence:
     'a committed offset expired before its retention time, or while the group could still need it',
@@ -166,6 +167,7 @@ export const sticky = property({
 
 export const groupConverges = property({
   name: 'group-converges',
+  dependsOn: 'time',
   headline: 'A group does not stabilize',
   sentence: 'after healing, a group did not stabilize within the time limit',
   risk: 'a group has live members and unowned partitions when the cluster becomes healthy',
@@ -176,6 +178,7 @@ export const groupConverges = property({
 
 export const closeReturns = property({
   name: 'close-returns',
+  dependsOn: 'time',
   headline: 'A consumer does not close',
   sentence: "a consumer's close() did not return within its timeout",
   risk: 'a consumer is closed',
@@ -187,6 +190,7 @@ export const closeReturns = property({
 
 export const noSilentZombie = property({
   name: 'no-silent-zombie',
+  dependsOn: 'time',
   headline: 'An evicted member keeps consuming',
   sentence: 'a member kept consuming long after its group had evicted it',
   risk: 'a member is evicted while it owns partitions',

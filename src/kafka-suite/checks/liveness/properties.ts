@@ -3,6 +3,7 @@ import { property } from '../property.ts';
 
 export const failsOverInTime = property({
   name: 'fails-over-in-time',
+  dependsOn: 'time',
   headline: 'A partition stays without a leader',
   sentence: 'after healing, a partition had no live leader within the time that its timeouts allow',
   risk: 'a partition has no live leader when the faults end',
@@ -14,6 +15,7 @@ export const failsOverInTime = property({
 
 export const servesWithout = property({
   name: 'serves-without',
+  dependsOn: 'time',
   headline: 'The cluster is unavailable during an outage that it should tolerate',
   sentence:
     'with no more machines down than the configuration tolerates and no other fault, a ' +
@@ -33,6 +35,7 @@ export const servesWithout = property({
 
 export const quietAtRest = property({
   name: 'quiet-at-rest',
+  dependsOn: 'time',
   headline: 'A process floods an idle cluster with requests',
   sentence: 'on an idle cluster, a process sent far more requests than its timeouts explain',
   risk: 'the cluster is idle',
@@ -51,6 +54,7 @@ export const quietAtRest = property({
 
 export const choresDone = property({
   name: 'chores-done',
+  dependsOn: 'time',
   headline: "A broker's background task is overdue",
   sentence:
     'on an idle cluster, preferred leader election, retention or a flush.ms flush was long ' +
@@ -63,6 +67,7 @@ export const choresDone = property({
 
 export const sendsComplete = property({
   name: 'sends-complete',
+  dependsOn: 'time',
   headline: 'A send never completes',
   sentence: 'after healing, a send did not complete within its delivery timeout',
   risk: 'a send is not acknowledged within a second',
@@ -73,6 +78,7 @@ export const sendsComplete = property({
 
 export const servesWhenCalm = property({
   name: 'serves-when-calm',
+  dependsOn: 'time',
   headline: 'Sends fail on a healthy cluster',
   sentence: 'a valid send or transaction failed while the cluster was healthy',
   risk: 'records are sent after the cluster has healed',
@@ -83,6 +89,7 @@ export const servesWhenCalm = property({
 
 export const promptWhenCalm = property({
   name: 'prompt-when-calm',
+  dependsOn: 'time',
   headline: 'Sends are slow on a healthy cluster',
   sentence:
     'on a healthy cluster, half of the acks=all sends took longer than linger and ' +
@@ -95,6 +102,7 @@ export const promptWhenCalm = property({
 
 export const latencyPromised = property({
   name: 'latency-promised',
+  dependsOn: 'time',
   sentence: "on a healthy cluster, operations exceeded the scenario's latency bound",
   risk: 'the scenario sets a latency bound',
   pledge: 'always',
@@ -105,6 +113,7 @@ export const latencyPromised = property({
 
 export const availabilityPromised = property({
   name: 'availability-promised',
+  dependsOn: 'time',
   sentence: "no operation completed for longer than the scenario's availability bound",
   risk: 'the scenario sets an availability bound',
   pledge: 'always',
@@ -115,6 +124,7 @@ export const availabilityPromised = property({
 
 export const wakesWaitingRequests = property({
   name: 'wakes-waiting-requests',
+  dependsOn: 'time',
   headline: 'A broker does not wake a waiting request',
   sentence:
     'a Fetch kept waiting after its records were available, a Produce after its ' +
@@ -127,6 +137,7 @@ export const wakesWaitingRequests = property({
 
 export const respondsAtTimeout = property({
   name: 'responds-at-timeout',
+  dependsOn: 'time',
   headline: "A broker does not keep to a request's timeout",
   sentence:
     'a Fetch, Produce or DeleteRecords request waited beyond its timeout, or a Produce or ' +
@@ -139,6 +150,7 @@ export const respondsAtTimeout = property({
 
 export const brokerChangeCompletes = property({
   name: 'broker-change-completes',
+  dependsOn: 'time',
   headline: 'A broker is not added or removed',
   sentence:
     'after healing, an added broker did not get its replicas in time, or a removed broker was ' +

@@ -22,6 +22,7 @@ export const askedBeforeElected = property({
 
 export const leadsWithMajority = property({
   name: 'leads-with-majority',
+  dependsOn: 'time',
   sentence:
     'a controller stayed leader although it had not heard from a majority within its timeouts',
   risk: 'a controller responds after a long time without contact with a majority',
@@ -60,6 +61,7 @@ export const votesForCompleteLogs = property({
 
 export const healthyControllerStays = property({
   name: 'healthy-controller-stays',
+  dependsOn: 'time',
   sentence: 'a voter started an election while the controller was in contact with a majority',
   risk: 'a voter starts an election while another voter hears from the leader',
   pledge: 'always',
@@ -103,6 +105,7 @@ export const trimsBelowSnapshot = property({
 
 export const metadataLogBounded = property({
   name: 'metadata-log-bounded',
+  dependsOn: 'time',
   sentence: "at the end, a node's metadata log was overdue for a snapshot or for deletion",
   risk: 'a node that has a snapshot is up at the end',
   pledge: 'always',

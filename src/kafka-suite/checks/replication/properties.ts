@@ -280,6 +280,7 @@ export const ackedWhenCommitted = property({
 
 export const highWatermarkMoves = property({
   name: 'high-watermark-moves',
+  dependsOn: 'time',
   sentence: 'a high watermark stalled although every replica that it waits for had the records',
   risk: 'a leader serves a fetch while it has uncommitted records',
   pledge: 'always',
@@ -291,6 +292,7 @@ export const highWatermarkMoves = property({
 
 export const isrShrinksInTime = property({
   name: 'isr-shrinks-in-time',
+  dependsOn: 'time',
   headline: 'A leader removes a follower from the ISR too early or too late',
   sentence:
     'a leader removed a follower that had caught up within replica.lag.time.max.ms, or kept ' +
@@ -323,6 +325,7 @@ export const caughtUpRejoins = property({
 
 export const throttleRespected = property({
   name: 'throttle-respected',
+  dependsOn: 'time',
   headline: 'A broker exceeds its replication throttle',
   sentence:
     'a broker sent or fetched records for a throttled, out-of-sync replica while its throttled ' +

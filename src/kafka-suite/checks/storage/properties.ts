@@ -131,6 +131,7 @@ export const highWatermarkRestarts = property({
 
 export const checkpointsInTime = property({
   name: 'checkpoints-in-time',
+  dependsOn: 'time',
   headline: 'A broker has stopped writing its checkpoints',
   sentence:
     "at the end, a replica's high watermark had not been checkpointed for several intervals",

@@ -62,6 +62,7 @@ export const exactlyOnce = property({
 
 export const lastStableOffsetProgresses = property({
   name: 'last-stable-offset-progresses',
+  dependsOn: 'time',
   sentence: 'after healing, a hanging transaction blocked read_committed consumers',
   risk: 'a transaction is not ended by its producer',
   pledge: 'committed-stays',
@@ -121,6 +122,7 @@ type OffSchedule = { transactionalId: string; is: string; ms: number };
 
 export const timesOutOnTime = property({
   name: 'transaction-times-out-on-time',
+  dependsOn: 'time',
   headline: 'A transaction times out early or late',
   sentence:
     'a coordinator aborted a transaction before its timeout, or left it open for more than a ' +
@@ -136,6 +138,7 @@ export const timesOutOnTime = property({
 
 export const expiresOnTime = property({
   name: 'transactional-id-expires-on-time',
+  dependsOn: 'time',
   headline: 'A transactional id expires early or late',
   sentence:
     'a coordinator forgot a transactional id before `transactional.id.expiration.ms`, or kept it ' +
@@ -256,6 +259,7 @@ export const offsetsWithCommit = property({
 
 export const preparedCompletes = property({
   name: 'prepared-transaction-completes',
+  dependsOn: 'time',
   headline: 'A decided transaction never completes',
   sentence: 'after healing, a transaction stayed in PrepareCommit or PrepareAbort',
   risk: 'a transactional id exists at the end of a trial',
@@ -266,6 +270,7 @@ export const preparedCompletes = property({
 
 export const producerProgresses = property({
   name: 'transactional-producer-progresses',
+  dependsOn: 'time',
   headline: 'A transactional producer is stuck',
   sentence: 'after healing, a producer could not initialize, or its commit or abort never returned',
   risk: 'a producer uses transactions',
@@ -276,6 +281,7 @@ export const producerProgresses = property({
 
 export const retriesErrors = property({
   name: 'transaction-retries-errors',
+  dependsOn: 'time',
   headline: 'A transaction fails on a retriable error',
   sentence: "a transaction failed on a coordinator's retriable error long before its deadline",
   risk: 'a transaction fails with an error',

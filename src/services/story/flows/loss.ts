@@ -2,22 +2,15 @@
 
 import type { Item } from '../../flow/end.ts';
 import { nameOfEnds } from '../../flow/ends.ts';
+import { lastHopOf } from '../../flow/whereabouts.ts';
 import { callsIn, isReadOf } from '../calls/record-calls.ts';
 import { tellFault } from '../interruption.ts';
-import {
-  destination,
-  effectsIn,
-  type FlowCase,
-  serviceOf,
-  tellItem,
-  topicPlace,
-} from '../journey/effects.ts';
+import { type FlowCase, serviceOf, tellItem } from '../journey/effects.ts';
 import { type Copy, Journey } from '../journey/journey.ts';
-import { routesOf } from '../journey/routes.ts';
 import { Teller } from '../journey/tell.ts';
 import { positionOf } from '../journey/visits.ts';
 import type { Story } from '../story.ts';
-import type { LossCause, Release } from './causes.ts';
+import { isProvenLoss, type LossCause, type Release } from './causes.ts';
 import { lostIn } from './last-hop.ts';
 import type { Told } from './told.ts';
 
@@ -34,66 +27,19 @@ export function lossStory(given: FlowCase, input: Item, id: string, into?: Story
     if (removed)
       return { story, service: serviceOf(context, removed.item.origin), cause: removed.cause };
   }
-  const stop = stopOf(journey, input);
-  const leading = routesOf(given).get(stop.effect.place!);
-  const service = holderOf(given, stop, leading);
+  const { stop, service, visits, isOnRoute } = lastHopOf(journey, input);
   teller.path(stop);
   teller.aside(stop, service);
-  const visits = stop.visits.filter((one) => one.service === service);
   const told =
     visits.length === 0
       ? notReceived(teller, stop, service)
-      : lostIn(teller, stop, visits, leading !== undefined);
+      : lostIn(teller, stop, visits, isOnRoute);
   const { machine = service } = context.processes.all.find((one) => one.service === service) ?? {};
   story.add(
     { machine, atUs: context.now() },
     { did: 'no-output', record: id, to: nameOfEnds(given.destination) },
   );
   return { story, service, ...told };
-}
-
-function leadsOn(given: FlowCase, { effect: { place, isFailed } }: Copy): boolean {
-  return !isFailed && place !== null && place !== destination && routesOf(given).has(place);
-}
-
-/** The last copy on a way to the destination that has not become the output for another id. */
-function stopOf(journey: Journey, input: Item): Copy {
-  const { given, id, copies, visits } = journey;
-  const { outputWorks, idsOf } = effectsIn(given);
-  const spent = new Set(
-    visits
-      .filter(({ works }) =>
-        [...works].some(([work, batch]) => batch === 1 && outputWorks.has(work)),
-      )
-      .flatMap(({ copy }) => copy),
-  );
-  const isOpen = (copy: Copy): boolean =>
-    leadsOn(given, copy) &&
-    !copy.effect.item?.isOptional &&
-    (!spent.has(copy) || idsOf(copy.effect).includes(id));
-  // A row is an input from its commit on, which is later than the other writes of its transaction.
-  const last = copies.findLast(
-    (copy) => isOpen(copy) && !copy.visits.some(({ effects }) => effects.some(isOpen)),
-  );
-  return last ?? journey.copyOf(input);
-}
-
-function holderOf(
-  given: FlowCase,
-  { effect, visits }: Copy,
-  leading?: ReadonlySet<string>,
-): string {
-  const { context } = given;
-  const services = context.processes.all.map(({ service }) => service);
-  const readers = services.filter((one) =>
-    context.messaging.topicsReadBy(one).some((topic) => topicPlace(topic) === effect.place),
-  );
-  const receivers = visits.map(({ service }) => service);
-  const writers = effectsIn(given).outputs.map(({ origin }) => serviceOf(context, origin));
-  const [found] = leading
-    ? [...receivers.filter((one) => leading.has(one)), ...leading]
-    : [...receivers, ...readers];
-  return found ?? writers[0] ?? services[0] ?? 'no service';
 }
 
 function notReceived(
@@ -121,4 +67,15 @@ function notReceived(
   const reader = poll?.reply === null ? context.processes.of(poll.origin) : undefined;
   if (reader?.wasKilled) story.end(reader);
   return { cause: 'left-in-store' };
+}
+
+/** The first loss with the most common cause, among those that have a proven one. */
+export function bestLossStory(
+  given: FlowCase,
+  losses: readonly { readonly id: string; readonly item: Item }[],
+): ToldLoss & { readonly id: string } {
+  const all = losses.map(({ id, item }) => ({ id, ...lossStory(given, item, id) }));
+  const weight = ({ cause }: ToldLoss): number =>
+    all.filter((one) => one.cause === cause).length + (isProvenLoss(cause) ? all.length : 0);
+  return all.toSorted((a, b) => weight(b) - weight(a))[0]!;
 }

@@ -7,6 +7,7 @@ type OfRequest = OfMember & { api: string; generation: number };
 
 export const noEarlyEviction = property({
   name: 'no-early-eviction',
+  dependsOn: 'time',
   headline: 'A live member is evicted',
   sentence: 'a coordinator removed a member that had not left, been replaced or missed a timeout',
   risk: 'a coordinator removes a member',
@@ -17,6 +18,7 @@ export const noEarlyEviction = property({
 
 export const evictedInTime = property({
   name: 'evicted-in-time',
+  dependsOn: 'time',
   headline: 'A member stays after its timeout',
   sentence: 'a coordinator kept a member after its session or rebalance timeout',
   risk: 'a member misses a timeout',
@@ -67,6 +69,7 @@ export const noNeedlessRebalance = property({
 
 export const rebalanceEnds = property({
   name: 'rebalance-ends',
+  dependsOn: 'time',
   headline: 'A rebalance takes too long',
   sentence: 'a classic rebalance went on after all members had joined, or after its timeout',
   risk: 'a member joins a classic group',

@@ -5,6 +5,7 @@ type OfMember = { group: string; by: string };
 
 export const groupKeepsConsuming = property({
   name: 'group-keeps-consuming',
+  dependsOn: 'time',
   headline: 'A group stops consuming',
   sentence: 'in a healthy cluster, a group did not consume and commit a partition to its end',
   risk: 'a member owns a partition with records when the cluster is healthy',
@@ -17,6 +18,7 @@ export const groupKeepsConsuming = property({
 
 export const memberKeepsSession = property({
   name: 'member-keeps-session',
+  dependsOn: 'time',
   headline: 'A member loses its partitions without a fault',
   sentence: 'a member that kept polling lost its partitions in a healthy cluster',
   risk: 'a member owns partitions for longer than its session in a healthy cluster',
@@ -26,6 +28,7 @@ export const memberKeepsSession = property({
 
 export const leavesOnClose = property({
   name: 'leaves-on-close',
+  dependsOn: 'time',
   headline: 'A member does not leave correctly',
   sentence: 'a dynamic member closed without leaving its group, or a static classic member left it',
   risk: 'a member closes in a healthy cluster',
@@ -37,6 +40,7 @@ export const leavesOnClose = property({
 
 export const stalledMemberYields = property({
   name: 'stalled-member-yields',
+  dependsOn: 'time',
   headline: 'A stalled member keeps its partitions',
   sentence: 'a member kept its partitions long after it had exceeded max.poll.interval.ms',
   risk: 'a member processes records for longer than max.poll.interval.ms',

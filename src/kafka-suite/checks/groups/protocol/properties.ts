@@ -25,6 +25,7 @@ export const memberFollowsCoordinator = property({
 
 export const memberTracksSession = property({
   name: 'member-tracks-session',
+  dependsOn: 'time',
   headline: 'A member mistimes its session',
   sentence:
     'a member sent a heartbeat late, kept partitions after its session, or dropped them without ' +

@@ -1,12 +1,13 @@
 /** Leaves a fault out of a story if the same record fails without it. */
 
-import type { ServiceStep } from '../../kafka-services/steps.ts';
-import { type FlowFailure, keyOfFlow } from '../../services/checks/findings.ts';
-import { flowAtLeastOnce } from '../../services/checks/properties.ts';
-import { isProvenLoss } from '../../services/story/flows/causes.ts';
-import type { Plan } from '../scenario/plan.ts';
-import { namedFaults } from '../search/shrink/cause.ts';
-import type { TrialResult } from './result.ts';
+import type { ServiceStep } from '../kafka-services/steps.ts';
+import { type FlowFailure, keyOfFlow } from '../services/checks/findings.ts';
+import { flowAtLeastOnce } from '../services/checks/properties.ts';
+import { isProvenLoss } from '../services/story/flows/causes.ts';
+import type { TrialResult } from '../trial/run/result.ts';
+import type { Plan } from '../trial/scenario/plan.ts';
+import { namedFaults } from '../trial/search/shrink/cause.ts';
+import type { Explanation } from './stories.ts';
 
 type Run = (plan: Plan) => Promise<{ flowFailures?: ReadonlyMap<string, FlowFailure> }>;
 
@@ -21,12 +22,12 @@ export async function withoutNeedlessFaults(
   result: TrialResult,
   plan: Plan,
   run: Run,
-): Promise<TrialResult> {
+): Promise<Explanation> {
   const loss = result.violations.find(
     ({ property, about }) =>
       property === flowAtLeastOnce.name && !isProvenLoss(String(about.cause)),
   );
-  if (loss === undefined) return result;
+  if (loss === undefined) return {};
   let steps = loss.evidence as readonly ServiceStep[];
   for (const fault of namedFaults(result, steps).slice(0, mostTried)) {
     const faults = plan.faults.filter((_, at) => at !== fault.id);
@@ -40,6 +41,7 @@ export async function withoutNeedlessFaults(
       did === 'resume' && hit.some((one) => one.did !== 'fault');
     steps = steps.filter((step) => !hit.includes(step) && !follows(step));
   }
-  const told = { ...loss, evidence: steps } as typeof loss;
-  return { ...result, violations: result.violations.map((one) => (one === loss ? told : one)) };
+  return {
+    accounts: result.violations.map((one) => (one === loss ? { ...one, evidence: steps } : one)),
+  };
 }

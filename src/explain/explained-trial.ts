@@ -1,0 +1,111 @@
+/** Runs a trial to its verdict, and then explains its violations. */
+
+import { differingResponse } from '../services/lock-step/recording.ts';
+import { checksBrokers } from '../trial/run/create-checks.ts';
+import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
+import type { KeptTrace } from '../trial/run/real-time.ts';
+import { finishRegression } from '../trial/run/regression.ts';
+import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
+import { finishTrial, outcomeOf, type TrialOutcome } from '../trial/run/trial.ts';
+import type { Scenario } from '../trial/scenario/scenario.ts';
+import { isOfFlow } from '../trial/search/shrink/signature.ts';
+import { withoutNeedlessFaults } from './needless-faults.ts';
+import { explained, failed, storiesOf } from './stories.ts';
+
+/** Throws InvalidInputError for a plan that does not fit. */
+export const runTrial = async (
+  scenario: Scenario,
+  seed: string,
+  options: KafkaOptions = {},
+): Promise<TrialOutcome> => withStories(await finishTrial(scenario, seed, options), options);
+
+function withStories(done: FinishedTrial, options: KafkaOptions): TrialOutcome {
+  const outcome = outcomeOf(done);
+  const findings = done.experiment.services?.context.findings;
+  const result = explained(outcome.result, storiesOf(outcome.result, findings));
+  // A trial in real time cannot be replayed for its trace, so it has kept one.
+  const sink =
+    result.realTime &&
+    (options.trace ?? (result.violations.length > 0 && options.replayWith?.(result)?.trace));
+  if (!sink) return { ...outcome, result };
+  for (const entry of (done.trial.options.trace as KeptTrace).entries) sink.write(entry);
+  return { ...outcome, result, replayDigest: result.digest };
+}
+
+const isOfService = ({ evidence }: ViolationReport): boolean => evidence[0]?.is === 'service';
+
+/**
+ * Like `runTrial`, but a regression tries its situation, and a failure of a service is run again
+ * with instrumented code and the brokers' own checks. Its violations then name source lines.
+ */
+export async function runLocated(
+  scenario: Scenario,
+  seed: string,
+  given: KafkaOptions,
+): Promise<TrialOutcome> {
+  // A trial in real time cannot be run again, so its only run records the source lines.
+  const options = given.commands ? { ...given, callSites: true } : given;
+  const done = await finishRegression(scenario, seed, options);
+  const { survey, ...bare } = withStories(done, options);
+  const outcome = survey && !bare.result.regression ? { ...bare, survey } : bare;
+  const { result, plan } = outcome;
+  const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
+  const lacksLines = hasCode && result.violations.some(isOfService) && survey === undefined;
+  const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
+  if (options.commands || !(lacksLines || lacksChecks)) return outcome;
+  const plain = { ...options, trace: null, coverage: null, recordDigests: false, callSites: false };
+  const pruned = async (told: TrialResult): Promise<TrialResult> =>
+    explained(
+      told,
+      await withoutNeedlessFaults(told, plan, async (other) =>
+        outcomeOf(await finishTrial(scenario, seed, { ...plain, plan: other })),
+      ),
+    );
+  if (options.callSites && !lacksChecks) return { ...outcome, result: await pruned(result) };
+  const more = options.replayWith?.(result);
+  if (more === null) return outcome;
+  const { servers } = options;
+  const again = {
+    ...plain,
+    plan: done.trial.options.plan ?? null,
+    trace: more?.trace ?? null,
+    callSites: true,
+    brokerChecks: true,
+    // The server runs again only if it has run, to show whether its responses repeat.
+    ...(servers &&
+      outcome.responses && {
+        servers: {
+          ...servers,
+          recorded: outcome.responses,
+          compares: servers.recorded === undefined,
+        },
+      }),
+  };
+  const replay = await runTrial(scenario, seed, again).catch((error: unknown) => String(error));
+  if (typeof replay === 'string')
+    return { ...outcome, result: explained(result, failed(scenario.name, 'the replay', replay)) };
+  const second = replay.result;
+  // A callback that keeps state, or a service that sends its stacks, can make it another run.
+  if (factsOf(second) !== factsOf(result)) return outcome;
+  const stories = second.violations.filter(isOfService);
+  const located = explained(result, {
+    accounts: result.violations.map((one) => (isOfService(one) ? stories.shift() : undefined)),
+    warnings: second.warnings?.filter(({ detail }) => detail === differingResponse) ?? [],
+  });
+  // A known failure is not shown again, so its story is not worth further trials.
+  const isShown = more === undefined || 'trace' in more;
+  return {
+    ...outcome,
+    result: isShown ? await pruned(located) : located,
+    ...(more && { replayDigest: second.digest }),
+  };
+}
+
+const factsOf = ({ violations }: TrialResult): string =>
+  JSON.stringify(
+    violations
+      .filter(isOfService)
+      .map(({ property, at, about }) =>
+        isOfFlow({ property }) ? [property, about.flow, about.count] : [property, at, about.cause],
+      ),
+  );

@@ -1,0 +1,112 @@
+import { describe, expect, it } from 'vitest';
+import { verdictOf } from '../../src/harness/run/verdict.ts';
+import { propertyOf } from '../../src/trial/checks/registry.ts';
+
+const found = (property, more = {}) => ({
+  property,
+  definition: { ...propertyOf(property), say: () => property },
+  about: {},
+  atUs: 1_000,
+  scope: 'orders-0',
+  services: [],
+  isFinal: false,
+  brokeWith: [],
+  ...more,
+});
+const short = ({ verdict, violations, excused }) =>
+  [
+    verdict,
+    ...violations.map(({ property, brokeWith }) => [property, ...brokeWith].join('+')),
+    ...excused.map(({ property, rule }) => `${rule}:${property}`),
+  ].join(' ');
+
+describe('exemptions', () => {
+  const violations = [found('lost-write'), found('acked-not-lost')];
+
+  it('folds a consequence into its cause', () => {
+    expect(short(verdictOf({ violations }))).toBe('fail acked-not-lost+lost-write');
+  });
+
+  it('does not let mayBreak cover a consequence', () => {
+    expect(short(verdictOf({ violations }, { mayBreak: ['acked-not-lost'] }))).toBe(
+      'fail lost-write acked-not-lost',
+    );
+    const mayBreak = ['acked-not-lost', 'lost-write'];
+    expect(short(verdictOf({ violations }, { mayBreak }))).toBe('pass acked-not-lost+lost-write');
+  });
+
+  it('lets breaks cover the consequences in its partition, and no others', () => {
+    const breaks = 'acked-not-lost';
+    expect(short(verdictOf({ violations }, { breaks }))).toBe('pass acked-not-lost+lost-write');
+    const elsewhere = [found('lost-write', { scope: 'orders-1' }), found(breaks)];
+    expect(verdictOf({ violations: elsewhere }, { breaks })).toMatchObject({
+      verdict: 'fail',
+      reason: 'lost-write was violated, but only acked-not-lost is expected',
+    });
+  });
+});
+
+describe.each(['busy', 'behind'])('a host that is %s', (level) => {
+  const on = (...violations) => verdictOf({ violations, strain: { level, reason: 'late' } });
+
+  it.each(['converges', 'service-stops', 'flow-at-least-once'])('excuses %s', (name) => {
+    const judged = on(found(name));
+    expect(short(judged)).toBe(`inconclusive slow-host:${name}`);
+    expect(judged.excused[0].rule).toBe('slow-host');
+    expect(judged.reason).toMatch(
+      `too slow for real time: late. That may explain the violation of ${name}`,
+    );
+  });
+
+  it.each(['torn-transaction', 'lost-write', 'flow-at-most-once', 'sql-invariant', 'join-result'])(
+    'does not excuse %s',
+    (name) =>
+      expect(short(on(found('converges'), found(name)))).toBe(`fail ${name} slow-host:converges`),
+  );
+
+  it('does not excuse the loss of a record that was given up', () => {
+    expect(on(found('flow-at-least-once', { isFinal: true })).verdict).toBe('fail');
+  });
+
+  it('passes without a violation only if it kept up', () => {
+    expect(on().verdict).toBe(level === 'busy' ? 'pass' : 'inconclusive');
+  });
+});
+
+describe('a missing dependency', () => {
+  const lacks = new Map([['app', 'app never reached store:27017']]);
+  const exits = found('service-runs', { services: ['app'] });
+  const loses = found('flow-at-least-once', { services: ['other'] });
+
+  it('excuses the service that needed it, and names what it lacked', () => {
+    expect(verdictOf({ violations: [exits], lacks })).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringMatching(/store:27017.*service-runs does not count/),
+      excused: [{ rule: 'not-provided', count: 1 }],
+    });
+  });
+
+  it('excuses neither another service nor the cluster', () => {
+    expect(short(verdictOf({ violations: [exits, loses], lacks }))).toBe(
+      'fail flow-at-least-once not-provided:service-runs',
+    );
+    expect(verdictOf({ violations: [found('duplicate')], lacks }).verdict).toBe('fail');
+  });
+
+  it('does not fail on what is left if the scenario allows that', () => {
+    const mayBreak = ['flow-at-least-once'];
+    expect(verdictOf({ violations: [exits, loses], lacks }, { mayBreak }).verdict).toBe(
+      'inconclusive',
+    );
+  });
+});
+
+it('passes on the expected violation, however little else was checked', () => {
+  const [unchecked, breaks] = ['nothing was acknowledged', 'aborted-read'];
+  expect(verdictOf({ unchecked, violations: [found(breaks)] }, { breaks }).verdict).toBe('pass');
+  expect(verdictOf({ unchecked }, { breaks })).toMatchObject({
+    verdict: 'inconclusive',
+    reason: unchecked,
+  });
+  expect(verdictOf({}, { breaks }).verdict).toBe('fail');
+});
