@@ -10,6 +10,8 @@ import { entryFile, runtime } from './sweep/self.ts';
 export interface AssertPassesOptions {
   /** A count (seeds 1 to n) or a list of seeds. Default: 10, or the seed of a regression. */
   readonly seeds?: number | readonly (number | string)[];
+  /** Whether a suspicion counts as a failure. */
+  readonly strict?: boolean;
   /** Stops the trials. The call then rejects with an AbortError. */
   readonly signal?: AbortSignal;
 }
@@ -24,7 +26,7 @@ export interface AssertPassesOptions {
  */
 export async function assertPasses(
   scenario: string | URL,
-  { seeds = 10, signal }: AssertPassesOptions = {},
+  { seeds = 10, signal, strict }: AssertPassesOptions = {},
 ): Promise<void> {
   const file = typeof scenario === 'string' ? scenario : fileURLToPath(scenario);
   const chosen =
@@ -33,6 +35,7 @@ export async function assertPasses(
   // Tests run in parallel, and only one run at a time can use a directory.
   const directory = join('reports', `test-${randomUUID().slice(0, 8)}`);
   const flags = ['--workers=1', '--bail=1', '--no-shrink', `--output-dir=${directory}`];
+  if (strict) flags.push('--strict');
   const command = runtime === 'deno' ? ['run', '-A', entryFile] : [entryFile];
   const child = spawn(process.execPath, [...command, 'run', ...chosen, ...flags, '--', file], {
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -1,10 +1,12 @@
 /** Runs a scenario as Vitest tests, one per seed. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { shellWord } from './base/shell-word.ts';
+import { suspicionLines } from './report/checked-note.ts';
 import { describeFailure } from './report/terminal.ts';
 import { anyTrial } from './sweep/library.ts';
 import { checkLibraryVersion } from './sweep/library-version.ts';
@@ -15,6 +17,8 @@ import { anyScenario, ownSeedOf } from './sweep/systems.ts';
 export interface TrialsOptions {
   /** A count (seeds 1 to n) or a list of seeds. Default: 10, or the seed of a regression. */
   readonly seeds?: number | readonly (number | string)[];
+  /** Whether a suspicion fails the test. Otherwise it is an annotation. */
+  readonly strict?: boolean;
   /** Wall-time limit of each trial. Default: 120,000. */
   readonly timeoutMs?: number;
 }
@@ -25,7 +29,7 @@ export interface TrialsOptions {
  */
 export function trials(
   given: AnyScenarioInput,
-  { seeds: asked, timeoutMs = 120_000 }: TrialsOptions = {},
+  { seeds: asked, timeoutMs = 120_000, strict }: TrialsOptions = {},
 ): void {
   const { version } = createRequire(import.meta.url)('vitest/package.json');
   checkLibraryVersion('vitest', version, '3.2');
@@ -36,8 +40,9 @@ export function trials(
   describe(checked.name, () => {
     for (const seed of wanted) {
       it(`seed ${seed}`, { timeout: timeoutMs }, async (context) => {
-        const outcome = await anyTrial(checked, { seed, signal: context.signal });
+        const outcome = await anyTrial(checked, { seed, strict, signal: context.signal });
         if (outcome.result.verdict !== 'pass') throw await failure(outcome, context);
+        for (const line of suspicionLines(outcome.result)) await context.annotate(line, 'warning');
       });
     }
   });

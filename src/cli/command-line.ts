@@ -69,6 +69,12 @@ const reporterHelp = `output format, optionally to a file; can be repeated: ${re
 const outputDir = (): Option =>
   single('--output-dir <directory>', 'directory for results (default: reports)');
 
+const strict = (more = ''): Option =>
+  new Option(
+    '--strict',
+    `fail on suspicions too: violated diagnostics and missed deadlines${more}`,
+  );
+
 const onApacheKafka = (): Option =>
   single(
     '--kafka <folder>',
@@ -109,6 +115,7 @@ function addTrials(ordeal: Command, done: Done): void {
       ),
     )
     .addOption(single('--bail <count>', 'stop after <count> failures'))
+    .addOption(strict())
     .option('--verify', 'check determinism: run each seed again in another process and compare')
     .option(
       '--coverage',
@@ -175,6 +182,7 @@ function addReplay(ordeal: Command, done: Done): void {
     )
     .addOption(single('--until <seconds>', 'virtual time for --inspect and --step'))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
+    .addOption(strict(' (default with --bug)'))
     .addOption(onApacheKafka().conflicts(['verify', 'bug', 'debug']))
     .addOption(outputDir())
     .action(async (name: string, flags: ReplayFlags) => {
@@ -191,6 +199,7 @@ function addShrink(ordeal: Command, done: Done): void {
     .addOption(single('--seed <seed>', 'failing seed'))
     .addOption(single('--plan <file>', "start from this plan file instead of the seed's plan"))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
+    .addOption(strict(' (default with --bug)'))
     .addOption(
       single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
     )
@@ -240,6 +249,7 @@ function addExplain(ordeal: Command, done: Done): void {
     .argument('<result>', 'result directory of a failed trial, or a scenario with --seed')
     .addOption(single('--seed <seed>', 'failing seed, when <result> is a scenario'))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
+    .addOption(strict(' (default with --bug)'))
     .addOption(
       single('--budget <time>', 'stop and print the findings after this time').default('60s'),
     )
@@ -315,6 +325,7 @@ function addSearches(ordeal: Command, done: Done): void {
       'scenario files or built-in scenario names (default: those in scenarios/, or else swarm)',
     )
     .option('--built-in', "search swarm instead of the project's own scenarios")
+    .addOption(strict(' (default for swarm)'))
     .addOption(
       single(
         '--budget <amount>',

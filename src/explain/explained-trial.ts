@@ -88,7 +88,9 @@ export async function runLocated(
   // A callback that keeps state, or a service that sends its stacks, can make it another run.
   if (factsOf(second) !== factsOf(result)) return outcome;
   const stories = second.violations.filter(isOfService);
+  const known = foundIn(result).map(({ property }) => property);
   const located = explained(result, {
+    suspicions: foundIn(second).filter(({ property }) => !known.includes(property)),
     accounts: result.violations.map((one) => (isOfService(one) ? stories.shift() : undefined)),
     warnings: second.warnings?.filter(({ detail }) => detail === differingResponse) ?? [],
   });
@@ -100,6 +102,11 @@ export async function runLocated(
     ...(more && { replayDigest: second.digest }),
   };
 }
+
+const foundIn = ({ violations, suspicions = [] }: TrialResult): ViolationReport[] => [
+  ...violations,
+  ...suspicions,
+];
 
 const factsOf = ({ violations }: TrialResult): string =>
   JSON.stringify(

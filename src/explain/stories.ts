@@ -12,12 +12,14 @@ export interface Explanation {
   /** By the index of the violation. */
   readonly accounts?: readonly (Account | undefined)[];
   readonly warnings?: readonly Warning[];
+  /** What only the further checks of a replay have found. */
+  readonly suspicions?: readonly ViolationReport[];
 }
 
 /** The only way from an explanation into a result. It cannot add or remove a violation. */
 export function explained(
   result: TrialResult,
-  { accounts = [], warnings = [] }: Explanation,
+  { accounts = [], warnings = [], suspicions = [] }: Explanation,
 ): TrialResult {
   const violations = result.violations.map((one, index) => {
     const { about, at, evidence } = accounts[index] ?? one;
@@ -26,6 +28,7 @@ export function explained(
   return {
     ...result,
     violations,
+    ...(suspicions.length > 0 && { suspicions: [...(result.suspicions ?? []), ...suspicions] }),
     ...(warnings.length > 0 && { warnings: [...(result.warnings ?? []), ...warnings] }),
   };
 }

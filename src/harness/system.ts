@@ -58,6 +58,15 @@ export interface TrialContext<
   /** Both throw to end the trial early. The system must not catch that. */
   runUntil(time: Micros): Promise<void>;
   runWhile(condition: () => boolean, limit: Micros): Promise<void>;
+  /**
+   * Call it when a deadline of `withinUs` has passed. Runs on for ten times as long, and returns
+   * whether `isStuck` ended. If a missed deadline decides the trial anyway, it returns false at once.
+   */
+  recovers(
+    property: { readonly name: string },
+    withinUs: Micros,
+    isStuck: () => boolean,
+  ): Promise<boolean>;
   /** Runs until the system is healthy, and reports it if that takes too long after `since`. */
   awaitHealth(since: string, onStep?: () => void): Promise<void>;
 }
@@ -69,6 +78,10 @@ export interface Running {
   readonly faults: FaultRules;
   /** If absent, every property is guaranteed. */
   readonly promises?: Promises;
+  /** If false, diagnostics and missed deadlines are suspicions. Absent if the system has none. */
+  readonly isStrict?: boolean;
+  /** The trial runs on after a missed deadline, or has done so. Its load can rest meanwhile. */
+  onOverdue?(isRunningOn: boolean): void;
   /** Subscribes whatever must see an event after the checks. */
   listen?(): void;
   onPhase?(phase: PhaseName): void;

@@ -1,11 +1,12 @@
 /** Allowed and excused anomalies as text, from a note in a verdict to full tables. */
+import { groupBy } from '../base/collections.ts';
 import type { Anomalies } from '../harness/check/ledger.ts';
 import * as services from '../kafka-services/checks/properties.ts';
 import * as delivery from '../kafka-suite/checks/delivery/properties.ts';
 import { excuses } from '../trial/checks/excuses.ts';
 import type { TrialResult } from '../trial/run/result.ts';
 import type { AnomalySum, Checked } from './checked.ts';
-import { counted, grouped, table } from './format.ts';
+import { counted, firstFew, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
 import { propertyLabel } from './text/words.ts';
 
@@ -53,8 +54,9 @@ const ofServices: ReadonlySet<string> = new Set(
 );
 
 /**
- * One line that counts the other anomalies; empty if there are none. `where` says where they are
- * listed. If every trial runs services, it counts only the anomalies of those.
+ * One line that counts the other anomalies, with their main reasons; empty if there are none.
+ * `where` says where they are listed.
+ * If every trial runs services, it counts only the anomalies of those.
  */
 export function anomalyLine(
   { anomalies }: Checked,
@@ -66,10 +68,16 @@ export function anomalyLine(
     (one) => !isAllowedLoss(one) && (!isOfServices || ofServices.has(one.property)),
   );
   const counts = (['allowed', 'excused'] as const).flatMap((kind) => {
-    const count = sumOf(shown.filter((one) => one.kind === kind));
-    return count === 0 ? [] : `${grouped(count)} ${kind}`;
+    const own = shown.filter((one) => one.kind === kind);
+    const rules = [...groupBy(own, ({ rule }) => rule)]
+      .map(([rule, all]) => ({ rule, count: sumOf(all) }))
+      .sort((a, b) => b.count - a.count)
+      .map(({ rule, count }, _, all) => (all.length === 1 ? rule : `${rule} ${grouped(count)}`));
+    return own.length === 0
+      ? []
+      : printable(`${grouped(sumOf(own))} ${kind} (${firstFew(rules, 2)})`);
   });
-  return counts.length === 0 ? '' : `anomalies: ${counts.join(', ')} (${where})\n`;
+  return counts.length === 0 ? '' : `anomalies: ${counts.join(', ')}; ${where}\n`;
 }
 
 const reasons: ReadonlyMap<string, string> = new Map(excuses.map((one) => [one.name, one.reason]));

@@ -2,6 +2,7 @@
 
 import type { RunRecord } from '../trial/run/result.ts';
 import { lossNote } from './anomalies.ts';
+import { hasSuspicions, suspicionLines } from './checked-note.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
 import { withoutSecrets } from './printable.ts';
 import { type Reproduce, runKey, type SweepEnd } from './reporter.ts';
@@ -17,7 +18,7 @@ export interface TestCase {
   /** Why it did not pass, the most important first. */
   readonly findings: readonly Finding[];
   readonly reproduce: string | null;
-  /** The allowed losses of a trial. */
+  /** The allowed losses and the suspicions of a trial. */
   readonly note?: string | null;
 }
 
@@ -36,13 +37,18 @@ export function casesOf(end: SweepEnd, reproduce: Reproduce): TestCase[] {
     if (difference !== undefined) findings.push(plain(`not deterministic: ${difference}`));
     const own = isMuted(record) ? 'muted' : statuses[record.verdict];
     const status = difference === undefined ? own : 'failed';
+    const notes = [
+      record.expected === null && lossNote([record]),
+      ...suspicionLines(record).map(withoutSecrets),
+    ];
+    if (hasSuspicions(record)) notes.push(`reproduce: ${reproduce(record)}`);
     return {
       suite: record.scenario,
       name: `seed ${record.seed}`,
       wallMs: record.wallMs,
       status,
       findings,
-      note: record.expected === null ? lossNote([record]) : null,
+      note: notes.filter(Boolean).join('\n') || null,
       reproduce: status === 'passed' ? null : reproduce(record),
     };
   });

@@ -1,3 +1,4 @@
+import { hasSuspicions } from './checked-note.ts';
 import type { Reporter, Reproduce } from './reporter.ts';
 import { terminalReporter } from './terminal.ts';
 
@@ -16,7 +17,8 @@ export function dotReporter(reproduce: Reproduce): Reporter {
     ...terminal,
     record(record, like) {
       const { verdict } = record;
-      if (verdict === 'inconclusive') undecided += terminal.record(record, like);
+      if (verdict === 'inconclusive' || (verdict === 'pass' && hasSuspicions(record)))
+        undecided += terminal.record(record, like);
       return `${signs[verdict]}${++said % perLine === 0 ? '\n' : ''}`;
     },
     end: (end) => `\n${undecided}${terminal.end(end)}`,

@@ -64,3 +64,9 @@ export const memberName = (memberId: string): string =>
 export const isCommit = (commit: string): boolean => commit !== 'unknown';
 
 export const atCommit = (commit: string): string => (isCommit(commit) ? ` @ ${commit}` : '');
+
+/** `a, b and 3 more`. */
+export const firstFew = (all: readonly string[], most: number): string =>
+  all.length > most + 1
+    ? `${all.slice(0, most).join(', ')} and ${all.length - most} more`
+    : all.join(', ');

@@ -1,5 +1,6 @@
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
 import { isMarked } from '../services/story/steps.ts';
+import { hasSuspicions, suspicionLines } from './checked-note.ts';
 import { problemsOf } from './outcome.ts';
 import { printable } from './printable.ts';
 import type { Difference, Reporter, Reproduce } from './reporter.ts';
@@ -14,8 +15,15 @@ export function githubReporter(reproduce: Reproduce): Reporter {
   return {
     begin: () => '',
     record(record, like) {
-      if (record.verdict === 'pass' || like !== null) return '';
+      if (like !== null || (record.verdict === 'pass' && !hasSuspicions(record))) return '';
       const again = `reproduce: ${reproduce(record)}`;
+      if (record.verdict === 'pass')
+        return annotation(
+          titled('suspicion', record),
+          [...suspicionLines(record), again],
+          undefined,
+          'warning',
+        );
       const firsts = record.violations.filter(
         ({ property }, index, all) => all.findIndex((one) => one.property === property) === index,
       );
@@ -44,13 +52,18 @@ export function githubReporter(reproduce: Reproduce): Reporter {
 const titled = (title: string, { scenario, seed }: Pick<Difference, 'scenario' | 'seed'>): string =>
   `${title} (${scenario}, seed ${seed})`;
 
-function annotation(title: string, lines: readonly string[], site?: SourceSite): string {
+function annotation(
+  title: string,
+  lines: readonly string[],
+  site?: SourceSite,
+  level = 'error',
+): string {
   const name = encoded(printable(title), /[%,:]/g);
   const place = site
     ? `file=${encoded(printable(site.file), /[%,:]/g)},line=${Number(site.line)},`
     : '';
   const text = lines.flatMap((line) => line.split(/\r?\n/)).map(printable);
-  return `::error ${place}title=${name}::${encoded(text.join('\n'), /[%\r\n]/g)}\n`;
+  return `::${level} ${place}title=${name}::${encoded(text.join('\n'), /[%\r\n]/g)}\n`;
 }
 
 /** A command is one line, and its properties end at `,` and `:`; what may not be is `%XX`. */

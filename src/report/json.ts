@@ -1,5 +1,6 @@
-import type { RunRecord } from '../trial/run/result.ts';
+import type { RunRecord, ViolationReport } from '../trial/run/result.ts';
 import { checkedOf } from './checked.ts';
+import { hasSuspicions } from './checked-note.ts';
 import { outcomeOf, problemsOf } from './outcome.ts';
 import type { Reporter, Reproduce } from './reporter.ts';
 import { documentReporter } from './reporter.ts';
@@ -49,7 +50,7 @@ export function jsonReporter(reproduce: Reproduce): Reporter {
 
 /** What a reader may do about it, a person or a program: commands as they are typed. */
 function nextOf(record: RunRecord, reproduce: Reproduce): object {
-  if (record.verdict === 'pass') return {};
+  if (record.verdict === 'pass' && !hasSuspicions(record)) return {};
   const again = reproduce(record);
   const shrink =
     record.violations.length === 0 ? {} : { shrink: again.replace(/ replay /, ' shrink ') };
@@ -74,6 +75,8 @@ function runOf(record: RunRecord) {
     strikes,
     ...withTexts(record),
     expected,
+    strict: record.strict,
+    notChecked: record.notChecked,
     exercised: record.exercised,
     anomalies: record.anomalies,
     failedChecks: record.failedChecks,
@@ -90,7 +93,7 @@ function runOf(record: RunRecord) {
 }
 
 /** Faults and violations as JSON stores them: the data, and the same as text. */
-export function withTexts({ faults, violations }: RunRecord) {
+export function withTexts({ faults, violations, suspicions }: RunRecord) {
   return {
     faults: faults.map((fault) => ({
       ...fault,
@@ -98,15 +101,18 @@ export function withTexts({ faults, violations }: RunRecord) {
       effect: faultEffectInWords(fault).replace(/^no effect: /, 'none: '),
       targetText: targetInWords(fault),
     })),
-    violations: violations.map((one) => ({
-      ...one,
-      message: violationInWords(one),
-      evidenceText: [
-        ...one.evidence.map(evidenceLine),
-        ...(one.brokeWith.length === 0
-          ? []
-          : [`with it broke: ${one.brokeWith.map(propertyLabel).join(', ')}`]),
-      ],
-    })),
+    violations: violations.map(withText),
+    ...(suspicions && { suspicions: suspicions.map(withText) }),
   };
 }
+
+const withText = (one: ViolationReport): object => ({
+  ...one,
+  message: violationInWords(one),
+  evidenceText: [
+    ...one.evidence.map(evidenceLine),
+    ...(one.brokeWith.length === 0
+      ? []
+      : [`with it broke: ${one.brokeWith.map(propertyLabel).join(', ')}`]),
+  ],
+});

@@ -3,7 +3,7 @@
  * never shows a pass for a command that failed, or a failure for one that passed.
  */
 import type { RunRecord } from '../trial/run/result.ts';
-import { runKey, type SweepEnd, type SweepProblem } from './reporter.ts';
+import { type Replayed, runKey, type SweepEnd, type SweepProblem } from './reporter.ts';
 
 export type SweepOutcome =
   | 'pass'
@@ -36,14 +36,23 @@ export function problemsOf(end: SweepEnd): SweepProblem[] {
     problems.push({ kind: 'incomplete', message: '--bail stopped the sweep before its end' });
   if (records.length + replayed.length + problems.length === 0)
     problems.push({ kind: 'incomplete', message: 'no trial ran' });
-  for (const { outcome, muted, id, reproduce } of replayed) {
-    if (outcome === 'still fails' && muted === null)
-      problems.push({ kind: 'known failure', message: `${id} still fails: ${reproduce}` });
+  for (const one of replayed) {
+    const { outcome, muted, id, reproduce, isSuspicion } = one;
+    if (outcome === 'still fails' && muted === null && !isSuspicion)
+      problems.push({
+        kind: 'known failure',
+        message: `${id} still fails${editNote(one)}: ${reproduce}`,
+      });
   }
   for (const kind of idle)
     problems.push({ kind: 'idle fault', message: `no ${kind} fault took effect in any trial` });
   return problems;
 }
+
+export const editNote = ({ isEdited, id }: Replayed): string =>
+  isEdited
+    ? ` (with its stored faults: the scenario's have been edited since. If they no longer apply, delete store/${id} in the results)`
+    : '';
 
 /** Of what `problemsOf` returned, the problems that do not follow from other fields. */
 export const givenProblems = (problems: readonly SweepProblem[]): SweepProblem[] =>

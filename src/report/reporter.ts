@@ -91,6 +91,10 @@ export interface Replayed {
   readonly outcome: 'still fails' | 'fixed' | 'no longer reached';
   readonly muted: string | null;
   readonly reproduce: string;
+  /** The scenario's `faults` have changed since, so its seeds may no longer generate this plan. */
+  readonly isEdited?: true;
+  /** It fails only a strict trial, and this sweep is not strict. */
+  readonly isSuspicion?: true;
 }
 
 export interface SweepEnd {

@@ -87,6 +87,15 @@ const run = z.looseObject({
       'empty for passing runs after the first 100,000 entries of a sweep, unless --keep all is set',
     ),
   violations: z.array(violation),
+  suspicions: z
+    .array(violation)
+    .optional()
+    .describe('violated diagnostics and missed deadlines; they fail only a strict run'),
+  strict: z.literal(true).optional().describe('set if the run may pass without --strict'),
+  notChecked: z
+    .array(z.string())
+    .optional()
+    .describe('the guarantees of its workload and services that it never exercised'),
   expected: z.string().nullable().describe('the property that the scenario expects to be violated'),
   exercised: z
     .record(z.string(), exercised)
@@ -192,6 +201,8 @@ const replayed = z.looseObject({
   property: z.string(),
   outcome: z.enum(['still fails', 'fixed', 'no longer reached']),
   muted: z.string().nullable(),
+  isEdited: z.literal(true).optional().describe("set if the scenario's faults have changed since"),
+  isSuspicion: z.literal(true).optional().describe('set if it fails only with --strict'),
   reproduce: z.string(),
 });
 

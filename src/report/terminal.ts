@@ -1,11 +1,19 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
 
+import { groupBy } from '../base/collections.ts';
 import { microsToMs } from '../base/time.ts';
-import { witnessOf } from '../trial/checks/witness.ts';
+import { propertyOf } from '../trial/checks/registry.ts';
 import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { anomalyLine, lossNote } from './anomalies.ts';
 import { checkedOf } from './checked.ts';
-import { checkedNote, lacksExpect } from './checked-note.ts';
+import {
+  checkedNote,
+  failedDiagnostics,
+  hasSuspicions,
+  lacksExpect,
+  notCheckedLines,
+  toleratedNote,
+} from './checked-note.ts';
 import { coverageTables } from './coverage.ts';
 import { effectLines } from './effects.ts';
 import { fixFor, linkTo } from './fix-guide.ts';
@@ -19,7 +27,7 @@ import {
   isCommit,
   table,
 } from './format.ts';
-import { mutedIn, problemsOf } from './outcome.ts';
+import { editNote, mutedIn, problemsOf } from './outcome.ts';
 import { skewTable } from './partition-load.ts';
 import { printable } from './printable.ts';
 import {
@@ -71,7 +79,8 @@ export function terminalReporter(options: TerminalOptions): Reporter {
     replayed: (known) =>
       `replayed known failures:\n${known.map((one) => `  ${replayedLine(one)}\n`).join('')}`,
     record(record, like) {
-      if (record.verdict === 'pass') return options.verbose ? `${passLine(record)}\n` : '';
+      if (record.verdict === 'pass' && !hasSuspicions(record))
+        return options.verbose ? `${passLine(record)}\n` : '';
       const again = options.reproduce(record);
       if (like === null || options.verbose) return describeFailure(record, again);
       return (
@@ -90,7 +99,7 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       const warnings =
         warningLines(end.records) + standInLines(end.records) + regressionLines(end.records);
       const services = `${serviceTable(end.records)}${effectLines(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
-      return `\n${summary}${skew}${services}${coverage}${failures}${anomalies}${closing(end, planned)}`;
+      return `\n${summary}${skew}${services}${coverage}${failures}${anomalies}${notCheckedLines(end.records)}${closing(end, planned)}`;
     },
   };
 }
@@ -100,8 +109,17 @@ export function terminalReporter(options: TerminalOptions): Reporter {
  * reproduce it.
  */
 export function describeFailure(record: TrialResult, reproduce: string): string {
-  const properties = [...new Set(record.violations.map((violation) => violation.property))];
-  const heads = properties.map((property) => describeProperty(record, property));
+  const heads = [record.violations, record.suspicions ?? []].flatMap((all) =>
+    [...groupBy(all, ({ property }) => property).values()].map((same) =>
+      describeProperty(record, same),
+    ),
+  );
+  for (const line of failedDiagnostics(record))
+    heads.push(`! suspicion  ${record.scenario}  seed ${record.seed}\n  ${printable(line)}\n`);
+  if (record.verdict === 'pass' && hasSuspicions(record))
+    heads.push(
+      "  A suspicion is about Ordeal's own cluster, and fails a trial only with --strict.\n",
+    );
   if (record.reason !== null) {
     heads.push(
       `${mark(record)} ${record.scenario}  seed ${record.seed}\n  ${printable(record.reason)}\n`,
@@ -123,18 +141,22 @@ function witnessLine({ verdict, violations, expected }: TrialResult): string {
   const unexpected = violations.filter(
     ({ property }) => verdict === 'fail' && property !== expected,
   );
-  const witnesses = unexpected.flatMap(({ property, brokeWith }) =>
-    [property, ...brokeWith].map(witnessOf),
+  const tiers = unexpected.flatMap(({ property, brokeWith }) =>
+    [property, ...brokeWith].map((name) => propertyOf(name)?.tier),
   );
-  if (witnesses.includes('clients')) return '  seen by: clients\n';
-  return witnesses.includes('internal')
-    ? '  seen by: an internal check only; no check of what clients see has failed\n'
+  if (tiers.includes('guarantee')) return '  seen by: clients\n';
+  return tiers.length > 0 && tiers.every((tier) => tier === 'diagnostic')
+    ? '  seen by: a diagnostic check only; no guarantee was violated\n'
     : '';
 }
 
-function describeProperty(record: TrialResult, property: ViolationReport['property']): string {
-  const [first, ...more] = record.violations.filter((violation) => violation.property === property);
+function describeProperty(
+  record: TrialResult,
+  [first, ...more]: readonly ViolationReport[],
+): string {
   const violation = first!;
+  const { property } = violation;
+  const isSuspicion = record.suspicions?.includes(violation) === true;
   const steps = stepsOf(violation);
   const lines = steps.length > 0 ? storyLines(steps) : timelineOf(record, violation).map(printable);
   const timeline = lines.map((line) => (line === '' ? '\n' : `    ${line}\n`));
@@ -148,8 +170,9 @@ function describeProperty(record: TrialResult, property: ViolationReport['proper
   const isAllowed = record.verdict === 'pass';
   const prefix = property === record.expected ? 'expected' : isAllowed ? 'allowed' : null;
   const title = prefix === null ? label : `${prefix} violation: ${label}`;
+  const head = isSuspicion ? `! suspicion: ${label}` : `${mark(record)} ${title}`;
   return (
-    `${mark(record)} ${title}  ${record.scenario}  seed ${record.seed}  ` +
+    `${head}  ${record.scenario}  seed ${record.seed}  ` +
     `(${atSecond(violation.at)})\n  ${propertyInWords(violation)}:\n` +
     `  ${printable(violationInWords(violation))}\n${timeline.join('')}${others}${fix}`
   );
@@ -196,10 +219,11 @@ function passLine(record: RunRecord): string {
   return `✓ ${record.scenario}  seed ${record.seed}  ${record.realTime ? 'real time' : record.digest}  ${duration(record.wallMs)}${broke}`;
 }
 
-function replayedLine({ outcome, muted, id, scenario, reproduce }: Replayed): string {
+function replayedLine(replayed: Replayed): string {
+  const { outcome, muted, id, scenario, reproduce, isSuspicion } = replayed;
   const mute = muted === null ? '' : ` (muted: ${muted})`;
   const again = outcome === 'still fails' && muted === null ? `: ${reproduce}` : '';
-  return `${outcome}  ${id}  ${scenario}${mute}${again}`;
+  return `${outcome}  ${id}  ${scenario}${isSuspicion ? ' (only with --strict)' : ''}${editNote(replayed)}${mute}${again}`;
 }
 
 /** A line for each distinct failure, with the command that replays the smallest plan below it. */
@@ -290,7 +314,7 @@ function verdictOf(runs: readonly RunRecord[]): string {
 function passNote(runs: readonly RunRecord[]): string | null {
   const { expected } = runs[0]!;
   if (expected !== null) return `expected violation: ${propertyLabel(expected)}`;
-  const notes = [lossNote(runs), checkedNote(runs)];
+  const notes = [lossNote(runs), toleratedNote(runs), checkedNote(runs)];
   return notes.filter((note) => note !== null).join('; ') || null;
 }
 
@@ -318,7 +342,9 @@ function closing(end: SweepEnd, planned: number | null): string {
   const problems = problemsOf({ ...end, replayed }).map(problemLine);
   const muted = end.records.filter(mutedIn(end)).length;
   const note = passed > 0 && passes.every(lacksExpect) ? ` (${checkedNote(passes)})` : '';
-  const counts = `${passed} passed${note}, ${end.records.length - passed} did not${muted === 0 ? '' : ` (${muted} muted)`}`;
+  const suspected = passes.filter(hasSuspicions).length;
+  const suspicions = suspected === 0 ? '' : ` (${suspected} with suspicions)`;
+  const counts = `${passed} passed${note}${suspicions}, ${end.records.length - passed} did not${muted === 0 ? '' : ` (${muted} muted)`}`;
   return (
     `${differing.join('')}${problems.join('')}${verified}${cut}${counts}, in ${duration(end.wallMs)}; ` +
     `results in ${end.outputDirectory}\n`

@@ -34,6 +34,8 @@ export interface TrialInput {
   readonly seed?: string | number;
   /** A saved or edited plan to use instead of generating one from the seed. */
   readonly plan?: Plan | BasePlan;
+  /** Whether a suspicion fails the trial. `ORDEAL_STRICT=1` makes every trial strict. */
+  readonly strict?: boolean | undefined;
   /** Aborts the trial, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
@@ -53,7 +55,7 @@ export function trial(given: AnyScenarioInput, input?: TrialInput): Promise<AnyO
 
 export async function anyTrial(
   given: AnyScenarioInput,
-  { seed, plan, signal }: TrialInput = {},
+  { seed, plan, signal, strict = false }: TrialInput = {},
 ): Promise<AnyOutcome> {
   signal?.throwIfAborted();
   let end = (): void => {};
@@ -63,7 +65,7 @@ export async function anyTrial(
   const abort = (): void => end();
   signal?.addEventListener('abort', abort);
   try {
-    const options = { plan: checkedPlan(plan), watch };
+    const options = { plan: checkedPlan(plan), watch, strict };
     const scenario = anyScenario(given);
     const { outcome } = await timedTrial(scenario, seedOf(scenario, seed, plan), options, true);
     // An abort during the replay of a failure ends only that replay.
@@ -77,7 +79,7 @@ export async function anyTrial(
   }
 }
 
-export interface HuntOptions {
+export interface HuntOptions extends Pick<TrialInput, 'strict'> {
   /** Maximum number of trials. */
   readonly trials: number;
   readonly seed?: number;
@@ -94,9 +96,9 @@ export function hunt(
 ): Promise<TrialOutcome | null>;
 export async function hunt(
   given: AnyScenarioInput,
-  { trials, seed = 1 }: HuntOptions,
+  { trials, seed = 1, strict = 'swarm' in given && given.swarm }: HuntOptions,
 ): Promise<AnyOutcome | null> {
-  const { runner, name, interrupted } = inProcess(given);
+  const { runner, name, interrupted } = inProcess(given, strict);
   const failed: Found[] = [];
   let hasPassed = false;
   let reason: string | null = null;
@@ -113,7 +115,8 @@ export async function hunt(
       failed.push(...round.filter(({ failure }) => failure !== null));
       hasPassed ||= round.some(({ record }) => record.verdict === 'pass');
       reason ??= round.find(({ record }) => record.reason !== null)?.record.reason ?? null;
-      const { record } = round.find((one) => one.record.failedChecks !== undefined) ?? {};
+      const { record } =
+        round.find((one) => one.record.verdict !== 'pass' && one.record.failedChecks) ?? {};
       if (failed.length === 0 && record) throw new Error(`seed ${record.seed}: ${record.reason}`);
       return failed.length > 0;
     },
@@ -127,17 +130,20 @@ export async function hunt(
   // A search stops a trial at its first violation.
   return first === undefined
     ? null
-    : anyTrial(given, { seed: first.record.seed, plan: first.plan });
+    : anyTrial(given, { seed: first.record.seed, plan: first.plan, strict });
 }
 
-export interface RunOptions {
+export interface RunOptions extends Pick<TrialInput, 'strict'> {
   /** A count (seeds 1 to n) or a list of seeds. */
   readonly seeds: number | readonly (number | string)[];
 }
 
 /** Runs one trial for each seed, and returns their results in that order. */
-export async function run(given: AnyScenarioInput, { seeds }: RunOptions): Promise<TrialResult[]> {
-  const { runner, name, interrupted } = inProcess(given);
+export async function run(
+  given: AnyScenarioInput,
+  { seeds, strict }: RunOptions,
+): Promise<TrialResult[]> {
+  const { runner, name, interrupted } = inProcess(given, strict);
   const all = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : seeds;
   if (all.length === 0) throw new InvalidInputError('seeds: give at least one seed');
   const results: TrialResult[] = [];
@@ -151,7 +157,7 @@ export async function run(given: AnyScenarioInput, { seeds }: RunOptions): Promi
   return results;
 }
 
-export interface ShrinkOptions extends Pick<TrialInput, 'seed' | 'plan'> {
+export interface ShrinkOptions extends Pick<TrialInput, 'seed' | 'plan' | 'strict'> {
   /** Maximum number of smaller plans to try. Default: 1,000. */
   readonly runs?: number;
 }
@@ -162,13 +168,13 @@ export interface ShrinkOptions extends Pick<TrialInput, 'seed' | 'plan'> {
  */
 export async function shrink(
   given: AnyScenarioInput,
-  { plan, seed: asked, runs = 1_000 }: ShrinkOptions = {},
+  { plan, seed: asked, runs = 1_000, strict }: ShrinkOptions = {},
 ): Promise<AnyOutcome | null> {
-  const { runner, name, interrupted } = inProcess(given);
+  const { runner, name, interrupted } = inProcess(given, strict);
   const seed = seedOf(anyScenario(given), asked, plan);
   const subject = { scenario: name, seed, plan: checkedPlan(plan), bug: null };
   const shrunk = await shrinkFailure(runner, subject, { runs, wallMs: Infinity, interrupted });
-  return shrunk === null ? null : anyTrial(given, { seed, plan: shrunk.plan });
+  return shrunk === null ? null : anyTrial(given, { seed, plan: shrunk.plan, strict });
 }
 
 export interface ExplainOptions extends ShrinkOptions {
@@ -199,7 +205,7 @@ export function explain(
   const { result, plan } = given;
   return describeFailure(
     result,
-    `trial(scenario, { seed: '${result.seed}', plan }), plan: ${JSON.stringify(plan)}`,
+    `trial(scenario, { seed: '${result.seed}', plan${result.strict ? ', strict: true' : ''} }), plan: ${JSON.stringify(plan)}`,
   );
 }
 
@@ -210,7 +216,7 @@ async function explainScenario(
   if (isRealTime(anyScenario(given))) throw new InvalidInputError(needsExactReplays);
   const outcome = await shrink(given, options);
   if (outcome === null) return null;
-  const { runner, name } = inProcess(given);
+  const { runner, name } = inProcess(given, options.strict);
   const { plan, result } = outcome;
   const { property, evidence } = failureOf(result, anyScenario(given).mayBreak)!;
   const times = [outcome.chaosUs, ...evidence.flatMap((one) => timeOf(one) ?? [])];
@@ -232,7 +238,10 @@ async function explainScenario(
 }
 
 /** Runs every request in this process, one at a time, on the given scenario. */
-function inProcess(given: AnyScenarioInput): {
+function inProcess(
+  given: AnyScenarioInput,
+  strict?: boolean,
+): {
   runner: TrialRunner;
   name: string;
   interrupted: AbortSignal;
@@ -240,7 +249,7 @@ function inProcess(given: AnyScenarioInput): {
   const scenario = anyScenario(given);
   let previous: Promise<unknown> = Promise.resolve();
   const run: TrialRunner['run'] = (request) => {
-    const response = previous.then(() => runRequest({ ...request, scenario }));
+    const response = previous.then(() => runRequest({ ...request, scenario, strict }));
     previous = response.catch(() => {});
     return response.catch((error: unknown) => {
       throw error instanceof UsageError ? new InvalidInputError(error.message) : error;

@@ -101,7 +101,8 @@ export function runAnyTrial(
     throw new UsageError(
       `--verify: ${given.name} has a command, so it does not replay exactly: remove the option`,
     );
-  const own = { servers: realServers, ...options } as KafkaOptions;
+  const strict = options.strict === true || process.env.ORDEAL_STRICT === '1';
+  const own = { servers: realServers, ...options, strict } as KafkaOptions;
   const all = isRealTime(given, options) ? withRealProcesses(own) : own;
   if (isKafka(given)) return (locates ? runLocated : runTrial)(given, seed, all);
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;

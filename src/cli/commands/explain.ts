@@ -30,7 +30,7 @@ import { pageName, storyFrom, writeFailurePage } from '../../sweep/results/pages
 import { summaryWith } from '../../sweep/results/pages/summary.ts';
 import { loadPlan, planText } from '../../sweep/results/plan-file.ts';
 import { failureNotRepeated } from '../../sweep/results/recorded-run.ts';
-import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { keptTrial } from '../../sweep/results/result-folder.ts';
 import { parseCount, seedsOf } from '../../sweep/seeds.ts';
 import type { TrialRunner } from '../../sweep/trial/request.ts';
@@ -41,6 +41,7 @@ import { Workers } from '../../sweep/workers/workers.ts';
 import type { ViolationReport } from '../../trial/run/result.ts';
 
 export interface ExplainFlags {
+  readonly strict?: boolean;
   readonly seed?: string;
   readonly bug?: string;
   readonly futures: string;
@@ -66,7 +67,8 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
   const futures = flags.futures === '0' ? 0 : parseCount(flags.futures, '--futures');
   const budgetMs = budgetOf(flags.budget);
   const about = subjectOf(asked, flags);
-  const workers = new Workers(workersOf(flags.workers));
+  const strict = flags.strict ?? keptTrial(asked)?.strict ?? false;
+  const workers = new Workers(workersOf(flags.workers), { strict });
   return withWorkers([workers], async (interrupted) => {
     const progress = new ExplainProgress(budgetMs);
     const timed = new TimedWorkers(
@@ -157,7 +159,10 @@ async function smallestPlan(
   progress.step('shrinking the plan');
   const untilMs = budgetMs * shrinkShare;
   const reduced = await shrinkWithin(runner, subject, untilMs, interrupted, (record) => {
-    session.known = describeFailure(record, reproduceCommand(asked, seed, plan, null, bug));
+    session.known = describeFailure(
+      record,
+      strictIf(record.strict && bug === null, reproduceCommand(asked, seed, plan, null, bug)),
+    );
   });
   if (reduced?.isSmallest === true) writeAside(folder, { [smallestName]: planText(reduced.plan) });
   return reduced;
@@ -210,7 +215,10 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   progress.clear();
   const needs = explanationInWords(explanation, record.faults).map((line) => `  ${line}\n`);
   process.stdout.write(`What the failure depends on\n${needs.join('')}\n`);
-  const reproduce = reproduceCommand(described.asked, seed, planFile, null, bug);
+  const reproduce = strictIf(
+    record.strict && bug === null,
+    reproduceCommand(described.asked, seed, planFile, null, bug),
+  );
   writeAside(folder, {
     'explanation.json': `${JSON.stringify({ version: resultVersion, ...explanation }, null, 2)}\n`,
   });

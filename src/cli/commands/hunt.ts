@@ -6,6 +6,7 @@ import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
 import type { Hunt } from '../../harness/search/hunt/hunt.ts';
 import { mostHuntSeed } from '../../harness/search/hunt/hunt.ts';
 import { CheckedSum } from '../../report/checked.ts';
+import { hasSuspicions } from '../../report/checked-note.ts';
 import { coverageTables } from '../../report/coverage.ts';
 import { counted } from '../../report/format.ts';
 import { lcovFile } from '../../report/lcov.ts';
@@ -21,7 +22,7 @@ import { type Found, runSearch, usualSearch } from '../../sweep/hunt/search.ts';
 import { Stability } from '../../sweep/hunt/stability.ts';
 import { progressLine } from '../../sweep/progress.ts';
 import { filesOf, planName, runFolder } from '../../sweep/results/output.ts';
-import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
 import { type Alike, Failures } from '../../sweep/triage/failures.ts';
 import { isUnshrunk, type Settling, triageFailures } from '../../sweep/triage/settle.ts';
@@ -34,6 +35,7 @@ import { Workers } from '../../sweep/workers/workers.ts';
 import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 
 export interface HuntFlags {
+  readonly strict?: boolean;
   readonly budget: string;
   readonly builtIn?: boolean;
   readonly seed?: string;
@@ -59,6 +61,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     const asked = own.length > 0 ? own : usualSearch;
     const scenarios: DescribedScenario[] = [];
     for (const name of asked) scenarios.push(await describe(workers, name));
+    workers.isStrict = flags.strict ?? scenarios.some(({ swarm }) => swarm);
     const tally = flags.coverage === true ? tallyFor(scenarios) : null;
     const checked = new CheckedSum();
     const byName = new Map(scenarios.map((one) => [one.name, one]));
@@ -202,6 +205,7 @@ class Findings {
   readonly #reasons = new Map<string, string | null>();
   /** By scenario, a line about the first trial in which a check threw. */
   readonly #threw = new Map<string, string>();
+  readonly #suspected = new Set<string>();
   #nextTold = 1;
   #reached = 0;
 
@@ -225,7 +229,9 @@ class Findings {
     const { number } = found.candidate;
     const { reached } = hunt;
     const { scenario, verdict, reason } = found.record;
-    if (found.record.failedChecks !== undefined && !this.#threw.has(scenario))
+    if (verdict === 'pass' && hasSuspicions(found.record) && this.#isNewSuspicion(found.record))
+      process.stdout.write(this.#keep(found));
+    if (verdict !== 'pass' && found.record.failedChecks !== undefined && !this.#threw.has(scenario))
       this.#threw.set(scenario, `? ${scenario} seed ${found.record.seed}: ${reason}\n`);
     if (verdict === 'pass') this.#passed.add(scenario);
     else if (!this.#reasons.has(scenario)) this.#reasons.set(scenario, reason);
@@ -257,6 +263,11 @@ class Findings {
     );
   }
 
+  #isNewSuspicion({ scenario, suspicions }: Found['record']): boolean {
+    const { size } = this.#suspected;
+    return this.#suspected.add(`${scenario} ${suspicions?.[0]?.property}`).size > size;
+  }
+
   #keep({ candidate, record, plan }: Found): string {
     const name = `hunt-${candidate.number}`;
     const folder = runFolder(this.#outputDir ?? 'reports', record.scenario, name);
@@ -264,7 +275,10 @@ class Findings {
     const problem = writeAside(folder, filesOf({ file, record, plan, stoppedEarly: true }));
     if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
     const kept = problem === null ? join(folder, planName) : null;
-    const again = reproduceCommand(file, record.seed, kept, this.#outputDir ?? null);
+    const again = strictIf(
+      record.strict,
+      reproduceCommand(file, record.seed, kept, this.#outputDir ?? null),
+    );
     return `trial ${candidate.number}${describeFailure(record, again)}${cutShort}`;
   }
 }

@@ -1,4 +1,5 @@
 /** `ordeal report --merge`: the blobs of several machines, told as one sweep. */
+
 import { join } from 'node:path';
 import type { Blob } from '../../report/blob.ts';
 import { merged } from '../../report/merge.ts';
@@ -10,12 +11,13 @@ import { checkCompleteness } from '../../sweep/merge/completeness.ts';
 import { readBlobs } from '../../sweep/merge/read-blobs.ts';
 import { assetsFor } from '../../sweep/results/pages/failure-pages.ts';
 import { chosenReporters, Reports } from '../../sweep/results/reports.ts';
-import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { idleKinds } from '../../sweep/run/idle.ts';
 import { lastFailedFile } from '../../sweep/run/last-failed.ts';
 import { Problems } from '../../sweep/run/problems.ts';
 import { inOrder } from '../../sweep/run/totals.ts';
 import { readStore, storeFolder } from '../../sweep/triage/store.ts';
+import { needsStrict } from '../../trial/checks/registry.ts';
 
 export interface MergeFlags {
   readonly merge?: string;
@@ -73,5 +75,11 @@ function keptHere(
   const known = readStore(folder, troubles.warn).find((one) => one.id === id);
   if (known === undefined) return failure;
   const { file, seed, plan } = known.smallest;
-  return { ...failure, reproduce: reproduceCommand(file, seed, join(folder, id, plan), null) };
+  return {
+    ...failure,
+    reproduce: strictIf(
+      needsStrict(failure.property),
+      reproduceCommand(file, seed, join(folder, id, plan), null),
+    ),
+  };
 }

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import type { TraceRecord } from '../../harness/trace/record.ts';
 import { anomalyLine, verdictInWords } from '../../report/anomalies.ts';
 import { checkedOf } from '../../report/checked.ts';
+import { hasSuspicions, notCheckedLines } from '../../report/checked-note.ts';
 import { atSecond } from '../../report/format.ts';
 import { identityOf, serviceTable, stepsOf, warningLines } from '../../report/services.ts';
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
@@ -28,7 +29,7 @@ import {
   runOfPlan,
   saveComparison,
 } from '../../sweep/results/recorded-run.ts';
-import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
 import { inconclusiveResponse } from '../../sweep/trial/inconclusive.ts';
@@ -45,6 +46,7 @@ import { traceTimeOf } from '../trace-time.ts';
 import { walkTrace } from '../walk-trace.ts';
 
 export interface ReplayFlags {
+  readonly strict?: boolean;
   readonly seed: string;
   readonly plan?: string;
   readonly trace?: string;
@@ -64,7 +66,11 @@ export async function replay(name: string, flags: ReplayFlags): Promise<number> 
   scenarioFile(name);
   if (flags.kafka !== undefined) await checkApacheKafka(flags.kafka);
   const ofPlan = flags.plan === undefined ? null : runOfPlan(flags.plan);
-  const pools = [new Workers(1), new Workers(1, { atOnce: flags.verify ? 1 : 0 })] as const;
+  const { strict = false } = flags;
+  const pools = [
+    new Workers(1, { strict }),
+    new Workers(1, { strict, atOnce: flags.verify ? 1 : 0 }),
+  ] as const;
   return withWorkers(pools, async (interrupted) =>
     replayIn(pools, await describe(pools[0], name, true), seed, flags, ofPlan, interrupted),
   );
@@ -103,7 +109,10 @@ async function replayIn(
   const isKept = record.digest !== '' && unsaved === null;
   const again = flags.plan ?? (isKept ? join(folder, planName) : null);
   const outputDir = flags.outputDir ?? null;
-  const reproduce = reproduceCommand(described.asked, seed, again, outputDir, bug, kafka);
+  const reproduce = strictIf(
+    record.strict && bug === null,
+    reproduceCommand(described.asked, seed, again, outputDir, bug, kafka),
+  );
   if (flags.logs === true) printLogs(described, trace);
   process.stdout.write(`${told(record, reproduce)}results in ${folder}, trace in ${trace}\n`);
   if (recorded !== null && record.digest !== '') {
@@ -174,7 +183,7 @@ function told(record: RunRecord, reproduce: string): string {
   const faults = record.faults.map(
     (fault) => `${fault.at < 0 ? 'never' : atSecond(fault.at)}  ${faultInWords(fault)}\n`,
   );
-  const failed = record.violations.length > 0 || record.reason !== null;
+  const failed = record.violations.length > 0 || record.reason !== null || hasSuspicions(record);
   const failure = failed ? describeFailure(record, reproduce) : '';
   const { scenario, seed, digest } = record;
   const sum = digest === '' ? '' : `, ${identityOf(record)}`;
@@ -182,7 +191,9 @@ function told(record: RunRecord, reproduce: string): string {
   const isOfService = record.violations.some((one) => stepsOf(one).length > 0);
   const services = `${serviceTable([record])}${warningLines([record])}`;
   const records = [record];
-  const anomalies = anomalyLine(checkedOf({ records }), records, 'result.json lists them');
+  const anomalies =
+    anomalyLine(checkedOf({ records }), records, 'result.json lists them') +
+    notCheckedLines(records);
   return `${isOfService ? '' : faults.join('')}${failure}${services}${anomalies}${scenario} seed ${seed}: ${verdictInWords(record)}${sum}\n`;
 }
 

@@ -16,7 +16,7 @@ import {
   replayDiffered,
   writePages,
 } from '../../sweep/results/pages/sweep-pages.ts';
-import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { readSweepResults } from '../../sweep/results/result-file.ts';
 import { keptTrial, UnknownScenarioFile } from '../../sweep/results/result-folder.ts';
 import { parseCount } from '../../sweep/seeds.ts';
@@ -99,7 +99,7 @@ function reproducer(directory: string): Reproduce {
     const folder = runFolder(directory, scenario, seed);
     const file = scenarioOf(directory, record) ?? `${scenario}.ts`;
     const outputDir = directory === 'reports' ? null : directory;
-    return reproduceCommand(file, seed, join(folder, planName), outputDir);
+    return strictIf(record.strict, reproduceCommand(file, seed, join(folder, planName), outputDir));
   };
 }
 

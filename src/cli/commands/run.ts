@@ -74,8 +74,9 @@ async function runOnce(
 
   const lock = claimFolder(directory);
   const atOnce = wanted.length * (settings.seeds?.length ?? settings.workers);
-  const workers = new Workers(settings.workers, { atOnce });
-  const verifiers = settings.verifies ? new Workers(settings.workers, { atOnce }) : null;
+  const pool = { atOnce, strict: settings.strict };
+  const workers = new Workers(settings.workers, pool);
+  const verifiers = settings.verifies ? new Workers(settings.workers, pool) : null;
   return withWorkers(verifiers ? [workers, verifiers] : [workers], async (interrupted) => {
     checkLatest(directory);
     const scenarios = await describeAll(workers, wanted);

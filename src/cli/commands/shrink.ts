@@ -9,7 +9,7 @@ import { writeAside } from '../../sweep/files/write-aside.ts';
 import { runFolder, smallestName } from '../../sweep/results/output.ts';
 import { loadPlan, planText } from '../../sweep/results/plan-file.ts';
 import { failureNotRepeated } from '../../sweep/results/recorded-run.ts';
-import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { responsesFile } from '../../sweep/results/responses-file.ts';
 import { type KeptTrial, keptTrial } from '../../sweep/results/result-folder.ts';
 import { regressionsFolder, scenarioFile } from '../../sweep/scenarios.ts';
@@ -24,6 +24,7 @@ import { Workers } from '../../sweep/workers/workers.ts';
 import { scriptedRecordsOf } from '../../trial/search/shrink/story.ts';
 
 export interface ShrinkFlags {
+  readonly strict?: boolean;
   readonly seed?: string;
   readonly plan?: string;
   readonly bug?: string;
@@ -39,7 +40,9 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
   const runs = parseCount(flags.runs, '--runs');
   const { wallMs } = parseBudget(flags.budget);
   scenarioFile(scenario);
-  const workers = new Workers(workersOf(flags.workers));
+  const workers = new Workers(workersOf(flags.workers), {
+    strict: flags.strict ?? kept?.strict ?? false,
+  });
   const progress = shrinkingLine();
   return withWorkers([workers], async (interrupted) => {
     const { file, name, bringsCode } = await describe(workers, scenario);
@@ -66,7 +69,10 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     });
     if (problem !== null) process.stderr.write(`ordeal: could not save the plan: ${problem}\n`);
     const outputDir = flags.outputDir ?? null;
-    const again = reproduceCommand(scenario, seed, smallest, outputDir, flags.bug);
+    const again = strictIf(
+      shrunk.record.strict && bug === null,
+      reproduceCommand(scenario, seed, smallest, outputDir, flags.bug),
+    );
     process.stdout.write(`${describeFailure(shrunk.record, again)}${sum(shrunk)}`);
     if (problem === null && flags.bug === undefined)
       process.stdout.write(keeping(join(folder, `${regression.name}.ts`)));

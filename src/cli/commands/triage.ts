@@ -1,10 +1,12 @@
 /** `ordeal triage`: the failures that the store knows, and which of them nobody wants to hear of. */
+
 import { join } from 'node:path';
 import { atCommit, counted, inShort, table } from '../../report/format.ts';
 import { about } from '../../sweep/about.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
-import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { addNote, type Known, readStore, storeFolder } from '../../sweep/triage/store.ts';
+import { needsStrict } from '../../trial/checks/registry.ts';
 
 export interface TriageFlags {
   readonly mute?: string;
@@ -66,7 +68,10 @@ function listing(known: readonly Known[], folder: string): string {
   const told = lines.flatMap((line, index) => {
     const { id, smallest } = known[index]!;
     const { file, seed, plan } = smallest;
-    return [line, `  ${reproduceCommand(file, seed, join(folder, id, plan), null)}`];
+    return [
+      line,
+      `  ${strictIf(needsStrict(smallest.property), reproduceCommand(file, seed, join(folder, id, plan), null))}`,
+    ];
   });
   return `${[heading, rule, ...told].join('\n')}\n`;
 }

@@ -9,7 +9,9 @@ import type { About, AnyBaseProperty, BaseProperty } from './property.ts';
 export interface Check<Events> {
   readonly name: string;
   /** The properties that it reports. If it throws, they are inconclusive. */
-  readonly properties: readonly { readonly name: string }[];
+  readonly properties: readonly Pick<AnyBaseProperty, 'name' | 'tier'>[];
+  /** Other checks rely on what it records, so no property is decided without it. */
+  readonly isNeeded?: boolean;
   readonly on?: Subscriber<Events>;
   /** Called once, if the trial runs to its end. */
   finish?(): void;
@@ -37,6 +39,8 @@ export interface BaseFinding<Case extends About = About> {
   readonly services?: readonly string[];
   /** More time would not have prevented it, although its property depends on time. */
   readonly isFinal?: boolean;
+  /** It missed its deadline, and then happened. That is a suspicion. */
+  readonly isLate?: boolean;
 }
 
 export type BaseReport = <Case extends About>(
@@ -56,4 +60,9 @@ export interface FailedCheck {
   readonly check: string;
   readonly properties: readonly string[];
   readonly error: string;
+  /** No guarantee depends on it. Unless the trial is strict, its error is a suspicion. */
+  readonly isDiagnostic?: true;
 }
+
+export const isSuspicion = ({ definition, isLate }: BaseViolation): boolean =>
+  isLate || definition.tier === 'diagnostic';

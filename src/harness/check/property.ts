@@ -22,6 +22,11 @@ export interface BaseProperty<Case extends About = About, Name extends string = 
    * Nothing else about the host excuses a violation.
    */
   readonly dependsOn?: 'time';
+  /**
+   * The violation of a `diagnostic` is a suspicion, and fails only a strict trial.
+   * Default: `guarantee`.
+   */
+  readonly tier?: 'guarantee' | 'diagnostic';
   say(about: Case): string;
 }
 
@@ -31,3 +36,7 @@ export type AnyBaseProperty = BaseProperty<never>;
 export const isProperty = (given: unknown): boolean =>
   typeof (given as BaseProperty | null)?.say === 'function' &&
   typeof (given as BaseProperty).name === 'string';
+
+/** Whether its violation can be a suspicion: it is a diagnostic, or a deadline of the system. */
+export const dependsOnStrict = ({ name, tier, dependsOn }: AnyBaseProperty): boolean =>
+  tier === 'diagnostic' || (dependsOn === 'time' && (tier !== undefined || name === 'converges'));

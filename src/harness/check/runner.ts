@@ -40,13 +40,13 @@ export class CheckRunner<Events> {
     if (this.ledger.absorbs(violated, finding)) return;
     const property = violated.name;
     const { about, atUs, scope = null, subject = {}, evidence } = finding;
-    const { services = [], isFinal = false } = finding;
-    const kind = `${property}/${scope}/${services}/${isFinal}`;
+    const { services = [], isFinal = false, isLate = false } = finding;
+    const kind = `${property}/${scope}/${services}/${isFinal}/${isLate}`;
     const count = (this.#counts.get(kind) ?? 0) + 1;
     this.#counts.set(kind, count);
     this.#violated.add(property);
     if (count > mostOfAKind) return;
-    const facts = { about, atUs, scope, subject, evidence, services, isFinal };
+    const facts = { about, atUs, scope, subject, evidence, services, isFinal, isLate };
     this.violations.push({ property, definition: violated, ...facts, brokeWith: [] });
   };
 
@@ -54,10 +54,11 @@ export class CheckRunner<Events> {
     return this.#violated.has(name);
   }
 
-  /** Whether a property other than `known` is violated, and its cause cannot still be detected. */
-  hasFoundCause(known: readonly string[], nowUs: Micros): boolean {
-    return this.violations.some(({ property, definition, atUs }) => {
-      if (known.includes(property)) return false;
+  /** Whether a violation that `counts` has been found, and its cause cannot still be detected. */
+  hasFoundCause(counts: (violation: BaseViolation) => boolean, nowUs: Micros): boolean {
+    return this.violations.some((violation) => {
+      if (!counts(violation)) return false;
+      const { definition, atUs } = violation;
       return (definition.follows ?? []).length === 0 || nowUs - atUs > causeWithinUs;
     });
   }
@@ -77,10 +78,13 @@ export class CheckRunner<Events> {
   };
 
   get failedChecks(): readonly FailedCheck[] {
-    return [...this.#errors].map(([{ name, properties }, error]) => ({
+    return [...this.#errors].map(([{ name, properties, isNeeded }, error]) => ({
       check: name,
       properties: properties.map((one) => one.name),
       error: String(error),
+      ...(!isNeeded &&
+        properties.length > 0 &&
+        properties.every(({ tier }) => tier === 'diagnostic') && { isDiagnostic: true }),
     }));
   }
 

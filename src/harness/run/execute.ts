@@ -92,13 +92,13 @@ function gather(trial: Trial, unfinished: string | null): Finished {
 }
 
 export function judge({ trial, facts, measured }: Finished): BaseOutcome {
-  const { system, world, checks } = trial;
+  const { system, world, checks, running } = trial;
   const { breaks, mayBreak } = trial.scenario;
-  const { verdict, reason, violations, excused } = verdictOf(facts, {
-    breaks,
-    mayBreak,
-    labelOf: system.labelOf,
-  });
+  const expectations = { breaks, mayBreak, isStrict: running.isStrict, labelOf: system.labelOf };
+  const { verdict, reason, violations, suspicions, excused, needsStrict } = verdictOf(
+    facts,
+    expectations,
+  );
   /** That of a custom property includes its messages. */
   const reportOf = (violation: BaseViolation): BaseViolationReport => {
     const { property, definition, about, subject, atUs, evidence, brokeWith } = violation;
@@ -120,6 +120,8 @@ export function judge({ trial, facts, measured }: Finished): BaseOutcome {
       reason,
       ...rest,
       violations: violations.map(reportOf),
+      ...(suspicions.length > 0 && { suspicions: suspicions.map(reportOf) }),
+      ...(needsStrict && { strict: true }),
       anomalies: [...anomalies, ...excused],
       expected: breaks ?? null,
     },

@@ -48,6 +48,10 @@ export interface BaseResult {
   /** How often each delay point fired, by name. Points that never fired are omitted. */
   readonly points: Readonly<Record<string, number>>;
   readonly violations: readonly BaseViolationReport[];
+  /** Violations of diagnostics, and missed deadlines. They fail only a strict trial. */
+  readonly suspicions?: readonly BaseViolationReport[];
+  /** Set if the trial was strict, and may pass without that. */
+  readonly strict?: true;
   /** By property. Those that were never exercised are omitted. Missing in earlier releases. */
   readonly exercised?: Readonly<Record<string, Exercised>>;
   /** What checks saw but allowed or excused. Missing in results of earlier releases. */

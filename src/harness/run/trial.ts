@@ -10,6 +10,7 @@ import { SimRandom } from '../../sim/random.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
 import { World } from '../../sim/world.ts';
 import { Channel } from '../check/channel.ts';
+import { type BaseViolation, isSuspicion } from '../check/check.ts';
 import { converges, unhandledException } from '../check/properties.ts';
 import { CheckRunner } from '../check/runner.ts';
 import type { BaseFaultReport } from '../faults/executor.ts';
@@ -26,6 +27,9 @@ export class EndedEarly extends Error {}
 
 /** How often a trial checks whether the system is healthy. */
 export const healthStepUs = secondsToMicros(0.5);
+
+/** What has not happened within this multiple of its deadline counts as never happening. */
+const patience = 10;
 
 export class Trial implements TrialContext {
   readonly system: System;
@@ -113,9 +117,15 @@ export class Trial implements TrialContext {
     if (this.running.isHopeless?.() === true) return true;
     if (until === null) return false;
     return until === 'anything'
-      ? this.checks.hasFoundCause(this.scenario.mayBreak, this.world.now)
+      ? this.checks.hasFoundCause(this.#counts, this.world.now)
       : this.checks.hasFound(until);
   }
+
+  readonly #counts = (violation: BaseViolation): boolean => {
+    const { breaks, mayBreak } = this.scenario;
+    const isOptional = this.running.isStrict === false && isSuspicion(violation);
+    return !mayBreak.includes(violation.property) && (violation.property === breaks || !isOptional);
+  };
 
   get #mayEndEarly(): boolean {
     return (this.options.until ?? null) !== null || this.running.isHopeless !== undefined;
@@ -151,7 +161,25 @@ export class Trial implements TrialContext {
     const left = running.whyUnhealthy();
     if (left === null) return;
     const about = { obstacle: `${healWithinMs} ms after ${since} ${left}` };
-    this.report(converges, { about, atUs: world.now, evidence: running.state() });
+    const finding = { about, atUs: world.now, evidence: running.state() };
+    const isStuck = (): boolean => running.whyUnhealthy() !== null;
+    const isLate = await this.recovers(converges, msToMicros(healWithinMs), isStuck);
+    this.report(converges, { ...finding, isLate });
+  }
+
+  async recovers(
+    { name }: { readonly name: string },
+    withinUs: Micros,
+    isStuck: () => boolean,
+  ): Promise<boolean> {
+    const { world, running, scenario } = this;
+    const isNamed = scenario.breaks === name || scenario.mayBreak.includes(name);
+    if (running.isStrict !== false || isNamed) return false;
+    const limitUs = world.now + patience * withinUs;
+    running.onOverdue?.(true);
+    while (isStuck() && world.now < limitUs) await this.runUntil(world.now + healthStepUs);
+    running.onOverdue?.(false);
+    return !isStuck();
   }
 
   #endEarly(): void {

@@ -5,10 +5,11 @@
  */
 
 import { microsToMs } from '../../base/time.ts';
-import type { BaseViolation, FailedCheck } from '../check/check.ts';
+import { type BaseViolation, type FailedCheck, isSuspicion } from '../check/check.ts';
 import { notProvided, slowHost } from '../check/excuses.ts';
 import { causesOf, foldConsequences } from '../check/fold.ts';
 import type { Anomalies } from '../check/ledger.ts';
+import { dependsOnStrict } from '../check/property.ts';
 import { type BaseResult, describeFailedCheck } from './result.ts';
 
 /** `behind`: too late for a pass to mean anything. `busy`: too late for a timeout to. */
@@ -34,29 +35,37 @@ export interface Expectations {
   /** The property that must be violated, and those that may be. */
   readonly breaks?: string | undefined;
   readonly mayBreak?: readonly string[];
+  /** If false, a diagnostic that is violated or throws does not affect the verdict. */
+  readonly isStrict?: boolean | undefined;
   readonly labelOf?: ((property: string) => string) | undefined;
 }
 
 export interface Judgement extends Pick<BaseResult, 'verdict' | 'reason'> {
   readonly violations: readonly BaseViolation[];
+  readonly suspicions: readonly BaseViolation[];
   readonly excused: readonly Anomalies[];
+  /** It may pass if it is not strict. */
+  readonly needsStrict: boolean;
 }
 
-type Class = 'expected' | 'tolerated' | 'slow' | 'lacking' | 'failing';
+type Class = 'expected' | 'tolerated' | 'suspicion' | 'slow' | 'lacking' | 'failing';
 
 export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgement {
   const { violations: all = [], failedChecks = [], strain } = facts;
-  const { breaks, mayBreak = [], labelOf = String } = expectations;
+  const { breaks, mayBreak = [], isStrict, labelOf = String } = expectations;
   const lackOf = ({ services }: BaseViolation): string | undefined =>
     services.flatMap((service) => facts.lacks?.get(service) ?? [])[0];
   const isExpected = (one: BaseViolation): boolean =>
     one.property === breaks || causesOf(one, all).some(isExpected);
+  const isOptional = (one: BaseViolation): boolean =>
+    isStrict === false && isSuspicion(one) && !isExpected(one);
   const classOf = (one: BaseViolation): Class => {
     const isTolerated = mayBreak.includes(one.property);
     if (strain && !isTolerated && one.definition.dependsOn === 'time' && !one.isFinal)
       return 'slow';
     if (isExpected(one)) return 'expected';
     if (isTolerated) return 'tolerated';
+    if (isOptional(one)) return 'suspicion';
     return lackOf(one) === undefined ? 'failing' : 'lacking';
   };
   const of = (...classes: Class[]): BaseViolation[] =>
@@ -64,7 +73,7 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   const namesOf = (some: readonly BaseViolation[]): string =>
     [...new Set(some.map(({ property }) => labelOf(property)))].join(', ');
 
-  const [slow, lacking] = [of('slow'), of('lacking')];
+  const [slow, lacking] = [of('slow').filter((one) => !isOptional(one)), of('lacking')];
   const doubts: string[] = [];
   if (lacking[0] !== undefined)
     doubts.push(
@@ -79,12 +88,15 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   const violations = foldConsequences(of('expected', 'tolerated', 'failing'), (one) =>
     of(classOf(one)),
   );
-  const excused = [...counted(slow, slowHost.name), ...counted(lacking, notProvided.name)];
+  const excused = [...counted(of('slow'), slowHost.name), ...counted(lacking, notProvided.name)];
   const decided = (verdict: Judgement['verdict'], reason: string | null = null): Judgement => ({
     verdict,
     reason,
     violations,
+    suspicions: foldConsequences(of('suspicion')),
     excused,
+    needsStrict:
+      isStrict === true && of('failing').some(({ definition }) => dependsOnStrict(definition)),
   });
 
   const [failure] = foldConsequences(of('failing'));
@@ -94,7 +106,10 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
       'fail',
       `${namesOf([failure])} was violated, but only ${labelOf(breaks!)} is expected`,
     );
-  const thrown = failedChecks.map((one) => describeFailedCheck(one, labelOf)).join('; ') || null;
+  const needed = failedChecks.filter(
+    (one) => isStrict !== false || !one.isDiagnostic || one.properties.includes(breaks!),
+  );
+  const thrown = needed.map((one) => describeFailedCheck(one, labelOf)).join('; ') || null;
   const reason = doubt ?? facts.unfinished ?? thrown;
   if (reason !== null) return decided('inconclusive', reason);
   // The expected violation is proof enough, however little else happened.

@@ -132,19 +132,23 @@ export function createChecks(
     ...builtIn(checkers),
     ...custom.checkers.map((check, at) => checker(`checks.checkers.${at}`, properties, check)),
     ...builtIn([...timing, delivery.survival]),
-  ].flatMap((define) => define(context));
+  ].flatMap((define) =>
+    define(context).map((one) => ({ ...one, isNeeded: essential.includes(define) })),
+  );
 }
 
 /** For real nodes, of which only responses and log files are known. */
 export const createClientChecks = (
   context: CheckContext,
   { checkers: custom, properties }: OwnJudging,
+  promises: CheckDefinition,
 ): Check<KafkaEvents>[] =>
   [
     groups.assignments,
     delivery.producers,
     ...checkers.filter((one) => one !== controller.atRest && one !== quorum.bounded),
     ...custom.map((check, at) => checker(`checks.checkers.${at}`, properties, check)),
+    promises,
     delivery.survival,
   ].flatMap((define) => define(context));
 

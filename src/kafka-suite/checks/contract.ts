@@ -26,7 +26,8 @@ export type Proof = readonly [Piece, ...Piece[]];
 type Piece = Evidence | { readonly is: 'service' };
 
 /** One violation, as a checker reports it. */
-export interface Finding<Case extends About> extends Pick<BaseFinding, 'services' | 'isFinal'> {
+export interface Finding<Case extends About>
+  extends Pick<BaseFinding, 'services' | 'isFinal' | 'isLate'> {
   readonly about: Case;
   readonly atUs: Micros;
   readonly partition: string | null;

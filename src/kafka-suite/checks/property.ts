@@ -41,6 +41,12 @@ export function property<const Name extends string, Case extends About>(
   return { risk: 'a trial runs', pledge: appliesWhen, ...rest };
 }
 
+/** A property of the cluster that clients rely on. A violation fails the trial. */
+export const guarantee: typeof property = (given) => ({ ...property(given), tier: 'guarantee' });
+
+/** A step that the cluster must not take. A violation is a suspicion. New checks start as these. */
+export const diagnostic: typeof property = (given) => ({ ...property(given), tier: 'diagnostic' });
+
 /** A custom property, whatever the facts of its violations. */
 export type OwnProperty = Omit<Property, 'say' | 'subject'> & { say(about: never): string };
 

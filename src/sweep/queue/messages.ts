@@ -8,8 +8,16 @@ export const chunkVersion = 2;
 
 /** The fields that a queue carries. None of them makes a worker write a file. */
 export const portable = (request: NamedRequest): NamedRequest => {
-  const { scenario, name, seed, explores, locates = false, facts = [] } = request;
-  return { scenario, name, seed, locates, facts, ...(explores && { explores }) };
+  const { scenario, name, seed, explores, strict, locates = false, facts = [] } = request;
+  return {
+    scenario,
+    name,
+    seed,
+    locates,
+    facts,
+    ...(explores && { explores }),
+    ...(strict && { strict }),
+  };
 };
 
 export interface Chunk {

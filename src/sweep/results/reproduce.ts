@@ -21,6 +21,10 @@ export function reproduceCommand(
   return words.map(shellWord).join(' ');
 }
 
+/** Adds the flag without which the failure of a diagnostic is only a suspicion. */
+export const strictIf = (isStrict: boolean | undefined, command: string): string =>
+  isStrict ? `${command} --strict` : command;
+
 /** What goes on with a sweep that was cut off. */
 export function resumeCommand(outputDirectory: string | null): string {
   const where = outputDirectory === null ? [] : ['--output-dir', outputDirectory];

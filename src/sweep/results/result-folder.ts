@@ -12,6 +12,7 @@ export interface KeptTrial {
   readonly seed: string;
   /** Path of its plan. */
   readonly plan: string;
+  readonly strict?: true | undefined;
 }
 
 /** Null where the path is no folder of results. Throws a UsageError for one that is damaged. */
@@ -21,7 +22,8 @@ export function keptTrial(folder: string): KeptTrial | null {
   const { file, record } = readResult(path);
   const plan = join(folder, planName);
   const scenario = file ?? scenarioNamed(record.scenario);
-  if (scenario !== null) return { scenario, seed: record.seed, plan };
+  if (scenario !== null)
+    return { scenario, seed: record.seed, plan, ...(record.strict && { strict: true }) };
   throw new UnknownScenarioFile(
     `${path} has format 1, which does not record the scenario's file, and there is no ` +
       `${record.scenario}.ts here or in scenarios/. Run: ordeal replay <scenario file> ` +

@@ -36,7 +36,7 @@ function countsRemover(): (result: TrialResponse) => TrialResponse {
     sum.addTrial(result.record);
     const counts = ++trials % countsBatch === 0 ? sum.total : null;
     if (counts !== null) sum = new CheckedSum();
-    const { exercised: _, anomalies = [], ...record } = result.record;
+    const { exercised: _, notChecked: __, anomalies = [], ...record } = result.record;
     return { ...result, record: { ...record, anomalies: anomalies.filter(isAllowedLoss) }, counts };
   };
 }

@@ -43,7 +43,7 @@ export function* requestsOf(
   done: ReadonlySet<string>,
   bailed: ReadonlySet<string> = new Set(),
 ): Generator<NamedRequest> {
-  const { directory, keeps, counts, verifies, kafka } = settings;
+  const { directory, keeps, counts, verifies, kafka, strict } = settings;
   let left = settings.budget.trials;
   for (const [{ file, name }, seed] of trialsOf(selections, settings)) {
     if (done.has(runKey({ scenario: name, seed })) || bailed.has(name)) continue;
@@ -54,6 +54,7 @@ export function* requestsOf(
       name,
       seed,
       kafka,
+      ...(strict && { strict }),
       locates: true,
       facts: counts ? ['reads', 'reached'] : ['reads'],
       files: { folder: runFolder(directory, name, seed), keeps, digests },

@@ -19,6 +19,7 @@ const flagNames = [
   'verify',
   'coverage',
   'kafka',
+  'strict',
 ] as const satisfies readonly (keyof SelectionFlags)[];
 
 export function selectionFlagsOf(flags: RunFlags): SelectionFlags {

@@ -14,6 +14,7 @@ export interface SelectionFlags extends SeedFlags {
   readonly verify?: boolean;
   readonly coverage?: boolean;
   readonly kafka?: string;
+  readonly strict?: boolean;
 }
 
 export interface RunFlags extends SelectionFlags {
@@ -44,6 +45,7 @@ export interface Settings {
   readonly namesWorkers: boolean;
   /** The folder of `--kafka`. */
   readonly kafka: string | undefined;
+  readonly strict: boolean;
   readonly bail: number;
   /** A scenario gets no further seed if its first trials are all inconclusive. */
   readonly bailsEach: boolean;
@@ -78,6 +80,7 @@ export function settingsOf(flags: RunFlags): Settings {
     shard: shard === undefined ? null : parseShard(shard),
     workers: workersOf(workers),
     kafka: flags.kafka,
+    strict: flags.strict === true,
     namesWorkers: workers !== undefined,
     bail: bail === undefined ? Number.POSITIVE_INFINITY : parseCount(bail, '--bail'),
     bailsEach: flags.bailsEach === true,

@@ -8,7 +8,7 @@ import { runKey } from '../../report/reporter.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 import { planName, runFolder } from '../results/output.ts';
-import { reproduceCommand } from '../results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../results/reproduce.ts';
 import { compareSeeds } from '../seeds.ts';
 import { Failures } from '../triage/failures.ts';
 import type { TrialResponse } from '../trial/request.ts';
@@ -96,11 +96,12 @@ export class Totals {
     const { scenario: name, seed } = record;
     const { directory, outputDir, kafka } = this.#settings;
     const { asked } = this.#selections.find(({ scenario }) => scenario.name === name)!.scenario;
-    if (anywhere) return reproduceCommand(asked, seed, null, null, null, kafka);
+    if (anywhere)
+      return strictIf(record.strict, reproduceCommand(asked, seed, null, null, null, kafka));
     const plan = this.#saved.has(runKey(record))
       ? join(runFolder(directory, name, seed), planName)
       : null;
-    return reproduceCommand(asked, seed, plan, outputDir, null, kafka);
+    return strictIf(record.strict, reproduceCommand(asked, seed, plan, outputDir, null, kafka));
   };
 }
 

@@ -26,6 +26,8 @@ export function regressionFile(
     `name: ${JSON.stringify(name)},`,
     `description: ${JSON.stringify(story)},`,
     ...(record.expected === null ? [] : [`breaks: ${JSON.stringify(record.expected)},`]),
+    // It makes the trial strict.
+    ...(record.strict ? ['brokerChecks: true,'] : []),
     `plan: ${planText(plan).trimEnd().replaceAll('\n', '\n  ')},`,
   ];
   // What a scenario brings of its own, such as processes and checkers, is in its file.

@@ -2,11 +2,12 @@
 
 import { join } from 'node:path';
 import type { Replayed, SweepProblem } from '../../report/reporter.ts';
+import { needsStrict } from '../../trial/checks/registry.ts';
 import { parsePlan } from '../../trial/scenario/plan.ts';
 import { breaks, signatureOf, violationWith } from '../../trial/search/shrink/signature.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
-import { reproduceCommand } from '../results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../results/reproduce.ts';
 import { type Examined, examine } from '../shrink/examine.ts';
 import { share } from '../trial/sweep.ts';
 import type { Settling } from './settle.ts';
@@ -30,7 +31,7 @@ export async function replayKnown(
     const { seed, scenario, property, file } = smallest;
     const path = join(folder, id, smallest.plan);
     try {
-      const { file: scenarioFile, configuration } = scenarios.get(scenario)!;
+      const { file: scenarioFile, configuration, faults } = scenarios.get(scenario)!;
       // The plan holds the configuration of its time: where that was changed, its seed runs.
       const isOther = ![null, configuration].includes(smallest.configuration);
       const plan = isOther ? null : parsePlan(readLimited(path, mostPlanMiB), path);
@@ -40,8 +41,23 @@ export async function replayKnown(
       // Its own plan shows which shape this release gives it.
       const same = hasOldShape(stored) && violationWith(replay.record, smallest);
       if (same) stored.sightings.push({ ...smallest, ...signatureOf(same) });
-      const reproduce = reproduceCommand(file, seed, isOther ? null : path, null);
-      results[index] = { id, scenario, property, outcome, muted, reproduce };
+      const reproduce = strictIf(
+        needsStrict(property),
+        reproduceCommand(file, seed, isOther ? null : path, null),
+      );
+      const isEdited = !isOther && ![undefined, faults].includes(smallest.faultsDigest);
+      results[index] = {
+        id,
+        scenario,
+        property,
+        outcome,
+        muted,
+        reproduce,
+        ...(isEdited && { isEdited }),
+        ...(outcome === 'still fails' &&
+          replay.record.verdict === 'pass' &&
+          !breaks(replay.record, smallest) && { isSuspicion: true }),
+      };
       const note = { is: 'replayed', at: new Date().toISOString(), commit, outcome } as const;
       const problem = outcome === before ? null : addNote(folder, id, note);
       if (problem !== null) onWarning(problem);
@@ -71,7 +87,8 @@ export async function replayKnown(
  * way half are enough: who mends a cause may well mend what followed from it.
  */
 export function outcomeOf({ record, atRisk, marks }: Replay, seen: Seen): Outcome {
-  if (breaks(record, seen)) return 'still fails';
+  const violations = [...record.violations, ...(record.suspicions ?? [])];
+  if (breaks({ violations }, seen)) return 'still fails';
   // In real time, a failure can stay away by chance.
   if (record.realTime) return 'no longer reached';
   const effective = record.faults.filter(({ tookEffect }) => tookEffect).length;

@@ -2,16 +2,18 @@
  * What a sweep says of its failures in the end: a line for each distinct one. One that the store
  * does not know is shrunk, as far as there is time, and kept there.
  */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { combined } from '../../report/merge.ts';
 import { type DistinctFailure, runKey } from '../../report/reporter.ts';
 import { propertyLabel } from '../../report/text/words.ts';
+import { needsStrict } from '../../trial/checks/registry.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
-import { overlaps, type Signature } from '../../trial/search/shrink/signature.ts';
+import { overlaps, type Signature, signatureOf } from '../../trial/search/shrink/signature.ts';
 import { scriptedRecordsOf, storyOf } from '../../trial/search/shrink/story.ts';
-import { reproduceCommand } from '../results/reproduce.ts';
+import { reproduceCommand, strictIf } from '../results/reproduce.ts';
 import { shrinkingLine } from '../shrink/progress.ts';
 import { closingRuns, shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { DescribedScenario } from '../workers/described.ts';
@@ -53,6 +55,15 @@ function storedAs({ scenario, signature }: Identity, known: readonly Known[]): K
     known.find((one) => hasOldShape(one) && one.sightings.some(wasIt))
   );
 }
+
+/** A strict trial reports a failure under its diagnostic cause, and a mute of that still holds. */
+const mutedAsSuspicion = (
+  { scenario, record }: Alike,
+  known: readonly Known[],
+): Known | undefined =>
+  record.suspicions
+    ?.map((one) => storedAs({ scenario, signature: signatureOf(one) }, known))
+    .find((one) => one?.muted);
 
 /** Those of most seeds first; none where it is interrupted. */
 export async function triageFailures(
@@ -101,7 +112,7 @@ async function settleOne(
 ): Promise<DistinctFailure | null> {
   const { scenario, signature, record, seeds } = alike;
   const { folder, commit, known, interrupted } = settling;
-  const before = storedAs(alike, known);
+  const before = storedAs(alike, known) ?? mutedAsSuspicion(alike, known);
   const violated = [...new Set(seeds.flatMap((one) => one.violated))];
   const now = { at: new Date().toISOString(), commit, seeds: seeds.length, violated };
   const found = isUnshrunk(alike, known) ? await smallestOf(alike, settling, wallMs) : null;
@@ -135,6 +146,7 @@ async function settleOne(
     atRisk,
     marks: [...marks],
     configuration: settling.scenarios.get(scenario)!.configuration,
+    faultsDigest: settling.scenarios.get(scenario)!.faults,
   };
   keep(settling, id, seen);
   const same = known.find((one) => one.id === id);
@@ -209,7 +221,10 @@ function lineOf(
     faults,
     records,
     since: (before?.first ?? seen).commit,
-    reproduce: reproduceCommand(file, seed, join(folder, id, plan), null),
+    reproduce: strictIf(
+      needsStrict(property),
+      reproduceCommand(file, seed, join(folder, id, plan), null),
+    ),
   };
 }
 

@@ -16,8 +16,11 @@ import { writeAside } from '../files/write-aside.ts';
 import { planText } from '../results/plan-file.ts';
 import { responsesFile } from '../results/responses-file.ts';
 
-/** Version 1 added `violated`. In version 2, the shape of a flow's failure has only proven causes. */
-const noteVersion = 2;
+/**
+ * Version 1 added `violated`. In version 2, the shape of a flow's failure has only proven causes.
+ * Version 3 added `faultsDigest`.
+ */
+const noteVersion = 3;
 const mostNoteMiB = 1;
 export const mostPlanMiB = 32;
 
@@ -51,6 +54,8 @@ const noteSchema = z.discriminatedUnion('is', [
     marks: z.array(text).default([]),
     /** Of the scenario at that time; null where nobody wrote it down. */
     configuration: text.nullable().default(null),
+    /** Of the scenario's `faults` when the plan was found. */
+    faultsDigest: text.optional(),
     /** Every property that those trials violated. Notes without a version do not have it. */
     violated: z.array(text).optional(),
     /** The note is older than version 2, so this release may give the failure another shape. */

@@ -24,6 +24,8 @@ export interface TrialRequest<F extends Fact = Fact> {
   readonly bug?: string | null;
   /** Historical bugs to evaluate without injecting them, for the fact `decidingBugs`. */
   readonly shadowBugs?: readonly string[];
+  /** Whether a suspicion fails the trial. */
+  readonly strict?: boolean | undefined;
   /** The folder of `--kafka`. */
   readonly kafka?: string | undefined;
   /**

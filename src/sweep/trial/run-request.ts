@@ -90,7 +90,7 @@ async function planOf(request: TrialRequest, scenario: AnyScenario): Promise<Bas
 }
 
 function optionsOf(
-  { options, explores, candidate, bug, kafka, planFile, files }: TrialRequest,
+  { options, explores, candidate, bug, kafka, strict, planFile, files }: TrialRequest,
   scenario: AnyScenario,
   plan: BasePlan | null,
 ): AnyOptions {
@@ -103,6 +103,7 @@ function optionsOf(
   return {
     ...options,
     recordDigests,
+    ...(strict && { strict }),
     ...injectedRules(bug ?? null),
     ...(recorded && { servers: { ...realServers, recorded } }),
     ...(explores && { findsPoints: true }),
@@ -117,7 +118,7 @@ function save(
   trace: TraceFile | null,
 ): Pick<TrialResponse, 'isKept' | 'unsaved'> {
   if (files?.digests !== undefined) saveDigests(files.digests, outcome.digests!);
-  const hasFailed = record.verdict !== 'pass' || record.violations.length > 0;
+  const hasFailed = record.verdict !== 'pass' || record.violations.length > 0 || record.suspicions;
   if (!(files?.keeps === 'all' || (files?.keeps === 'failed' && hasFailed)))
     return { isKept: false, unsaved: null };
   const { plan, nodeLogs, history } = outcome;

@@ -1,5 +1,7 @@
 /** What the parent process learns about a scenario without loading it. */
+
 import { createHash } from 'node:crypto';
+import { isFaultKind } from '../../harness/faults/kind.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
@@ -26,10 +28,14 @@ export interface DescribedScenario {
   readonly realTime?: true;
   /** Set if the program of a real server is not installed. */
   readonly missingServer?: string;
+  /** Set if it has `swarm`: its subject is the broker itself. */
+  readonly swarm?: true;
   /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
   readonly bringsCode: boolean;
   /** Of all but its faults: another one where somebody changes any of it. */
   readonly configuration: string;
+  /** A digest of its field `faults`. */
+  readonly faults: string;
   /** A digest of the scenario, its imports and its services, as this worker has loaded them. */
   readonly code: string;
   /** The properties of `breaks` and `mayBreak`. */
@@ -54,6 +60,8 @@ export async function describeScenario(asked: string): Promise<DescribedScenario
     ...(missing && { missingServer: missing }),
     isKafka: isKafka(scenario) && hasCluster(scenario),
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
+    ...(isKafka(scenario) && scenario.swarm && { swarm: true }),
+    faults: digestOf(scenario.faults),
     ...(isRealTime(scenario) && { realTime: true }),
     machines: isKafka(scenario) ? [...instancesOf(scenario).values()].flat() : [],
     bringsCode: bringsCode(scenario),
@@ -65,7 +73,12 @@ function configurationOf(scenario: AnyScenario): string {
   const own = isKafka(scenario)
     ? [scenario.cluster, scenario.topics, scenario.workload]
     : [scenario.config];
-  const text = JSON.stringify([...own, scenario.phases, scenario.network]);
+  return digestOf([...own, scenario.phases, scenario.network]);
+}
+
+/** A custom fault kind counts by its name. */
+function digestOf(value: unknown): string {
+  const text = JSON.stringify(value, (_, one) => (isFaultKind(one) ? one.name : one));
   return createHash('sha256').update(text).digest('hex').slice(0, 12);
 }
 

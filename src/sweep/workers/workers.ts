@@ -7,6 +7,8 @@ import { WorkerLost, type WorkerProcess } from './worker-process.ts';
 
 export class Workers implements TrialRunner {
   readonly count: number;
+  /** Makes every trial strict, also those of a shrink or of `--verify`. */
+  isStrict: boolean;
   readonly #stallSeconds: number;
   #processes: WorkerProcess[];
   readonly #busy = new Set<WorkerProcess>();
@@ -18,7 +20,8 @@ export class Workers implements TrialRunner {
    * `atOnce` workers start now, and the others when they are needed. A worker is killed if its
    * virtual time does not advance for `stallSeconds` of wall time.
    */
-  constructor(count: number, { atOnce = count, stallSeconds = 30 } = {}) {
+  constructor(count: number, { atOnce = count, stallSeconds = 30, strict = false } = {}) {
+    this.isStrict = strict;
     this.count = count;
     this.#stallSeconds = stallSeconds;
     this.#processes = Array.from({ length: Math.min(count, atOnce) }, takeWorker);
@@ -68,7 +71,12 @@ export class Workers implements TrialRunner {
     if (!this.#processes.includes(worker)) this.#processes.push(worker);
     this.#busy.add(worker);
     try {
-      return await worker.request(task, input, this.#stallSeconds);
+      const isStrict = this.isStrict && task === 'trial';
+      return await worker.request(
+        task,
+        isStrict ? ({ ...(input as object), strict: true } as Input<Name>) : input,
+        this.#stallSeconds,
+      );
     } finally {
       this.#busy.delete(worker);
     }

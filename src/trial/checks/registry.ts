@@ -1,7 +1,7 @@
 /** All built-in properties. A new one only needs to be exported from its subject's file. */
 import * as general from '../../harness/check/properties.ts';
 import type { About } from '../../harness/check/property.ts';
-import { isProperty } from '../../harness/check/property.ts';
+import { dependsOnStrict, isProperty } from '../../harness/check/property.ts';
 import * as services from '../../kafka-services/checks/properties.ts';
 import * as admin from '../../kafka-suite/checks/admin/properties.ts';
 import * as controller from '../../kafka-suite/checks/controller/properties.ts';
@@ -46,6 +46,10 @@ export const properties: readonly AnyProperty[] = Object.values(subjects).flatMa
 export const propertyNames: readonly PropertyName[] = properties.map(({ name }) => name);
 
 const byName = new Map(properties.map((one) => [one.name, one]));
+
+/** Whether a failure of this property may be only a suspicion in a trial that is not strict. */
+export const needsStrict = (name: string): boolean =>
+  byName.has(name as PropertyName) && dependsOnStrict(byName.get(name as PropertyName)!);
 
 /** `own`: those that a scenario brings. */
 export function propertyOf(name: PropertyName, own: readonly OwnProperty[] = []): AnyProperty {

@@ -4,13 +4,13 @@ import { msToMicros } from '../../base/time.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
 import { Inconclusive, type Summary, type TrialContext } from '../../harness/system.ts';
 import { readFinally } from '../../kafka-suite/checks/delivery/read-finally.ts';
+import { sendsFinish } from '../../kafka-suite/checks/liveness/answers.ts';
 import { transactionsFinish } from '../../kafka-suite/checks/transactions/progress.ts';
 import { closeMembers } from '../../kafka-suite/run/clients.ts';
 import { ApacheNodes } from '../apache/apache-nodes.ts';
 import type { ApacheReport } from '../apache/distribution.ts';
 import { simulatedPartOf, whySimulatedOnly } from '../apache/limits.ts';
-import { type PropertyName, propertyNames } from '../checks/registry.ts';
-import { witnessOf } from '../checks/witness.ts';
+import { type PropertyName, properties } from '../checks/registry.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { finishServices } from '../services/service-phases.ts';
@@ -78,6 +78,7 @@ export class ApacheRunning extends KafkaRunning {
     const isRead = await readFinally(experiment);
     this.reportBacklogs();
     services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
+    await sendsFinish(experiment);
     if (isHealthy && isRead) await transactionsFinish(experiment);
   }
 
@@ -89,8 +90,8 @@ export class ApacheRunning extends KafkaRunning {
     );
     const apacheKafka: ApacheReport = {
       version: this.options.apache!.version,
-      notChecked: propertyNames.filter(
-        (name) => !checked.has(name) && !ofPhases.includes(name) && witnessOf(name) !== null,
+      notChecked: properties.flatMap(({ name, tier }) =>
+        tier === undefined || checked.has(name) || ofPhases.includes(name) ? [] : name,
       ),
       notInjected: [
         ...new Set(this.experiment.plan.faults.flatMap((one) => simulatedPartOf(one) ?? [])),

@@ -60,7 +60,7 @@ export function checksOf(
   };
   // The history that custom checkers get is this trial's, which has what was observed too.
   const custom = scenario.judge as unknown as OwnJudging;
-  if (checksBrokers === 'clients') return createClientChecks(context, custom);
+  if (checksBrokers === 'clients') return createClientChecks(context, custom, calm.promises);
   return createChecks(context, custom, calm.checks(), checksBrokers);
 }
 

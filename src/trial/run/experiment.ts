@@ -22,6 +22,11 @@ import type { TrialResult } from './result.ts';
 
 export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly coverage?: Coverage | null;
+  /**
+   * If false, diagnostics are suspicions, unless the broker itself is under test: with swapped rules
+   * or with the scenario's `brokerChecks`.
+   */
+  readonly strict?: boolean;
   /** Instruments the services' code, so that violations name its lines. The digest is the same. */
   readonly callSites?: boolean;
   /** Whether a service's trial checks the brokers too. Default: with `callSites` or a trace. */
@@ -71,5 +76,5 @@ export interface Experiment extends Setting {
 export interface FinishedTrial extends Finished {
   readonly experiment: Experiment;
   readonly measured: Finished['measured'] &
-    Pick<TrialResult, 'standIns' | 'realTime' | 'regression'>;
+    Pick<TrialResult, 'standIns' | 'realTime' | 'regression' | 'notChecked'>;
 }

@@ -30,6 +30,9 @@ export interface ViolationReport extends BaseViolationReport {
 export interface TrialResult extends BaseResult {
   readonly faults: readonly FaultReport[];
   readonly violations: readonly ViolationReport[];
+  readonly suspicions?: readonly ViolationReport[];
+  /** The guarantees of its workload and services that it never exercised. */
+  readonly notChecked?: readonly PropertyName[];
   /** For the regression of a service: its trials, and those in which its situation held. */
   readonly regression?: { readonly trials: number; readonly held: number };
   /** Set if the scenario has `cluster: false`. */

@@ -17,6 +17,7 @@ import { groupsRest } from '../../kafka-suite/checks/groups/groups-rest.ts';
 import { watchClosing } from '../../kafka-suite/checks/groups/members/calm-members.ts';
 import { groupsCatchUp } from '../../kafka-suite/checks/groups/members/catch-up.ts';
 import { promisesOf, reportUnder } from '../../kafka-suite/checks/guaranteed.ts';
+import { sendsFinish } from '../../kafka-suite/checks/liveness/answers.ts';
 import { brokerChangesComplete } from '../../kafka-suite/checks/liveness/broker-changes.ts';
 import { Calm } from '../../kafka-suite/checks/liveness/calm.ts';
 import { keepsHouse } from '../../kafka-suite/checks/liveness/keeps-house.ts';
@@ -57,11 +58,13 @@ export class KafkaRunning implements Running {
   readonly faults: FaultRules;
   protected readonly usualFaults: FaultRules;
   readonly promises: Promises;
+  readonly isStrict: boolean;
   readonly isHopeless: Running['isHopeless'];
   readonly areFaultsOver: Running['areFaultsOver'];
   protected readonly options: KafkaOptions;
   readonly #calm: Calm;
   #hasRunOutOfMemory = false;
+  #isIdlePhase = false;
   protected reportBacklogs = (): void => {};
   readonly #orders: Orders = {
     producersFinished: false,
@@ -74,6 +77,9 @@ export class KafkaRunning implements Running {
     const { services, arena, scenario } = experiment;
     this.experiment = experiment;
     this.options = options;
+    const hasWrongRules = experiment.plan.workload.wrongRules.length > 0;
+    const isSwapped = hasWrongRules || (options.rules ?? options.clientRules) !== undefined;
+    this.isStrict = options.strict !== false || isSwapped || scenario.brokerChecks === true;
     this.#calm = new Calm(experiment);
     this.checks = checksOf(
       experiment,
@@ -95,9 +101,14 @@ export class KafkaRunning implements Running {
 
   onPhase(phase: PhaseName): void {
     const orders = this.#orders;
-    orders.producersIdle = phase === 'healing' && this.experiment.scenario.phases.healsIdle;
+    this.#isIdlePhase = phase === 'healing' && this.experiment.scenario.phases.healsIdle;
+    orders.producersIdle = this.#isIdlePhase;
     orders.administrationFinished ||= phase === 'healing';
     orders.producersFinished ||= phase === 'final-reading';
+  }
+
+  onOverdue(isRunningOn: boolean): void {
+    this.#orders.producersIdle = isRunningOn || this.#isIdlePhase;
   }
 
   setUp(): Promise<void> {
@@ -172,6 +183,7 @@ export class KafkaRunning implements Running {
     const isRead = await readFinally(experiment);
     this.reportBacklogs();
     services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
+    await sendsFinish(experiment);
     if (!isHealthy || !isRead) return;
     if (testsBrokers(experiment.scenario)) {
       await lookAround(experiment, 'auditor', ofAllElse);
@@ -183,7 +195,8 @@ export class KafkaRunning implements Running {
 
   summarize(): Summary {
     const summary = summarize(this.experiment);
-    return this.#hasRunOutOfMemory ? { ...summary, whyUnchecked: outOfMemory } : summary;
+    if (this.#hasRunOutOfMemory) return { ...summary, whyUnchecked: outOfMemory };
+    return { ...summary, whyUnchecked: summary.whyUnchecked ?? this.#calm.whyUnchecked };
   }
 
   #isOutOfMemory(): boolean {
@@ -227,6 +240,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
     },
     runUntil: (time) => trial.runUntil(time),
     runWhile: (condition, limit) => trial.runWhile(condition, limit),
+    recovers: (...given) => trial.recovers(...given),
     awaitHealth: (since) => trial.awaitHealth(since),
   };
   const findsPoints = options.findsPoints === true || hasPointFaults(trial.plan);

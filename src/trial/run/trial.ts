@@ -1,4 +1,5 @@
 /** Runs one trial of a Kafka scenario, and adds the facts that no check can know. */
+
 import { type BaseOutcome, finish, judge } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
@@ -9,6 +10,7 @@ import type { Survey } from '../../services/explore/experiments.ts';
 import { surveyOf } from '../../services/explore/survey.ts';
 import type { Responses } from '../../services/lock-step/recording.ts';
 import { whySimulatedOnly } from '../apache/limits.ts';
+import { notChecked } from '../checks/not-checked.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { outOfMemory, whyOutOfMemory } from '../services/memory.ts';
@@ -74,7 +76,13 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
   const memory = facts.unchecked === outOfMemory && {
     unchecked: await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!),
   };
-  return { trial, experiment, measured, facts: { ...facts, ...lacks, ...memory } };
+  const unchecked = { notChecked: notChecked(experiment.scenario, measured.exercised) };
+  return {
+    trial,
+    experiment,
+    measured: { ...measured, ...unchecked },
+    facts: { ...facts, ...lacks, ...memory },
+  };
 }
 
 /** Decides the verdict. The violations of services have no stories yet. */

@@ -40,9 +40,11 @@ export async function lookAround(
   const limitUs = world.now + questions.length * settleWithinUs + spareUs;
   await experiment.runWhile(() => done === undefined, limitUs);
   if (done !== null)
-    reportNotConverged(
+    await reportNotConverged(
       experiment,
       `brokers did not respond to the final audit: ${done ?? 'no response'}`,
+      spareUs,
+      () => done !== null,
     );
 }
 
@@ -57,5 +59,6 @@ function reportDifference({ report, world }: ClusterSetting, difference: Differe
   }
   const withinMs = microsToMs(settleWithinUs);
   const about = { group, obstacle: `it keeps rebalancing (${told})`, withinMs };
-  report(groupConverges, { ...found, group, about });
+  // The group had been stable before, so it is not stuck for ever.
+  report(groupConverges, { ...found, group, about, isLate: true });
 }

@@ -1,7 +1,7 @@
 /** Properties of the admin APIs. */
-import { fromLoss, property } from '../property.ts';
+import { diagnostic, fromLoss, guarantee } from '../property.ts';
 
-export const adminDurable = property({
+export const adminDurable = guarantee({
   name: 'admin-durable',
   headline: 'An administrative change is lost',
   sentence: 'at the end of the trial, a broker did not report an acknowledged admin change',
@@ -11,7 +11,7 @@ export const adminDurable = property({
     `broker ${c.broker} reports ${c.what} as ${c.told}, but the acknowledged state is ${c.owed}`,
 });
 
-export const metadataMadeUp = property({
+export const metadataMadeUp = guarantee({
   name: 'metadata-made-up',
   headline: 'A broker reports metadata that nobody created',
   sentence: 'a broker reported a topic, partitions or a setting that no client requested',
@@ -21,7 +21,7 @@ export const metadataMadeUp = property({
     `broker ${c.broker} reported ${c.what} as ${c.told}, which no client requested`,
 });
 
-export const tellsWhatIs = property({
+export const tellsWhatIs = diagnostic({
   name: 'tells-what-is',
   dependsOn: 'time',
   headline: 'A broker reports the wrong cluster state',
@@ -34,7 +34,7 @@ export const tellsWhatIs = property({
     `broker ${c.broker} reports ${c.what} as ${c.told}, but the real state is ${c.is}`,
 });
 
-export const timeLookUp = property({
+export const timeLookUp = guarantee({
   name: 'time-look-up',
   headline: 'A timestamp lookup returns the wrong offset',
   sentence: 'a timestamp lookup returned a record that is too old, or skipped an earlier match',
@@ -55,7 +55,7 @@ export const timeLookUp = property({
     (c.missed < 0 ? '' : `, although offset ${c.missed} has timestamp ${c.missedTimestamp}`),
 });
 
-export const forwardedInTime = property({
+export const forwardedInTime = diagnostic({
   name: 'forwarded-in-time',
   dependsOn: 'time',
   headline: 'An admin request gets no response in time',

@@ -1,7 +1,7 @@
 /** Properties of the controller's decisions and the metadata that nodes apply. */
-import { property } from '../property.ts';
+import { diagnostic, guarantee } from '../property.ts';
 
-export const fencedBySession = property({
+export const fencedBySession = diagnostic({
   name: 'fenced-by-session',
   dependsOn: 'time',
   headline: 'A controller fences a broker too early or too late',
@@ -20,7 +20,7 @@ export const fencedBySession = property({
     `${c.silentMs} ms without a heartbeat; the session timeout is ${c.sessionMs} ms`,
 });
 
-export const decidesOnCommitted = property({
+export const decidesOnCommitted = diagnostic({
   name: 'decides-on-committed',
   headline: 'A controller responds from uncommitted state',
   sentence: 'a controller responded to a request before its earlier decisions were committed',
@@ -30,7 +30,7 @@ export const decidesOnCommitted = property({
     `offset ${c.offset} of the metadata log`,
 });
 
-export const producerIdsDiffer = property({
+export const producerIdsDiffer = guarantee({
   name: 'producer-ids-differ',
   headline: 'Two producers have the same id',
   sentence: 'a producer id was assigned to two producers',
@@ -40,7 +40,7 @@ export const producerIdsDiffer = property({
     'already assigned',
 });
 
-export const metadataAsLogged = property({
+export const metadataAsLogged = diagnostic({
   name: 'metadata-as-logged',
   headline: 'Nodes disagree about the metadata',
   sentence:
@@ -54,7 +54,7 @@ export const metadataAsLogged = property({
     (c.has === '' || c.lacks === '' ? '' : ` instead of "${c.lacks}"`),
 });
 
-export const settingsAsCommitted = property({
+export const settingsAsCommitted = diagnostic({
   name: 'settings-as-committed',
   headline: 'A replica uses the wrong setting',
   sentence:
@@ -74,7 +74,7 @@ export const settingsAsCommitted = property({
     `of ${c.committed}`,
 });
 
-export const heedsFormerLife = property({
+export const heedsFormerLife = diagnostic({
   name: 'heeds-a-former-life',
   sentence:
     'a leader served a fetch with a stale broker epoch, or added a replica to the ISR ' +
@@ -87,7 +87,7 @@ export const heedsFormerLife = property({
     `node ${c.of} with broker epoch ${c.epoch}, but the registered epoch is ${c.registered}`,
 });
 
-export const controllerResponseMatchesLog = property({
+export const controllerResponseMatchesLog = diagnostic({
   name: 'controller-response-matches-log',
   headline: 'A controller decides a request wrongly',
   sentence:
@@ -99,7 +99,7 @@ export const controllerResponseMatchesLog = property({
     `wrongly: ${c.problem}`,
 });
 
-export const legalPartitionChange = property({
+export const legalPartitionChange = diagnostic({
   name: 'legal-partition-change',
   headline: 'A controller changes a partition wrongly',
   sentence: 'a metadata record left a partition with the wrong leader, epochs, ISR or ELR',
@@ -108,7 +108,7 @@ export const legalPartitionChange = property({
     `${c.partition} is wrong after offset ${c.record} of the metadata log: ${c.problem}`,
 });
 
-export const brokerReportsItsState = property({
+export const brokerReportsItsState = diagnostic({
   name: 'broker-reports-its-state',
   headline: 'A broker misreports its state',
   sentence: 'a broker reported a wrong metadata offset, or a clean shutdown that did not happen',
@@ -117,7 +117,7 @@ export const brokerReportsItsState = property({
     `broker ${c.node} sent ${c.field}=${c.value}, but ${c.fact}`,
 });
 
-export const brokerFollowsLifecycle = property({
+export const brokerFollowsLifecycle = diagnostic({
   name: 'broker-follows-lifecycle',
   headline: 'A broker skips a step of its start-up or shutdown',
   sentence:

@@ -1,7 +1,7 @@
 /** Properties of what producers and consumers see: no loss, no duplicates, and order. */
-import { fromLoss, property } from '../property.ts';
+import { diagnostic, fromLoss, guarantee } from '../property.ts';
 
-export const inconsistentOffsets = property({
+export const inconsistentOffsets = guarantee({
   name: 'inconsistent-offsets',
   headline: 'An acknowledgement has the wrong offset',
   sentence: 'a send was acknowledged with an offset that holds a different value',
@@ -13,7 +13,7 @@ export const inconsistentOffsets = property({
     `offset holds value ${c.standing}`,
 });
 
-export const duplicate = property({
+export const duplicate = guarantee({
   name: 'duplicate',
   headline: 'A record is duplicated',
   sentence: 'one value was stored at two offsets',
@@ -32,7 +32,7 @@ const unread = (c: Unread): string =>
   `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) for value ` +
   `${c.value}, which was never read`;
 
-export const lostWrite = property({
+export const lostWrite = guarantee({
   name: 'lost-write',
   headline: 'An acknowledged write is lost',
   sentence: 'an acknowledged value was never read, although later offsets were',
@@ -42,7 +42,7 @@ export const lostWrite = property({
   say: unread,
 });
 
-export const unseen = property({
+export const unseen = guarantee({
   name: 'unseen',
   dependsOn: 'time',
   headline: 'An acknowledged write is never read',
@@ -53,7 +53,7 @@ export const unseen = property({
   say: unread,
 });
 
-export const failedRead = property({
+export const failedRead = guarantee({
   name: 'failed-read',
   headline: 'A failed write is read',
   sentence: 'a consumer read a value whose send had definitely failed, or that was never sent',
@@ -64,7 +64,7 @@ export const failedRead = property({
     `${c.sent ? 'its send failed' : 'it was never sent'}`,
 });
 
-export const pollSkip = property({
+export const pollSkip = guarantee({
   name: 'poll-skip',
   headline: 'A consumer skips a record',
   sentence: 'consecutive polls of one consumer skipped a record that exists',
@@ -82,7 +82,7 @@ export const pollSkip = property({
     `${c.next}, and skipped offset ${c.skipped}`,
 });
 
-export const nonmonotonicPoll = property({
+export const nonmonotonicPoll = guarantee({
   name: 'nonmonotonic-poll',
   headline: "A consumer's position moves backward",
   sentence: 'consecutive polls of one consumer returned decreasing offsets',
@@ -93,7 +93,7 @@ export const nonmonotonicPoll = property({
     `consumer ${c.consumer} read offset ${c.before} of ${c.partition}, then offset ${c.next}`,
 });
 
-export const nonmonotonicSend = property({
+export const nonmonotonicSend = guarantee({
   name: 'nonmonotonic-send',
   headline: "A producer's offsets move backward",
   sentence: "one producer's sends to a partition were acknowledged at decreasing offsets",
@@ -112,7 +112,7 @@ export const nonmonotonicSend = property({
     `acknowledged at offsets ${c.firstOffset} and ${c.secondOffset}`,
 });
 
-export const recordOrder = property({
+export const recordOrder = guarantee({
   name: 'record-order',
   headline: 'Records are out of order',
   sentence: 'records with the same producer and key were not stored in the order they were sent',
@@ -131,7 +131,7 @@ export const recordOrder = property({
     `${c.partition} has it later, at offset ${c.offset}`,
 });
 
-export const consistentRead = property({
+export const consistentRead = guarantee({
   name: 'consistent-read',
   headline: 'A record changed after it was read',
   sentence: 'two reads of the same offset returned different records',
@@ -142,7 +142,7 @@ export const consistentRead = property({
     `offset ${c.offset} of ${c.partition} held value ${c.first}, later value ${c.later}`,
 });
 
-export const readAsSent = property({
+export const readAsSent = guarantee({
   name: 'read-as-sent',
   headline: 'A record differs from what was sent',
   sentence: 'a record was read with a different key, value or headers than it was sent with',
@@ -153,7 +153,7 @@ export const readAsSent = property({
     'differs from what was sent',
 });
 
-export const numbersInOrder = property({
+export const numbersInOrder = diagnostic({
   name: 'numbers-in-order',
   sentence:
     'an idempotent producer skipped sequence numbers, or did not restart at 0 in a new epoch',
@@ -170,7 +170,7 @@ export const numbersInOrder = property({
     `the next sequence is ${c.expected}`,
 });
 
-export const deletedReturns = property({
+export const deletedReturns = guarantee({
   name: 'deleted-returns',
   headline: 'A deleted record reappears',
   sentence: 'a record acknowledged in a deleted topic appeared in a new topic of the same name',
@@ -181,7 +181,7 @@ export const deletedReturns = property({
     `${c.found}, a later topic of that name`,
 });
 
-export const ackedNotLost = property({
+export const ackedNotLost = diagnostic({
   name: 'acked-not-lost',
   headline: 'An acknowledged write is lost',
   sentence: 'at the end, no live replica had an acknowledged record',
@@ -191,7 +191,7 @@ export const ackedNotLost = property({
     `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) but is on no live replica`,
 });
 
-export const batchJudgedBySequence = property({
+export const batchJudgedBySequence = diagnostic({
   name: 'batch-judged-by-sequence',
   headline: "A leader misjudges a producer's batch",
   sentence:
@@ -212,7 +212,7 @@ export const batchJudgedBySequence = property({
       : `at sequence ${c.lastSequence} in epoch ${c.knownEpoch}`),
 });
 
-export const producerExpiresOnTime = property({
+export const producerExpiresOnTime = diagnostic({
   name: 'producer-expires-on-time',
   dependsOn: 'time',
   sentence: 'a broker did not expire idle producers as producer.id.expiration.ms says',

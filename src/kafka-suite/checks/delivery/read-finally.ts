@@ -53,24 +53,19 @@ export async function readFinally(experiment: ClusterSetting): Promise<boolean> 
     await experiment.runWhile(() => done === undefined, world.now + getsOnWithinUs);
   }
   if (done === null) return true;
-  if (done === undefined && hasTransactions(plan.workload)) reportHanging(experiment, waitsFor);
-  reportNotConverged(
-    experiment,
-    `the final read did not complete: ${done ?? 'it is still waiting'}`,
-  );
-  return false;
-}
-
-/** Nothing but an open transaction keeps a reader of committed records from the end. */
-function reportHanging(
-  { model, report, world }: ClusterSetting,
-  waitsFor: FinalReaderRole['waitsFor'],
-): void {
-  for (const [partition, { end, position: stable }] of waitsFor) {
-    const about = { partition, stable, end };
-    const evidence = model.standing.proof(partition);
-    report(lastStableOffsetProgresses, { about, atUs: world.now, partition, evidence });
-  }
+  // Nothing but an open transaction keeps a reader of committed records from the end.
+  const isHanging = done === undefined && hasTransactions(plan.workload);
+  const hanging = [...(isHanging ? waitsFor : [])].map(([partition, { end, position: stable }]) => {
+    const evidence = experiment.model.standing.proof(partition);
+    return { about: { partition, stable, end }, atUs: world.now, partition, evidence };
+  });
+  const isUnread = (): boolean => done !== null;
+  const isLate =
+    isHanging && (await experiment.recovers(lastStableOffsetProgresses, getsOnWithinUs, isUnread));
+  for (const finding of hanging)
+    experiment.report(lastStableOffsetProgresses, { ...finding, isLate });
+  const obstacle = `the final read did not complete: ${done ?? 'it is still waiting'}`;
+  return reportNotConverged(experiment, obstacle, isHanging ? 0 : getsOnWithinUs, isUnread);
 }
 
 /** What leaders alone have acknowledged (acks=1) is committed before it is read. */
@@ -88,9 +83,11 @@ async function settle(experiment: ClusterSetting): Promise<void> {
   while (uncommitted() !== null && world.now < deadline);
   const left = uncommitted();
   if (left !== null)
-    reportNotConverged(
+    await reportNotConverged(
       experiment,
       `the high watermark of ${left} did not reach the end of its leader's log`,
+      settleWithinUs,
+      () => uncommitted() !== null,
     );
 }
 
@@ -113,9 +110,11 @@ async function finalTopics(experiment: ClusterSetting): Promise<readonly TopicPa
   world.addMachine('inspector').start(program);
   await experiment.runWhile(() => done === undefined, world.now + inspectWithinUs);
   if (done !== null)
-    reportNotConverged(
+    await reportNotConverged(
       experiment,
       `the brokers did not describe the cluster: ${done ?? 'no response'}`,
+      inspectWithinUs,
+      () => done !== null,
     );
   return views.findLast(({ phase }) => phase === 'final')?.topics ?? [];
 }

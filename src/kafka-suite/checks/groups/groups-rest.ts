@@ -47,13 +47,15 @@ export async function groupsRest(experiment: ClusterSetting): Promise<void> {
     left = obstacleNow();
   }
   if (left === null) return;
-  report(groupConverges, {
+  const finding = {
     about: { ...left, withinMs: microsToMs(withinUs) },
     atUs: world.now,
     partition: null,
     group: left.group,
     evidence: model.standing.proof(null),
-  });
+  };
+  const isLate = await experiment.recovers(groupConverges, withinUs, () => obstacleNow() !== null);
+  report(groupConverges, { ...finding, isLate });
 }
 
 /** How long the groups of this trial may take to stabilize. */

@@ -1,5 +1,5 @@
 /** Properties of consumer groups: ownership, committed offsets and processing. */
-import { fromLoss, property } from '../property.ts';
+import { diagnostic, fromLoss, guarantee } from '../property.ts';
 
 export * from './coordinator/properties.ts';
 export * from './members/properties.ts';
@@ -19,7 +19,7 @@ export const fromLostLog = [
 
 type OffsetCase = { group: string; partition: string };
 
-export const committedOffsetDurable = property({
+export const committedOffsetDurable = guarantee({
   name: 'committed-offset-durable',
   headline: 'A committed offset is lost',
   sentence:
@@ -32,7 +32,7 @@ export const committedOffsetDurable = property({
     (c.told < 0 ? `${c.how} none` : `${c.how} offset ${c.told}`),
 });
 
-export const offsetExpiresDue = property({
+export const offsetExpiresDue = diagnostic({
   name: 'offset-expires-due',
   dependsOn: 'time',
   headline: 'A committed offset expires too early',
@@ -45,7 +45,7 @@ export const offsetExpiresDue = property({
     `${c.retentionMs} ms: ${c.why}`,
 });
 
-export const deletedGroupGone = property({
+export const deletedGroupGone = guarantee({
   name: 'deleted-group-gone',
   headline: 'A deleted group still has offsets',
   sentence: "a group's offset survived the acknowledged deletion of the group",
@@ -57,7 +57,7 @@ export const deletedGroupGone = property({
     `${c.partition}`,
 });
 
-export const noStaleCommit = property({
+export const noStaleCommit = diagnostic({
   name: 'no-stale-commit',
   headline: 'A stale commit is accepted',
   sentence: 'a commit from a fenced member or an old generation was accepted',
@@ -69,7 +69,7 @@ export const noStaleCommit = property({
     `${c.signed}, although ${c.why}${c.current < 0 ? '' : ` (epoch ${c.current})`}`,
 });
 
-export const noCommitPastRead = property({
+export const noCommitPastRead = guarantee({
   name: 'no-commit-past-read',
   headline: 'A member commits past records that it never received',
   sentence: 'a member committed past a record that it never received',
@@ -81,7 +81,7 @@ export const noCommitPastRead = property({
     `received offset ${c.missed}`,
 });
 
-export const givesUpCommitted = property({
+export const givesUpCommitted = guarantee({
   name: 'gives-up-committed',
   headline: 'A member gives up a partition without committing',
   sentence:
@@ -95,7 +95,7 @@ export const givesUpCommitted = property({
     (c.committed < 0 ? 'had committed nothing' : `had committed offset ${c.committed}`),
 });
 
-export const noReprocessingPastCommit = property({
+export const noReprocessingPastCommit = guarantee({
   name: 'no-reprocessing-past-commit',
   headline: 'A member does not start at the committed offset',
   sentence: "the new owner of a partition did not start at the group's committed offset",
@@ -107,7 +107,7 @@ export const noReprocessingPastCommit = property({
     `committed offset is ${c.committed}`,
 });
 
-export const exclusiveOwnership = property({
+export const exclusiveOwnership = guarantee({
   name: 'exclusive-ownership',
   headline: 'Two members own one partition',
   sentence: 'two members of a group owned the same partition at the same time',
@@ -118,7 +118,7 @@ export const exclusiveOwnership = property({
     `${c.first} and ${c.second}, both members of group ${c.group}, own ${c.partition}`,
 });
 
-export const legalAssignment = property({
+export const legalAssignment = diagnostic({
   name: 'legal-assignment',
   headline: 'An assignment is invalid',
   sentence:
@@ -130,7 +130,7 @@ export const legalAssignment = property({
     (c.second === '' ? ', which is not subscribed to it' : ` and to ${c.second}`),
 });
 
-export const memberEpochMonotonic = property({
+export const memberEpochMonotonic = diagnostic({
   name: 'member-epoch-monotonic',
   headline: "A group's epoch decreases",
   sentence: "a group's generation, a group epoch or a member epoch decreased",
@@ -141,7 +141,7 @@ export const memberEpochMonotonic = property({
     `${c.whose} of group ${c.group} was ${c.before}, then ${c.now}`,
 });
 
-export const balanced = property({
+export const balanced = diagnostic({
   name: 'balanced',
   headline: 'An assignment is unbalanced',
   sentence:
@@ -154,7 +154,7 @@ export const balanced = property({
     `to one member and ${c.least} to another`,
 });
 
-export const sticky = property({
+export const sticky = diagnostic({
   name: 'sticky',
   headline: 'Partitions move unnecessarily',
   sentence: 'a sticky assignor moved more partitions than necessary',
@@ -165,7 +165,7 @@ export const sticky = property({
     `place, although ${c.mightKeep} could stay`,
 });
 
-export const groupConverges = property({
+export const groupConverges = guarantee({
   name: 'group-converges',
   dependsOn: 'time',
   headline: 'A group does not stabilize',
@@ -176,7 +176,7 @@ export const groupConverges = property({
     `${c.withinMs} ms after the cluster became healthy, in group ${c.group}: ${c.obstacle}`,
 });
 
-export const closeReturns = property({
+export const closeReturns = diagnostic({
   name: 'close-returns',
   dependsOn: 'time',
   headline: 'A consumer does not close',
@@ -188,7 +188,7 @@ export const closeReturns = property({
     (c.tookMs < 0 ? ', and the call never returned' : `, and the call took ${c.tookMs} ms`),
 });
 
-export const noSilentZombie = property({
+export const noSilentZombie = diagnostic({
   name: 'no-silent-zombie',
   dependsOn: 'time',
   headline: 'An evicted member keeps consuming',
@@ -200,7 +200,7 @@ export const noSilentZombie = property({
     `later; it should have noticed within ${c.withinMs} ms`,
 });
 
-export const answersWhatIsKept = property({
+export const answersWhatIsKept = diagnostic({
   name: 'answers-what-is-kept',
   sentence:
     'a broker sent an assignment, acknowledged a transaction marker or acted on a ' +
@@ -212,7 +212,7 @@ export const answersWhatIsKept = property({
     `node ${c.node} responded to ${c.api} with success before ${c.what} was replicated`,
 });
 
-export const assignedAsJoined = property({
+export const assignedAsJoined = diagnostic({
   name: 'assigned-as-joined',
   sentence: 'a generation started with a member that the group leader did not know about',
   risk: 'a group leader sends an assignment',
@@ -221,7 +221,7 @@ export const assignedAsJoined = property({
     'group leader did not know about',
 });
 
-export const claimsWhatItGot = property({
+export const claimsWhatItGot = diagnostic({
   name: 'claims-what-it-got',
   sentence: 'a member claimed partitions from a generation in which it received no assignment',
   risk: 'a member rejoins while it owns partitions',
@@ -230,7 +230,7 @@ export const claimsWhatItGot = property({
     'whose assignment it never received',
 });
 
-export const fencesTheStale = property({
+export const fencesTheStale = diagnostic({
   name: 'fences-the-stale',
   sentence: 'a member was fenced for a stale epoch although it rejoined with epoch 0',
   risk: 'a known member rejoins with epoch 0',
@@ -238,7 +238,7 @@ export const fencesTheStale = property({
     `node ${c.node} fenced ${c.memberId}, which joined group ${c.group} with epoch 0`,
 });
 
-export const loadedAsWritten = property({
+export const loadedAsWritten = diagnostic({
   name: 'loaded-as-written',
   headline: 'A coordinator loads different state than was written',
   sentence:
@@ -253,7 +253,7 @@ export const loadedAsWritten = property({
 
 type Processed = { group: string; partition: string; offset: number; by: string };
 
-export const processedAtLeastOnce = property({
+export const processedAtLeastOnce = guarantee({
   name: 'processed-at-least-once',
   headline: 'A group skips a record',
   sentence: 'a group committed past a record that none of its members processed',
@@ -265,7 +265,7 @@ export const processedAtLeastOnce = property({
     `member processed offset ${c.offset}`,
 });
 
-export const processedOnce = property({
+export const processedOnce = guarantee({
   name: 'processed-once',
   headline: 'A group processes a record twice',
   sentence: 'members of a group processed the same record twice',

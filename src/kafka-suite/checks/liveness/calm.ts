@@ -13,7 +13,7 @@ import type { CheckDefinition } from '../definition.ts';
 import { checker } from '../definition.ts';
 import { calmSendsChecker } from './calm-sends.ts';
 import { whyDisrupted } from './disrupted-topics.ts';
-import { promisesChecker } from './promises.ts';
+import { promisesChecker, whyUnchecked } from './promises.ts';
 import { promptWithinMs } from './prompt-within.ts';
 import { promptnessChecker } from './promptness.ts';
 import {
@@ -50,10 +50,23 @@ export class Calm {
     this.#aftermathUs = Math.max(this.#aftermathUs, untilUs);
   }
 
+  readonly #calmUs = (): Micros => Math.max(this.#trial.times.calmUs, this.#aftermathUs);
+
+  get promises(): CheckDefinition {
+    const check = promisesChecker(this.#trial.scenario.promises, this.#calmUs);
+    return checker('liveness/promises', [latencyPromised, availabilityPromised], check);
+  }
+
+  /** Null if each of the scenario's `promises` had something to check. */
+  get whyUnchecked(): string | null {
+    const { scenario, history } = this.#trial;
+    return whyUnchecked(scenario.promises, history, this.#calmUs());
+  }
+
   checks(): CheckDefinition[] {
-    const { scenario, times, impairments } = this.#trial;
+    const { scenario, impairments } = this.#trial;
     const { logs } = this.#trial.model;
-    const calmUs = (): Micros => Math.max(times.calmUs, this.#aftermathUs);
+    const calmUs = this.#calmUs;
     const served = calmSendsChecker({
       fromUs: () => Math.max(calmUs(), this.#lateFencingUs),
       allowedBy: allowsForNetwork(scenario) ? null : 'client timeouts too short for the network',
@@ -66,11 +79,7 @@ export class Calm {
         msToMicros(leastTransactionTimeoutMs(scenario.workload) - impairments.skewMs()),
     });
     return [
-      checker(
-        'liveness/promises',
-        [latencyPromised, availabilityPromised],
-        promisesChecker(scenario.promises, calmUs),
-      ),
+      this.promises,
       checker(
         'liveness/promptness',
         [promptWhenCalm],

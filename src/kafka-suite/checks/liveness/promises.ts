@@ -24,10 +24,29 @@ export function promisesChecker(promises: readonly TimePromise[], calmUs: () => 
   return ({ history, endUs }, report) => {
     for (const promise of promises) {
       const timed = timedOf(history, promise.of);
-      if (promise.promise === 'latency') checkLatency(promise, timed, calmUs(), report);
-      else checkAvailability(promise, timed, endUs, report);
+      const calm = timed.filter(({ invokedUs }) => invokedUs >= calmUs());
+      if (promise.promise === 'latency' && calm.length > 0) checkLatency(promise, calm, report);
+      if (promise.promise === 'availability' && timed.length > 0)
+        checkAvailability(promise, timed, endUs, report);
     }
   };
+}
+
+/** Names the first promise that had no operation to measure, and the remedy. */
+export function whyUnchecked(
+  promises: readonly TimePromise[],
+  history: History,
+  calmUs: Micros,
+): string | null {
+  for (const [index, { promise, of }] of promises.entries()) {
+    const timed = timedOf(history, of);
+    const field = `promises.${index} was not checked`;
+    if (timed.length === 0)
+      return `${field}: no operation of the kind "${of}" began. Correct its field of`;
+    if (promise === 'latency' && !timed.some(({ invokedUs }) => invokedUs >= calmUs))
+      return `${field}: no "${of}" began after the cluster had recovered. Raise phases.calmMs`;
+  }
+  return null;
 }
 
 function timedOf({ sends, operations }: History, of: string): readonly Timed[] {
@@ -51,14 +70,11 @@ function timedOf({ sends, operations }: History, of: string): readonly Timed[] {
 /** What was never done counts as longer than anything. */
 function checkLatency(
   { of, percentile, withinMs }: Extract<TimePromise, { promise: 'latency' }>,
-  timed: readonly Timed[],
-  calmUs: Micros,
+  calm: readonly Timed[],
   report: Report,
 ): void {
   const tookUs = ({ invokedUs, completedUs, outcome }: Timed): Micros =>
     outcome === 'ok' ? completedUs - invokedUs : Number.MAX_SAFE_INTEGER;
-  const calm = timed.filter(({ invokedUs }) => invokedUs >= calmUs);
-  if (calm.length === 0) return;
   atRisk(latencyPromised);
   const sorted = calm.toSorted((a, b) => tookUs(a) - tookUs(b));
   const last = sorted[Math.ceil((percentile * sorted.length) / 100) - 1]!;

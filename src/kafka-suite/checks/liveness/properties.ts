@@ -1,7 +1,7 @@
 /** Properties of recovery, availability and latency. */
-import { property } from '../property.ts';
+import { diagnostic, guarantee } from '../property.ts';
 
-export const failsOverInTime = property({
+export const failsOverInTime = diagnostic({
   name: 'fails-over-in-time',
   dependsOn: 'time',
   headline: 'A partition stays without a leader',
@@ -13,7 +13,7 @@ export const failsOverInTime = property({
     (c.leader < 0 ? 'without a leader' : `led by node ${c.leader}, which is down`),
 });
 
-export const servesWithout = property({
+export const servesWithout = diagnostic({
   name: 'serves-without',
   dependsOn: 'time',
   headline: 'The cluster is unavailable during an outage that it should tolerate',
@@ -33,7 +33,7 @@ export const servesWithout = property({
     `after ${c.down.join(', ')} went down`,
 });
 
-export const quietAtRest = property({
+export const quietAtRest = diagnostic({
   name: 'quiet-at-rest',
   dependsOn: 'time',
   headline: 'A process floods an idle cluster with requests',
@@ -52,7 +52,7 @@ export const quietAtRest = property({
     `is ${c.most}`,
 });
 
-export const choresDone = property({
+export const choresDone = diagnostic({
   name: 'chores-done',
   dependsOn: 'time',
   headline: "A broker's background task is overdue",
@@ -65,7 +65,7 @@ export const choresDone = property({
     `node ${c.node} had to ${c.what} (${c.partition}) and did not within ${c.ms} ms`,
 });
 
-export const sendsComplete = property({
+export const sendsComplete = guarantee({
   name: 'sends-complete',
   dependsOn: 'time',
   headline: 'A send never completes',
@@ -76,7 +76,7 @@ export const sendsComplete = property({
     `value ${c.value} was sent by p${c.producer} and the send never completed`,
 });
 
-export const servesWhenCalm = property({
+export const servesWhenCalm = diagnostic({
   name: 'serves-when-calm',
   dependsOn: 'time',
   headline: 'Sends fail on a healthy cluster',
@@ -87,7 +87,7 @@ export const servesWhenCalm = property({
     `value ${c.value}, sent by ${c.by} to ${c.topic} on a healthy cluster, failed: ${c.cause}`,
 });
 
-export const promptWhenCalm = property({
+export const promptWhenCalm = diagnostic({
   name: 'prompt-when-calm',
   dependsOn: 'time',
   headline: 'Sends are slow on a healthy cluster',
@@ -100,7 +100,7 @@ export const promptWhenCalm = property({
     `half of ${c.count} sends took ${c.tookMs} ms or more; the limit is ${c.withinMs} ms`,
 });
 
-export const latencyPromised = property({
+export const latencyPromised = guarantee({
   name: 'latency-promised',
   dependsOn: 'time',
   sentence: "on a healthy cluster, operations exceeded the scenario's latency bound",
@@ -111,7 +111,7 @@ export const latencyPromised = property({
     `bound is ${c.withinMs} ms`,
 });
 
-export const availabilityPromised = property({
+export const availabilityPromised = guarantee({
   name: 'availability-promised',
   dependsOn: 'time',
   sentence: "no operation completed for longer than the scenario's availability bound",
@@ -122,7 +122,7 @@ export const availabilityPromised = property({
     `bound is ${c.withinMs} ms`,
 });
 
-export const wakesWaitingRequests = property({
+export const wakesWaitingRequests = diagnostic({
   name: 'wakes-waiting-requests',
   dependsOn: 'time',
   headline: 'A broker does not wake a waiting request',
@@ -135,7 +135,7 @@ export const wakesWaitingRequests = property({
     `${c.partition} were ${{ Fetch: 'available', DeleteRecords: 'deleted' }[c.api] ?? 'stored'}`,
 });
 
-export const respondsAtTimeout = property({
+export const respondsAtTimeout = diagnostic({
   name: 'responds-at-timeout',
   dependsOn: 'time',
   headline: "A broker does not keep to a request's timeout",
@@ -148,7 +148,7 @@ export const respondsAtTimeout = property({
     `request after ${c.ms} ms; its timeout is ${c.timeoutMs} ms`,
 });
 
-export const brokerChangeCompletes = property({
+export const brokerChangeCompletes = diagnostic({
   name: 'broker-change-completes',
   dependsOn: 'time',
   headline: 'A broker is not added or removed',

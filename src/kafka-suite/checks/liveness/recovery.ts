@@ -3,6 +3,7 @@
  * the cluster does not answer. It does not verify health, which the harness does.
  */
 
+import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
 import { converges } from '../../../harness/check/properties.ts';
@@ -23,12 +24,17 @@ function pendingVoterChange({ operations }: ClusterSetting['history']): string |
   return pending === undefined ? null : `the request to ${pending.about.change} a voter is pending`;
 }
 
-export function reportNotConverged(
-  { report, model, world }: ClusterSetting,
+/** Call it when `isStuck` has lasted for `withinUs`. Returns whether it then ended. */
+export async function reportNotConverged(
+  { report, model, world, recovers }: ClusterSetting,
   obstacle: string,
-): void {
-  const evidence = model.standing.proof(null);
-  report(property(converges), { about: { obstacle }, atUs: world.now, partition: null, evidence });
+  withinUs: Micros,
+  isStuck: () => boolean,
+): Promise<boolean> {
+  const finding = { atUs: world.now, partition: null, evidence: model.standing.proof(null) };
+  const isLate = await recovers(converges, withinUs, isStuck);
+  report(property(converges), { ...finding, about: { obstacle }, isLate });
+  return isLate;
 }
 
 /** Call it when the faults end, and the returned function at each step of healing. */

@@ -1,7 +1,7 @@
 /** Properties of elections in the metadata quorum. */
-import { property } from '../property.ts';
+import { diagnostic } from '../property.ts';
 
-export const voteIsKept = property({
+export const voteIsKept = diagnostic({
   name: 'vote-is-kept',
   sentence: 'a voter sent its vote before the vote was durable on disk',
   risk: 'a voter votes for another node',
@@ -10,7 +10,7 @@ export const voteIsKept = property({
     `node ${c.node} voted for node ${c.candidate} in epoch ${c.epoch}; its disk has ${c.onDisk}`,
 });
 
-export const askedBeforeElected = property({
+export const askedBeforeElected = diagnostic({
   name: 'asked-before-elected',
   sentence: 'a voter raised the quorum epoch without winning a pre-vote',
   risk: 'a voter starts an election in a quorum of several nodes',
@@ -20,7 +20,7 @@ export const askedBeforeElected = property({
     `the required ${c.needed} pre-votes`,
 });
 
-export const leadsWithMajority = property({
+export const leadsWithMajority = diagnostic({
   name: 'leads-with-majority',
   dependsOn: 'time',
   sentence:
@@ -32,7 +32,7 @@ export const leadsWithMajority = property({
     'last contact with a majority',
 });
 
-export const onlyVotersVote = property({
+export const onlyVotersVote = diagnostic({
   name: 'only-voters-vote',
   sentence: 'a voter whose disk was replaced voted or started an election under its old identity',
   risk: 'the disk of a voter is replaced',
@@ -41,7 +41,7 @@ export const onlyVotersVote = property({
     `node ${c.node} ${c.does} in epoch ${c.epoch}, although its disk was replaced`,
 });
 
-export const votesForCompleteLogs = property({
+export const votesForCompleteLogs = diagnostic({
   name: 'votes-for-complete-logs',
   sentence:
     'a voter granted a vote or pre-vote to a candidate whose metadata log is behind its own',
@@ -59,7 +59,7 @@ export const votesForCompleteLogs = property({
     `(log end ${c.ends}, epoch ${c.inEpoch})`,
 });
 
-export const healthyControllerStays = property({
+export const healthyControllerStays = diagnostic({
   name: 'healthy-controller-stays',
   dependsOn: 'time',
   sentence: 'a voter started an election while the controller was in contact with a majority',
@@ -70,7 +70,7 @@ export const healthyControllerStays = property({
     `leader and node ${c.refusing.join(', ')} heard from it`,
 });
 
-export const singleVote = property({
+export const singleVote = diagnostic({
   name: 'single-vote',
   headline: 'A voter votes twice',
   sentence: 'a voter voted for two candidates in one epoch',
@@ -81,7 +81,7 @@ export const singleVote = property({
     `node ${c.node} voted for node ${c.first} and for node ${c.second} in epoch ${c.epoch}`,
 });
 
-export const snapshotAsLogged = property({
+export const snapshotAsLogged = diagnostic({
   name: 'snapshot-as-logged',
   headline: 'A snapshot differs from the metadata log',
   sentence: "a node's metadata after loading a snapshot differed from the log up to that offset",
@@ -93,7 +93,7 @@ export const snapshotAsLogged = property({
     (c.has === '' || c.lacks === '' ? '' : ` instead of "${c.lacks}"`),
 });
 
-export const trimsBelowSnapshot = property({
+export const trimsBelowSnapshot = diagnostic({
   name: 'trims-below-snapshot',
   sentence: 'a node deleted metadata records that none of its durable snapshots contains',
   risk: 'a node deletes the start of its metadata log',
@@ -103,7 +103,7 @@ export const trimsBelowSnapshot = property({
     `ends at ${c.covered}`,
 });
 
-export const metadataLogBounded = property({
+export const metadataLogBounded = diagnostic({
   name: 'metadata-log-bounded',
   dependsOn: 'time',
   sentence: "at the end, a node's metadata log was overdue for a snapshot or for deletion",
@@ -113,7 +113,7 @@ export const metadataLogBounded = property({
     `node ${c.node} keeps ${c.bytes} bytes of metadata, although ${c.setting} is ${c.limit}`,
 });
 
-export const oneVoterAtATime = property({
+export const oneVoterAtATime = diagnostic({
   name: 'one-voter-at-a-time',
   sentence:
     'a leader changed several voters at once, or changed one before its epoch and the previous ' +
@@ -124,7 +124,7 @@ export const oneVoterAtATime = property({
     `node ${c.node} changed the voters to ${c.voters.join(', ')}, although ${c.problem}`,
 });
 
-export const voterChangeCommitted = property({
+export const voterChangeCommitted = diagnostic({
   name: 'voter-change-committed',
   sentence: 'a voter change was acknowledged before it was committed',
   risk: 'a voter change is acknowledged',
@@ -133,7 +133,7 @@ export const voterChangeCommitted = property({
     `the request to ${c.change} voter ${c.voter} succeeded, but no such change is committed`,
 });
 
-export const votersAsLogged = property({
+export const votersAsLogged = diagnostic({
   name: 'voters-as-logged',
   headline: 'A node has the wrong voters',
   sentence: "a node's committed voters differed from those in the metadata log",
@@ -148,7 +148,7 @@ export const votersAsLogged = property({
     `has ${c.logged.join(', ')}`,
 });
 
-export const quorumResponseMatchesState = property({
+export const quorumResponseMatchesState = diagnostic({
   name: 'quorum-response-matches-state',
   headline: 'A voter decides a request wrongly',
   sentence:

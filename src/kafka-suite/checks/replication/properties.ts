@@ -1,7 +1,7 @@
 /** Properties of leaders, followers, the ISR and the high watermark. */
-import { fromLoss, lastCommitted, property, truncatedAt } from '../property.ts';
+import { diagnostic, fromLoss, lastCommitted, truncatedAt } from '../property.ts';
 
-export const monotonicHighWatermark = property({
+export const monotonicHighWatermark = diagnostic({
   name: 'monotonic-high-watermark',
   headline: 'A high watermark decreases',
   sentence: 'a high watermark decreased under one leader, or on one node of the quorum',
@@ -12,7 +12,7 @@ export const monotonicHighWatermark = property({
     `the high watermark of ${c.partition} on node ${c.node} fell from ${c.before} to ${c.now}`,
 });
 
-export const highWatermarkReplicated = property({
+export const highWatermarkReplicated = diagnostic({
   name: 'high-watermark-replicated',
   headline: 'An in-sync replica lacks a committed record',
   sentence:
@@ -36,7 +36,7 @@ export const highWatermarkReplicated = property({
 const differs = (c: { partition: string; node: number; offset: number }): string =>
   `node ${c.node} differs from the committed log of ${c.partition} at offset ${c.offset}`;
 
-export const logMatching = property({
+export const logMatching = diagnostic({
   name: 'log-matching',
   headline: 'A replica diverges from the committed log',
   sentence: 'a replica differed from the committed log below its own high watermark',
@@ -46,7 +46,7 @@ export const logMatching = property({
   say: differs,
 });
 
-export const copiesItsLeader = property({
+export const copiesItsLeader = diagnostic({
   name: 'copies-its-leader',
   sentence:
     'a follower appended records that its leader does not have at that offset, or has ' +
@@ -59,7 +59,7 @@ export const copiesItsLeader = property({
     `offset ${c.offset}`,
 });
 
-export const cutsWhatDiffers = property({
+export const cutsWhatDiffers = diagnostic({
   name: 'cuts-what-differs',
   sentence: 'a follower truncated records that its leader has at the same offsets',
   risk: 'a replica truncates records',
@@ -71,7 +71,7 @@ export const cutsWhatDiffers = property({
   subject: truncatedAt,
 });
 
-export const metadataLogMatching = property({
+export const metadataLogMatching = diagnostic({
   name: 'metadata-log-matching',
   headline: 'A node diverges from the committed metadata log',
   sentence: 'a node differed from the committed metadata log below its own high watermark',
@@ -80,7 +80,7 @@ export const metadataLogMatching = property({
   say: differs,
 });
 
-export const ackedByMinIsr = property({
+export const ackedByMinIsr = diagnostic({
   name: 'acked-by-min-isr',
   headline: 'A write is acknowledged with too few copies',
   sentence:
@@ -103,7 +103,7 @@ export const ackedByMinIsr = property({
 
 type Lacking = { partition: string; node: number; end: number; committed: number };
 
-export const leaderCompleteness = property({
+export const leaderCompleteness = diagnostic({
   name: 'leader-completeness',
   headline: 'A new leader lacks a committed record',
   sentence: 'a new leader lacked a committed record',
@@ -115,7 +115,7 @@ export const leaderCompleteness = property({
     `offset ${c.end}, but offsets below ${c.committed} were already committed`,
 });
 
-export const candidateCompleteness = property({
+export const candidateCompleteness = diagnostic({
   name: 'candidate-completeness',
   headline: 'An electable replica lacks a committed record',
   sentence: 'a live member of the ISR or ELR lacked a committed record',
@@ -127,7 +127,7 @@ export const candidateCompleteness = property({
     `but offsets below ${c.committed} were committed`,
 });
 
-export const noTruncationBelowHighWatermark = property({
+export const noTruncationBelowHighWatermark = diagnostic({
   name: 'no-truncation-below-hw',
   headline: 'A replica truncates committed records',
   sentence: 'a replica truncated below its own high watermark',
@@ -140,7 +140,7 @@ export const noTruncationBelowHighWatermark = property({
   subject: truncatedAt,
 });
 
-export const isrSuperset = property({
+export const isrSuperset = diagnostic({
   name: 'isr-superset',
   headline: 'A leader waits for too few replicas',
   sentence: "the leader waited for fewer replicas than the controller's ISR contains",
@@ -157,7 +157,7 @@ export const isrSuperset = property({
     `controller's ISR [${c.isr.join(', ')}] also has node ${c.missing.join(', ')}`,
 });
 
-export const moveKeepsCopies = property({
+export const moveKeepsCopies = diagnostic({
   name: 'move-keeps-copies',
   headline: 'A reassignment removes replicas too early',
   sentence: 'a reassignment removed in-sync replicas while a target replica was out of sync',
@@ -167,7 +167,7 @@ export const moveKeepsCopies = property({
     `${c.behind.join(', ')} was out of sync`,
 });
 
-export const singleLeader = property({
+export const singleLeader = diagnostic({
   name: 'single-leader',
   headline: 'Two nodes lead at once',
   sentence: 'a partition or the quorum had two leaders in one epoch',
@@ -177,7 +177,7 @@ export const singleLeader = property({
     `nodes ${c.first} and ${c.second} both lead ${c.what} in epoch ${c.epoch}`,
 });
 
-export const monotonicEpoch = property({
+export const monotonicEpoch = diagnostic({
   name: 'monotonic-epoch',
   headline: 'An epoch decreases',
   sentence: 'a leader epoch, partition epoch or quorum epoch decreased',
@@ -187,7 +187,7 @@ export const monotonicEpoch = property({
     `the ${c.what} went from ${c.before} to ${c.now}`,
 });
 
-export const inSyncLives = property({
+export const inSyncLives = diagnostic({
   name: 'in-sync-lives',
   sentence:
     'a fenced broker was leader or in an ISR, or a broker in controlled shutdown joined an ' +
@@ -198,7 +198,7 @@ export const inSyncLives = property({
     `node ${c.node} ${c.leads ? 'leads' : 'is in the ISR of'} ${c.partition}, and is ${c.is}`,
 });
 
-export const uncleanReturnNoticed = property({
+export const uncleanReturnNoticed = diagnostic({
   name: 'unclean-return-noticed',
   sentence:
     'a broker that registered after an unclean shutdown still counted as in sync or as an ' +
@@ -210,7 +210,7 @@ export const uncleanReturnNoticed = property({
     `${c.partition}`,
 });
 
-export const answersInEpoch = property({
+export const answersInEpoch = diagnostic({
   name: 'answers-in-epoch',
   sentence: 'a broker served a fetch whose leader epoch differed from its own',
   risk: 'a fetch carries an old leader epoch',
@@ -221,7 +221,7 @@ export const answersInEpoch = property({
     `${c.epoch}`,
 });
 
-export const showsCommitted = property({
+export const showsCommitted = diagnostic({
   name: 'shows-what-is-committed',
   sentence:
     'a broker reported a high watermark, or returned records to a consumer, beyond the ' +
@@ -241,7 +241,7 @@ export const showsCommitted = property({
     `but only offsets below ${c.committed} are committed`,
 });
 
-export const listsWhatIsCommitted = property({
+export const listsWhatIsCommitted = diagnostic({
   name: 'lists-what-is-committed',
   sentence:
     'ListOffsets returned an offset beyond the committed offset, or a log end below what ' +
@@ -254,7 +254,7 @@ export const listsWhatIsCommitted = property({
     `ends at ${c.committed}`,
 });
 
-export const showsWhatIsDecided = property({
+export const showsWhatIsDecided = diagnostic({
   name: 'shows-what-is-decided',
   sentence:
     'a broker reported a last stable offset, or returned an offset to a read_committed ' +
@@ -267,7 +267,7 @@ export const showsWhatIsDecided = property({
     `transaction that starts at ${c.firstOpen} is open`,
 });
 
-export const ackedWhenCommitted = property({
+export const ackedWhenCommitted = diagnostic({
   name: 'acked-when-committed',
   sentence: 'an acks=all produce request succeeded before its records were committed',
   risk: 'an acks=all produce request succeeds',
@@ -278,7 +278,7 @@ export const ackedWhenCommitted = property({
     `below ${c.committed} were committed`,
 });
 
-export const highWatermarkMoves = property({
+export const highWatermarkMoves = diagnostic({
   name: 'high-watermark-moves',
   dependsOn: 'time',
   sentence: 'a high watermark stalled although every replica that it waits for had the records',
@@ -290,7 +290,7 @@ export const highWatermarkMoves = property({
   subject: lastCommitted,
 });
 
-export const isrShrinksInTime = property({
+export const isrShrinksInTime = diagnostic({
   name: 'isr-shrinks-in-time',
   dependsOn: 'time',
   headline: 'A leader removes a follower from the ISR too early or too late',
@@ -313,7 +313,7 @@ export const isrShrinksInTime = property({
     `; replica.lag.time.max.ms is ${c.lagMs}`,
 });
 
-export const caughtUpRejoins = property({
+export const caughtUpRejoins = diagnostic({
   name: 'caught-up-rejoins',
   headline: 'A follower that has caught up stays outside the ISR',
   sentence: "a leader did not propose to add an unfenced follower that fetched at the leader's end",
@@ -323,7 +323,7 @@ export const caughtUpRejoins = property({
     `it caught up ${c.ms} ms ago`,
 });
 
-export const throttleRespected = property({
+export const throttleRespected = diagnostic({
   name: 'throttle-respected',
   dependsOn: 'time',
   headline: 'A broker exceeds its replication throttle',
@@ -344,7 +344,7 @@ export const throttleRespected = property({
     `bytes in ${c.ms} ms, although its rate is ${c.rate} bytes per second`,
 });
 
-export const fencedByLeaderEpoch = property({
+export const fencedByLeaderEpoch = diagnostic({
   name: 'fenced-by-leader-epoch',
   sentence: "a leader's error, or its success, did not fit the leader epoch of the request",
   risk: 'a request for offsets names a leader epoch',
@@ -356,7 +356,7 @@ export const fencedByLeaderEpoch = property({
     `${c.error} to a ${c.api} request of epoch ${c.asked}`,
 });
 
-export const epochEndAsWritten = property({
+export const epochEndAsWritten = diagnostic({
   name: 'epoch-end-as-written',
   sentence: "an OffsetForLeaderEpoch response did not match the leader's log",
   risk: 'a client asks where a leader epoch ends',
@@ -365,7 +365,7 @@ export const epochEndAsWritten = property({
     'where it does not end in its log',
 });
 
-export const fetchWithinLimits = property({
+export const fetchWithinLimits = diagnostic({
   name: 'fetch-within-limits',
   sentence: 'a Fetch response exceeded a byte limit with more than its first batch',
   risk: 'a Fetch response has records',

@@ -1,11 +1,11 @@
 /**
  * Properties of what a replica keeps on disk, through flushes, recovery, retention and compaction.
  */
-import { fromLoss, lastCommitted, property } from '../property.ts';
+import { diagnostic, fromLoss, lastCommitted } from '../property.ts';
 
 type At = { partition: string; node: number; offset: number };
 
-export const flushedSurvives = property({
+export const flushedSurvives = diagnostic({
   name: 'flushed-survives',
   headline: 'A restart loses synced records',
   sentence:
@@ -19,7 +19,7 @@ export const flushedSurvives = property({
     (c.power ? 'synced before' : 'appended before, and only the process crashed'),
 });
 
-export const flushedIsDurable = property({
+export const flushedIsDurable = diagnostic({
   name: 'flushed-is-durable',
   headline: 'A flush leaves records unsynced',
   sentence: 'a replica counted records as synced that a power loss could still have destroyed',
@@ -29,7 +29,7 @@ export const flushedIsDurable = property({
     `of ${c.file} is unsynced from offset ${c.offset}`,
 });
 
-export const flushesAsSet = property({
+export const flushesAsSet = diagnostic({
   name: 'flushes-as-set',
   headline: 'A leader flushes less often than configured',
   sentence: 'a leader committed at least flush.messages records without syncing them',
@@ -41,7 +41,7 @@ export const flushesAsSet = property({
     `synced, with flush.messages=${c.flushMessages}`,
 });
 
-export const recoveredAsWritten = property({
+export const recoveredAsWritten = diagnostic({
   name: 'recovered-as-written',
   headline: 'A log on disk differs from what was written',
   sentence:
@@ -54,7 +54,7 @@ export const recoveredAsWritten = property({
     `${c.offset}: ${c.problem}`,
 });
 
-export const epochsAsWritten = property({
+export const epochsAsWritten = diagnostic({
   name: 'epochs-as-written',
   headline: 'A log has the wrong leader epochs',
   sentence: "after a start or a truncation, a log's leader epoch cache did not match its batches",
@@ -71,7 +71,7 @@ export const epochsAsWritten = property({
     `[${c.written.join(', ')}] in its batches`,
 });
 
-export const producersAsWritten = property({
+export const producersAsWritten = diagnostic({
   name: 'producers-as-written',
   headline: 'A log has the wrong producer state',
   sentence: "after a start or a truncation, a log's producer state did not match its batches",
@@ -83,7 +83,7 @@ export const producersAsWritten = property({
     `batches have ${c.written}`,
 });
 
-export const transactionsAsWritten = property({
+export const transactionsAsWritten = diagnostic({
   name: 'transactions-as-written',
   headline: 'A log has the wrong transaction state',
   sentence:
@@ -96,7 +96,7 @@ export const transactionsAsWritten = property({
     `according to its batches it is ${c.written}`,
 });
 
-export const readAsWritten = property({
+export const readAsWritten = diagnostic({
   name: 'read-as-written',
   headline: 'A read returns the wrong records',
   sentence: 'a log read returned a batch other than the one at the requested offset',
@@ -108,7 +108,7 @@ export const readAsWritten = property({
     `${c.found}; the correct batch starts at ${c.standing}`,
 });
 
-export const highWatermarkRestarts = property({
+export const highWatermarkRestarts = diagnostic({
   name: 'high-watermark-restarts',
   headline: 'A high watermark restarts too low',
   sentence:
@@ -129,7 +129,7 @@ export const highWatermarkRestarts = property({
   subject: lastCommitted,
 });
 
-export const checkpointsInTime = property({
+export const checkpointsInTime = diagnostic({
   name: 'checkpoints-in-time',
   dependsOn: 'time',
   headline: 'A broker has stopped writing its checkpoints',
@@ -142,7 +142,7 @@ export const checkpointsInTime = property({
     `the interval is ${c.intervalMs} ms`,
 });
 
-export const syncedWhenAcknowledged = property({
+export const syncedWhenAcknowledged = diagnostic({
   name: 'synced-when-acknowledged',
   headline: 'A write is acknowledged before it is synced',
   sentence:
@@ -162,7 +162,7 @@ export const syncedWhenAcknowledged = property({
   subject: lastCommitted,
 });
 
-export const retentionSafe = property({
+export const retentionSafe = diagnostic({
   name: 'retention-safe',
   headline: 'Records are deleted too early',
   sentence:
@@ -177,7 +177,7 @@ export const retentionSafe = property({
 
 type Compacted = { partition: string; node: number; offset: number; problem: string };
 
-export const compactionSafe = property({
+export const compactionSafe = diagnostic({
   name: 'compaction-safe',
   sentence:
     'compaction changed a record, or removed an uncommitted or too recent record, the ' +
@@ -188,7 +188,7 @@ export const compactionSafe = property({
   say: (c: Compacted) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,
 });
 
-export const compactionComplete = property({
+export const compactionComplete = diagnostic({
   name: 'compaction-complete',
   sentence: 'compaction kept a record or an empty batch that it should have removed',
   risk: 'compaction keeps a record',
@@ -197,7 +197,7 @@ export const compactionComplete = property({
   say: (c: Compacted) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,
 });
 
-export const deletedWhenAcknowledged = property({
+export const deletedWhenAcknowledged = diagnostic({
   name: 'deleted-when-acknowledged',
   headline: 'A deletion is acknowledged too early',
   sentence: 'DeleteRecords succeeded while a live replica still had the records',

@@ -27,18 +27,16 @@ export async function transactionsFinish(experiment: ClusterSetting): Promise<vo
   const ms = Math.round(microsToMs(atUs - fromUs));
   for (const { coordinator: partition } of view.transactions.values())
     atRisk(preparedCompletes, { partition });
-  for (const { transactionalId, status, coordinator: partition } of prepared()) {
-    const evidence = model.standing.proof(partition);
-    report(preparedCompletes, {
-      about: { transactionalId, status, ms },
-      atUs,
-      partition,
-      evidence,
-    });
-  }
   if (history.transactions.all.length > 0) atRisk(producerProgresses);
-  for (const [by, call] of waiting()) {
-    const evidence = model.standing.proof(null);
-    report(producerProgresses, { about: { by, call, ms }, atUs, partition: null, evidence });
-  }
+  const open = prepared().map(({ transactionalId, status, coordinator: partition }) => {
+    const evidence = model.standing.proof(partition);
+    return { about: { transactionalId, status, ms }, atUs, partition, evidence };
+  });
+  const blocked = waiting().map(([by, call]) => {
+    return { about: { by, call, ms }, atUs, partition: null, evidence: model.standing.proof(null) };
+  });
+  const overdue = open.length > 0 ? preparedCompletes : producerProgresses;
+  const isLate = await experiment.recovers(overdue, limitUs - fromUs, isUnfinished);
+  for (const finding of open) report(preparedCompletes, { ...finding, isLate });
+  for (const finding of blocked) report(producerProgresses, { ...finding, isLate });
 }

@@ -1,11 +1,11 @@
 /** Properties of transactions and their coordinator. */
 
 import { fromLostLog } from '../groups/properties.ts';
-import { fromLoss, property } from '../property.ts';
+import { diagnostic, fromLoss, guarantee } from '../property.ts';
 
 type OfValue = { value: number; partition: string; offset: number; transaction: string };
 
-export const abortedRead = property({
+export const abortedRead = guarantee({
   name: 'aborted-read',
   sentence: 'a consumer read a value from an aborted transaction (G1a)',
   risk: 'a transaction with records is aborted',
@@ -15,7 +15,7 @@ export const abortedRead = property({
     `transaction (${c.transaction}) was aborted`,
 });
 
-export const precommittedRead = property({
+export const precommittedRead = guarantee({
   name: 'precommitted-read',
   // Transactions that read from one another in a circle cannot all have ended before that.
   sentence:
@@ -28,7 +28,7 @@ export const precommittedRead = property({
     `(${c.transaction}) was open`,
 });
 
-export const tornTransaction = property({
+export const tornTransaction = guarantee({
   name: 'torn-transaction',
   sentence: "only some of a transaction's records were read",
   risk: 'a transaction with records in several partitions ends',
@@ -38,7 +38,7 @@ export const tornTransaction = property({
     `in transaction ${c.transaction}, value ${c.read} was read but value ${c.missing} never was`,
 });
 
-export const writeCycle = property({
+export const writeCycle = guarantee({
   name: 'write-cycle',
   sentence:
     "a transaction's records precede those of a transaction that ended before it began (G0)",
@@ -50,7 +50,7 @@ export const writeCycle = property({
     `at offset ${c.later}, whose transaction ended before the other began`,
 });
 
-export const exactlyOnce = property({
+export const exactlyOnce = guarantee({
   name: 'exactly-once',
   sentence: 'an input record of a transactional pipeline has several results, or none',
   risk: 'a transaction with results fails, or a partition changes owner',
@@ -60,7 +60,7 @@ export const exactlyOnce = property({
     `offset ${c.offset} of ${c.partition} has ${c.results} results from group ${c.group}`,
 });
 
-export const lastStableOffsetProgresses = property({
+export const lastStableOffsetProgresses = guarantee({
   name: 'last-stable-offset-progresses',
   dependsOn: 'time',
   sentence: 'after healing, a hanging transaction blocked read_committed consumers',
@@ -71,7 +71,7 @@ export const lastStableOffsetProgresses = property({
     `ends at ${c.end}`,
 });
 
-export const stableOffsets = property({
+export const stableOffsets = diagnostic({
   name: 'stable-offsets',
   sentence: 'an offset was returned as stable while a pending transaction was about to change it',
   risk: 'stable offsets are requested for a partition with a transactional commit',
@@ -80,7 +80,7 @@ export const stableOffsets = property({
     `transaction was committing ${c.offset}`,
 });
 
-export const transactionGoesOn = property({
+export const transactionGoesOn = diagnostic({
   name: 'transaction-goes-on',
   headline: 'A transaction makes an illegal state transition',
   sentence:
@@ -93,7 +93,7 @@ export const transactionGoesOn = property({
     `${c.transactionalId} went from ${c.before} to ${c.now}`,
 });
 
-export const completeWhenMarked = property({
+export const completeWhenMarked = diagnostic({
   name: 'complete-when-marked',
   headline: 'A transaction ends without its marker',
   sentence: 'a coordinator completed a transaction before every partition had a replicated marker',
@@ -105,7 +105,7 @@ export const completeWhenMarked = property({
     `${c.producer}`,
 });
 
-export const changeHasCause = property({
+export const changeHasCause = diagnostic({
   name: 'transaction-change-has-cause',
   headline: 'A transaction changes without a cause',
   sentence:
@@ -120,7 +120,7 @@ export const changeHasCause = property({
 
 type OffSchedule = { transactionalId: string; is: string; ms: number };
 
-export const timesOutOnTime = property({
+export const timesOutOnTime = diagnostic({
   name: 'transaction-times-out-on-time',
   dependsOn: 'time',
   headline: 'A transaction times out early or late',
@@ -136,7 +136,7 @@ export const timesOutOnTime = property({
       : `the transaction of ${c.transactionalId} is still open ${c.ms} ms after its timeout`,
 });
 
-export const expiresOnTime = property({
+export const expiresOnTime = diagnostic({
   name: 'transactional-id-expires-on-time',
   dependsOn: 'time',
   headline: 'A transactional id expires early or late',
@@ -167,7 +167,7 @@ const formatResponse = (c: Response): string =>
   `node ${c.node} returned ${c.error} for ${c.api} (${c.action}) of producer ${c.producerId} in ` +
   `epoch ${c.producerEpoch}, although ${c.transactionalId} is ${c.state}`;
 
-export const successIsTrue = property({
+export const successIsTrue = diagnostic({
   name: 'transaction-request-applied',
   headline: 'A transaction request succeeds without its effect',
   sentence:
@@ -179,7 +179,7 @@ export const successIsTrue = property({
   say: formatResponse,
 });
 
-export const errorHasCause = property({
+export const errorHasCause = diagnostic({
   name: 'transaction-error-has-cause',
   headline: 'A transactional producer is rejected without a cause',
   sentence:
@@ -191,7 +191,7 @@ export const errorHasCause = property({
   say: formatResponse,
 });
 
-export const markerAsDecided = property({
+export const markerAsDecided = diagnostic({
   name: 'marker-matches-decision',
   headline: 'A marker differs from the decision',
   sentence:
@@ -212,7 +212,7 @@ export const markerAsDecided = property({
     `${c.coordinatorEpoch} is ${c.state}`,
 });
 
-export const writesInTransaction = property({
+export const writesInTransaction = diagnostic({
   name: 'appends-in-open-transaction',
   headline: 'A leader appends outside the open transaction',
   sentence:
@@ -233,7 +233,7 @@ export const writesInTransaction = property({
     `in epoch ${c.producerEpoch}, but ${c.problem}`,
 });
 
-export const lsoAdvances = property({
+export const lsoAdvances = diagnostic({
   name: 'lso-advances',
   headline: 'The last stable offset stays behind',
   sentence: 'a broker returned a last stable offset below the oldest undecided transaction',
@@ -245,7 +245,7 @@ export const lsoAdvances = property({
     `although all transactions below ${c.expected} have replicated markers`,
 });
 
-export const offsetsWithCommit = property({
+export const offsetsWithCommit = diagnostic({
   name: 'offsets-commit-with-transaction',
   headline: 'Offsets take effect without their transaction',
   sentence: 'an offset took effect although its transaction was open or aborted',
@@ -257,7 +257,7 @@ export const offsetsWithCommit = property({
     `transaction is ${c.outcome}`,
 });
 
-export const preparedCompletes = property({
+export const preparedCompletes = guarantee({
   name: 'prepared-transaction-completes',
   dependsOn: 'time',
   headline: 'A decided transaction never completes',
@@ -268,7 +268,7 @@ export const preparedCompletes = property({
     `${c.transactionalId} is still in ${c.status} after ${c.ms} ms on a healthy cluster`,
 });
 
-export const producerProgresses = property({
+export const producerProgresses = guarantee({
   name: 'transactional-producer-progresses',
   dependsOn: 'time',
   headline: 'A transactional producer is stuck',
@@ -279,7 +279,7 @@ export const producerProgresses = property({
     `${c.by} still waits for ${c.call} after ${c.ms} ms on a healthy cluster`,
 });
 
-export const retriesErrors = property({
+export const retriesErrors = diagnostic({
   name: 'transaction-retries-errors',
   dependsOn: 'time',
   headline: 'A transaction fails on a retriable error',
@@ -289,7 +289,7 @@ export const retriesErrors = property({
     `transaction ${c.transaction} failed with ${c.error} after only ${c.ms} ms`,
 });
 
-export const stateIsKept = property({
+export const stateIsKept = diagnostic({
   name: 'transaction-state-kept',
   headline: 'A coordinator has the wrong state for a transaction',
   sentence:
@@ -309,7 +309,7 @@ export const stateIsKept = property({
     `"${c.expected}"`,
 });
 
-export const offsetsTakeEffect = property({
+export const offsetsTakeEffect = diagnostic({
   name: 'transaction-offsets-take-effect',
   headline: 'An offset of a committed transaction is lost or out of order',
   sentence: 'an offset of a committed transaction did not take effect, or replaced a later offset',
@@ -321,7 +321,7 @@ export const offsetsTakeEffect = property({
     `${c.group} ${c.problem}`,
 });
 
-export const endsCleanly = property({
+export const endsCleanly = diagnostic({
   name: 'producer-ends-transaction-cleanly',
   headline: 'A producer ends a transaction incorrectly',
   sentence:
@@ -331,7 +331,7 @@ export const endsCleanly = property({
   say: (c: { transactionalId: string; problem: string }) => `${c.transactionalId} ${c.problem}`,
 });
 
-export const oldCoordinatorFenced = property({
+export const oldCoordinatorFenced = diagnostic({
   name: 'old-coordinator-fenced',
   headline: 'A leader accepts a marker from a former coordinator',
   sentence: 'a leader accepted a marker with an older coordinator epoch than one it had accepted',

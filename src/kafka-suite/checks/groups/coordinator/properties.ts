@@ -1,11 +1,11 @@
 /** Properties of a group coordinator: sessions, fencing, rebalances and administration. */
-import { property } from '../../property.ts';
+import { diagnostic } from '../../property.ts';
 
 type OnNode = { node: number; group: string };
 type OfMember = OnNode & { memberId: string };
 type OfRequest = OfMember & { api: string; generation: number };
 
-export const noEarlyEviction = property({
+export const noEarlyEviction = diagnostic({
   name: 'no-early-eviction',
   dependsOn: 'time',
   headline: 'A live member is evicted',
@@ -16,7 +16,7 @@ export const noEarlyEviction = property({
     `heartbeat, although its session lasts ${c.sessionMs} ms`,
 });
 
-export const evictedInTime = property({
+export const evictedInTime = diagnostic({
   name: 'evicted-in-time',
   dependsOn: 'time',
   headline: 'A member stays after its timeout',
@@ -27,7 +27,7 @@ export const evictedInTime = property({
     `${c.timeout} timeout`,
 });
 
-export const staleMemberRejected = property({
+export const staleMemberRejected = diagnostic({
   name: 'stale-member-rejected',
   headline: 'A stale member is accepted',
   sentence: 'a coordinator accepted a request from a removed member or an old generation',
@@ -37,7 +37,7 @@ export const staleMemberRejected = property({
     `${c.generation}, although ${c.why}`,
 });
 
-export const noFalseFencing = property({
+export const noFalseFencing = diagnostic({
   name: 'no-false-fencing',
   headline: 'A current member is fenced',
   sentence: 'a coordinator rejected the generation or epoch that it had last given to a member',
@@ -47,7 +47,7 @@ export const noFalseFencing = property({
     `${c.error}, although ${c.generation} is its current generation`,
 });
 
-export const rebalanceStarts = property({
+export const rebalanceStarts = diagnostic({
   name: 'rebalance-starts',
   headline: 'A group does not rebalance',
   sentence: 'a classic group did not start a rebalance when a member left',
@@ -57,7 +57,7 @@ export const rebalanceStarts = property({
     'one of its members has left',
 });
 
-export const noNeedlessRebalance = property({
+export const noNeedlessRebalance = diagnostic({
   name: 'no-needless-rebalance',
   headline: 'A group rebalances without a reason',
   sentence: 'a classic group rebalanced although at most a static member had returned unchanged',
@@ -67,7 +67,7 @@ export const noNeedlessRebalance = property({
     'joined, left or timed out',
 });
 
-export const rebalanceEnds = property({
+export const rebalanceEnds = diagnostic({
   name: 'rebalance-ends',
   dependsOn: 'time',
   headline: 'A rebalance takes too long',
@@ -77,7 +77,7 @@ export const rebalanceEnds = property({
     `node ${c.node} kept members of group ${c.group} waiting for ${c.waitedMs} ms, although ${c.what}`,
 });
 
-export const generationKeepsAssignment = property({
+export const generationKeepsAssignment = diagnostic({
   name: 'generation-keeps-assignment',
   headline: 'An assignment changes without a rebalance',
   sentence: "a member's stored assignment changed within one generation",
@@ -87,7 +87,7 @@ export const generationKeepsAssignment = property({
     `in generation ${c.generation} of group ${c.group}, ${c.memberId} had [${c.before}] and now has [${c.now}]`,
 });
 
-export const liveGroupProtected = property({
+export const liveGroupProtected = diagnostic({
   name: 'live-group-protected',
   headline: "A live member's offset is changed",
   sentence: 'an offset was reset, deleted or expired while a live member depended on it',
@@ -96,7 +96,7 @@ export const liveGroupProtected = property({
     `the offset of ${c.partition} in group ${c.group} was ${c.what} while ${c.memberId} was a member`,
 });
 
-export const offsetRemovedForCause = property({
+export const offsetRemovedForCause = diagnostic({
   name: 'offset-removed-for-cause',
   headline: 'A committed offset is deleted without a cause',
   sentence: 'an offset was deleted although nobody asked for that and its topic still existed',
@@ -105,7 +105,7 @@ export const offsetRemovedForCause = property({
     `the offset of ${c.partition} in group ${c.group} was deleted, although ${c.why}`,
 });
 
-export const fetchReturnsCommitted = property({
+export const fetchReturnsCommitted = diagnostic({
   name: 'fetch-returns-committed',
   headline: 'OffsetFetch returns a wrong offset',
   sentence: 'a coordinator returned an offset other than the newest one that it had replicated',
@@ -114,7 +114,7 @@ export const fetchReturnsCommitted = property({
     `node ${c.node} returned offset ${c.offset} of ${c.partition} for group ${c.group}, but ${c.why}`,
 });
 
-export const storedAsAgreed = property({
+export const storedAsAgreed = diagnostic({
   name: 'stored-as-agreed',
   headline: 'A coordinator stores something else than it agreed to',
   sentence:
@@ -125,7 +125,7 @@ export const storedAsAgreed = property({
     `node ${c.node} accepted ${c.memberId} of group ${c.group}, but its log has ${c.what}`,
 });
 
-export const heartbeatReconciles = property({
+export const heartbeatReconciles = diagnostic({
   name: 'heartbeat-reconciles',
   headline: 'A coordinator holds a member back',
   sentence: 'a KIP-848 heartbeat did not move its group or member towards the target assignment',
@@ -135,7 +135,7 @@ export const heartbeatReconciles = property({
     `although ${c.what}`,
 });
 
-export const rejoinRebalances = property({
+export const rejoinRebalances = diagnostic({
   name: 'rejoin-rebalances',
   headline: 'A group keeps an outdated assignment',
   sentence: 'a JoinGroup that requires a new assignment was answered with the current generation',

@@ -38,6 +38,11 @@ export async function groupsCatchUp(experiment: ClusterSetting): Promise<() => v
     left = keepingExcuses(backlogsOf(facts, world.now), busy);
   }
   const atUs = world.now;
+  const isBehind = (all: readonly Backlog[]): boolean =>
+    all.some(({ excusedBy }) => excusedBy === null);
+  const isStuck = (): boolean => isBehind(backlogsOf(facts, world.now));
+  const isLate =
+    isBehind(left) && (await experiment.recovers(groupKeepsConsuming, withinUs, isStuck));
   await awaitIdleGroups(experiment, deadlineUs - atUs);
   return () => {
     for (const { excusedBy, partition, reached, stay, target } of left) {
@@ -47,7 +52,7 @@ export async function groupsCatchUp(experiment: ClusterSetting): Promise<() => v
       const offset = Math.max(reached, 0);
       report(groupKeepsConsuming, {
         about: { group, by, partition, offset, withinMs: microsToMs(withinUs) },
-        ...{ atUs, partition, group, excusedBy },
+        ...{ atUs, partition, group, excusedBy, isLate },
         evidence: [memberEvidence(stay, 'owns', { atUs, partition }), sendEvidence(target)],
       });
     }

@@ -1,9 +1,9 @@
 /** Properties of the members of a group: progress, timeouts, commits and leaving. */
-import { fromLoss, property } from '../../property.ts';
+import { diagnostic, fromLoss, guarantee } from '../../property.ts';
 
 type OfMember = { group: string; by: string };
 
-export const groupKeepsConsuming = property({
+export const groupKeepsConsuming = guarantee({
   name: 'group-keeps-consuming',
   dependsOn: 'time',
   headline: 'A group stops consuming',
@@ -16,7 +16,7 @@ export const groupKeepsConsuming = property({
     `within ${c.withinMs} ms`,
 });
 
-export const memberKeepsSession = property({
+export const memberKeepsSession = diagnostic({
   name: 'member-keeps-session',
   dependsOn: 'time',
   headline: 'A member loses its partitions without a fault',
@@ -26,7 +26,7 @@ export const memberKeepsSession = property({
     `${c.by} of group ${c.group} lost its partitions ${c.calmMs} ms after the group had stabilized`,
 });
 
-export const leavesOnClose = property({
+export const leavesOnClose = diagnostic({
   name: 'leaves-on-close',
   dependsOn: 'time',
   headline: 'A member does not leave correctly',
@@ -38,7 +38,7 @@ export const leavesOnClose = property({
       : `${c.by} closed without leaving group ${c.group}`,
 });
 
-export const stalledMemberYields = property({
+export const stalledMemberYields = diagnostic({
   name: 'stalled-member-yields',
   dependsOn: 'time',
   headline: 'A stalled member keeps its partitions',
@@ -49,7 +49,7 @@ export const stalledMemberYields = property({
     `after ${c.withinMs} ms`,
 });
 
-export const commitsInOrder = property({
+export const commitsInOrder = guarantee({
   name: 'commits-in-order',
   headline: 'A commit overtakes an earlier one',
   sentence: "a member's commit was acknowledged before one that it had made earlier",
@@ -59,7 +59,7 @@ export const commitsInOrder = property({
     `${c.offset} of ${c.partition}`,
 });
 
-export const commitsAfterProcessing = property({
+export const commitsAfterProcessing = guarantee({
   name: 'commits-after-processing',
   headline: 'A member commits records that it is still processing',
   sentence: 'an at-least-once member committed records before it had processed them',
@@ -69,7 +69,7 @@ export const commitsAfterProcessing = property({
     `${c.by} of group ${c.group} committed offset ${c.offset} of ${c.partition} while it was still processing the records before it`,
 });
 
-export const onlyOwnerCommits = property({
+export const onlyOwnerCommits = diagnostic({
   name: 'only-owner-commits',
   headline: "A member commits another member's partition",
   sentence: 'a member committed an offset of a partition that was assigned to another member',

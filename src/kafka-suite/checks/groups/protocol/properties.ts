@@ -1,11 +1,11 @@
 /** Properties of the built-in member's side of the group protocols. */
-import { property } from '../../property.ts';
+import { diagnostic } from '../../property.ts';
 
 export type MemberCase = { group: string; by: string; what: string };
 
 const say = (c: MemberCase): string => `${c.by} of group ${c.group} ${c.what}`;
 
-export const memberReportsItsState = property({
+export const memberReportsItsState = diagnostic({
   name: 'member-reports-its-state',
   headline: 'A member misinforms its coordinator',
   sentence: "a member's request had the wrong epoch, settings, subscription or owned partitions",
@@ -13,7 +13,7 @@ export const memberReportsItsState = property({
   say,
 });
 
-export const memberFollowsCoordinator = property({
+export const memberFollowsCoordinator = diagnostic({
   name: 'member-follows-coordinator',
   headline: 'A member ignores its coordinator',
   sentence:
@@ -23,7 +23,7 @@ export const memberFollowsCoordinator = property({
   say,
 });
 
-export const memberTracksSession = property({
+export const memberTracksSession = diagnostic({
   name: 'member-tracks-session',
   dependsOn: 'time',
   headline: 'A member mistimes its session',

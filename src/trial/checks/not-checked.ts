@@ -1,0 +1,26 @@
+/** What a pass does not cover. */
+
+import type { Exercised } from '../../harness/check/ledger.ts';
+import { flowProperties } from '../../services/checks/properties.ts';
+import { instancesOf } from '../../services/machines/schema.ts';
+import { hasCluster } from '../scenario/no-cluster.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { isForServices } from '../scenario/service-fields.ts';
+import { type PropertyName, properties } from './registry.ts';
+
+/** Those of `promises` do not exist unless the scenario states them. */
+const ofCluster = properties.filter(
+  ({ name, tier }) =>
+    tier === 'guarantee' && name !== 'latency-promised' && name !== 'availability-promised',
+);
+
+/** The guarantees of the scenario's subjects that a trial never exercised while they applied. */
+export function notChecked(
+  scenario: Scenario,
+  exercised: Readonly<Record<string, Exercised>> = {},
+): PropertyName[] {
+  return [
+    ...(instancesOf(scenario).size > 0 ? flowProperties : []),
+    ...(hasCluster(scenario) && !isForServices(scenario) ? ofCluster : []),
+  ].flatMap(({ name }) => (exercised[name]?.guaranteed ? [] : name));
+}
