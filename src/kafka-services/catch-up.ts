@@ -6,6 +6,7 @@
 import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
+import type { ServiceProcess } from '../services/machines/processes.ts';
 import { finishedReader } from './checks/excuses.ts';
 import { behindOf, isFinished, reportStuck, type Targets } from './checks/progress.ts';
 import { nameOfReader, type Reader } from './checks/readers.ts';
@@ -81,8 +82,15 @@ export class CatchUp {
   }
 
   #hasTime(service: string): boolean {
-    const { machines, now } = this.#services.context;
-    return now() - this.#startUs < msToMicros(machines[service]!.catchUpWithinMs);
+    const { machines, messaging, now, processes } = this.#services.context;
+    // Its partitions stay with a member that has ended until that session expires.
+    const isHeld = (one: ServiceProcess): boolean =>
+      one.service === service &&
+      one.end !== null &&
+      one.end.atUs < this.#startUs &&
+      now() < one.end.atUs + msToMicros(one.sessionMs ?? 0) + messaging.waitsOf(one).recoveryUs;
+    const isOver = now() - this.#startUs >= msToMicros(machines[service]!.catchUpWithinMs);
+    return !isOver || processes.all.some((one) => !one.hasLeft && isHeld(one));
   }
 
   #waitsForReader(reader: Reader): boolean {

@@ -1,13 +1,19 @@
 /** Kafka as the messaging system of services. */
 
+import type { NodeSettings } from '../kafka/config.ts';
 import type { Messaging } from '../services/messaging.ts';
 import { formerMessaging } from '../services/story/flows/former.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
 import { messagesOf } from './messages.ts';
 import { tellEviction, tellUnfinished } from './record-trail.ts';
+import { rejectionOf, waitsOf } from './waits.ts';
 
-export function kafkaMessaging(context: KafkaContext, brokers: readonly string[]): Messaging {
+export function kafkaMessaging(
+  context: KafkaContext,
+  brokers: readonly string[],
+  settings: NodeSettings,
+): Messaging {
   const { processes, transactions, unknownTopics } = context.observer;
   const spoiled = new SpoiledRecords(context);
   return {
@@ -22,6 +28,8 @@ export function kafkaMessaging(context: KafkaContext, brokers: readonly string[]
       const topics = unknownTopics.get(service);
       return topics && `it asked for ${[...topics].join(', ')}: add that to topics`;
     },
+    waitsOf: (of) => waitsOf(processes.of(of)!, settings),
+    rejectionOf: (of) => rejectionOf(processes.of(of)!, processes, settings),
     spoiled(record, atUs) {
       const found = spoiled.find(record, atUs);
       return found && { content: found.content, original: spoiled.contentOf(found.original) };

@@ -15,6 +15,10 @@ export interface Messaging extends FormerMessaging {
   sharedIds(of: ServiceProcess): string[];
   /** A likely mistake of the scenario that keeps the service from working. */
   hint(service: string): string | undefined;
+  /** How long after a fault the process can still feel it, by the servers' and its own settings. */
+  waitsOf(of: ServiceProcess): Waits;
+  /** The last error of a server after which the process cannot go on. */
+  rejectionOf(of: ServiceProcess): Rejection | undefined;
   /** How a fault has spoiled the record or its source, and what it contained before. */
   spoiled(record: FlowRecord, atUs: Micros): { content: string; original: object } | undefined;
   /** Adds the oldest input that a process has not finished. Returns the time of its delivery. */
@@ -34,6 +38,19 @@ export interface Messaging extends FormerMessaging {
   tellResumed(story: Story, message: Position, service: string): void;
   /** Adds the settings of a service that can lose what it writes to these topics. */
   tellSettings(story: Story, service: string, topics: readonly string[]): void;
+}
+
+export interface Waits {
+  /** Until the servers have taken over from one that failed. */
+  readonly recoveryUs: Micros;
+  /** Until the process has noticed a dead connection, and has given up retrying. */
+  readonly noticeUs: Micros;
+}
+
+export interface Rejection {
+  readonly error: string;
+  /** An ended process of the same service whose session had not expired, and caused the error. */
+  readonly holder: ServiceProcess | undefined;
 }
 
 export interface Position {

@@ -5,17 +5,20 @@ import { addLongDoubles, parseLongDouble } from './long-double.ts';
 import { refuseCommand, withExactNumbers } from './lua.ts';
 import { missingCommands } from './missing-commands.ts';
 
-type Refuse = (what: string) => never;
+type Refuse = (what: string, command?: string) => never;
 
 const textOf = (bytes: Buffer | string): string => bytes.toString('latin1');
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-/** Returns the function that the server calls before it listens. */
-export function correctNumbers(onRefused: (message: string) => void): unknown {
+/**
+ * Returns the function that the server calls before it listens. `command` is set for a command that
+ * the stand-in lacks as a whole.
+ */
+export function correctNumbers(onRefused: (message: string, command?: string) => void): unknown {
   return (core: typeof Core, executor: Core.CommandExecutor): void => {
-    const refuse: Refuse = (what) => {
+    const refuse: Refuse = (what, command) => {
       const message = `ERR_ORDEAL_REFUSED: redis() does not support ${what}: avoid it, or test against a real Redis`;
-      onRefused(message);
+      onRefused(message, command);
       throw new core.RedisCommandError(message);
     };
     correctArguments(core, executor, refuse);
@@ -30,7 +33,7 @@ function correctArguments(core: typeof Core, executor: Core.CommandExecutor, ref
   executor.plan = (command, given) => {
     const name = textOf(command).toLowerCase();
     if (name === refuseCommand) refuse(`${given[0]} in a script`);
-    if (missingCommands.has(name)) refuse(`the command ${name.toUpperCase()}`);
+    if (missingCommands.has(name)) refuse(`the command ${name.toUpperCase()}`, name);
     const words = respelled(name, given.map(textOf));
     try {
       return plan(command, words.map(bytesOf));

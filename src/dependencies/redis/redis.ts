@@ -8,7 +8,7 @@ import type {
   DependencyTrial,
   RunningDependency,
 } from '../../services/dependency.ts';
-import { intercepted } from '../../services/effects/intercept.ts';
+import { intercepted, type Stage } from '../../services/effects/intercept.ts';
 import { redisCalls } from './calls.ts';
 import { correctNumbers } from './numbers.ts';
 import { redisProtocol } from './protocol.ts';
@@ -42,8 +42,26 @@ async function create(trial: DependencyTrial): Promise<RunningDependency> {
   const entry = new URL('./server.mjs', import.meta.url);
   const peerOf = (client: string): string =>
     client.replace(/^.*(?=:)/, (address) => machineOf(address, trial.name));
+  /** The connection whose bytes the server is reading. */
+  let peer = '';
+  const accept: Stage = (next, connection) => ({
+    onData(bytes) {
+      peer = connection.peer;
+      next.onData(bytes);
+    },
+  });
+  const onRefused = (message: string, command?: string): void => {
+    const { findings, processes } = trial.context;
+    const { service } = processes.of(trial.originOf(peer)) ?? {};
+    if (command === undefined || service === undefined) {
+      trial.giveUp(message);
+      return;
+    }
+    findings.warnings.add('refused-call', service, `${service}: ${message}`, 1, command);
+    findings.lacks.set(service, `${service}: ${message}`);
+  };
   const provide = {
-    'ordeal-redis-numbers': () => correctNumbers((why) => trial.giveUp(why)),
+    'ordeal-redis-numbers': () => correctNumbers(onRefused),
     'ordeal-redis-writes': () => reportWrites((client, one) => trial.wrote(peerOf(client), one)),
   };
   const run = nodeProgram({ entry, args: [String(port)], runtime: 'node', provide });
@@ -54,7 +72,7 @@ async function create(trial: DependencyTrial): Promise<RunningDependency> {
       const onListening = (): void => {
         isListening = true;
       };
-      return run(intercepted(host, [{ onListening }]));
+      return run(intercepted(host, [{ onListening, accept }]));
     },
     isReady: () => isListening,
   };

@@ -4,7 +4,7 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
-import { microsToMs, secondsToMicros } from '../../base/time.ts';
+import { microsToMs } from '../../base/time.ts';
 import type { Narrated } from '../../services/checks/findings.ts';
 import { explainingFault } from '../../services/checks/runs.ts';
 import { isSameProcess } from '../../services/effects/effects.ts';
@@ -17,9 +17,6 @@ import type { KafkaFacts } from '../steps.ts';
 import { transactionInterrupted } from './excuses.ts';
 import { serviceEndsTransactions } from './properties.ts';
 
-/** A coordinator or leader may be unavailable for this long after a fault. */
-const recoveryUs = secondsToMicros(15);
-
 /**
  * Takes a transaction that timed out, whose process has ended, or that stayed open for all of the
  * time to catch up. Returns true if it fails the trial.
@@ -30,6 +27,7 @@ export function checkUnended(context: KafkaContext, transaction: ObservedTransac
   if (owner === undefined) return false;
   atRisk(serviceEndsTransactions);
   const { service, machine } = owner;
+  const { recoveryUs } = context.messaging.waitsOf(owner);
   const { transactionalId } = begin;
   const endUs = end?.atUs ?? context.now();
   const hasEnded = owner.end !== null && owner.end.atUs <= endUs;

@@ -4,7 +4,10 @@ import {
   decodeAssignment,
   decodeSubscription,
 } from '../../kafka/client/group/consumer-protocol.ts';
-import type { JoinGroupRequest } from '../../kafka/protocol/apis/11-join-group.ts';
+import type {
+  JoinGroupRequest,
+  JoinGroupResponse,
+} from '../../kafka/protocol/apis/11-join-group.ts';
 import type {
   SyncGroupRequest,
   SyncGroupResponse,
@@ -13,34 +16,44 @@ import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
 } from '../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
-import { errorCode } from '../../kafka/protocol/errors.ts';
+import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { Membership } from './process-state.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 
 type OfGroup = ClientRequest<{ readonly groupId: string }>;
 
-export function observeGroups(recorder: Recorder): RequestHandlers {
+export function observeGroups(recorder: Recorder, consumerSessionMs: number): RequestHandlers {
   return {
     onRequest: {
       JoinGroup(request: ClientRequest<JoinGroupRequest>) {
-        const { protocols, protocolType, sessionTimeoutMs } = request.body;
+        const { protocols, protocolType, sessionTimeoutMs, rebalanceTimeoutMs, groupInstanceId } =
+          request.body;
         const isConsumer = protocolType === 'consumer' && protocols.length > 0;
         const read = (): readonly string[] => decodeSubscription(protocols[0]!.metadata).topics;
         const membership = joins(recorder, request, isConsumer ? orNothing(read) : []);
         if (membership === undefined) return;
         membership.sessionTimeoutMs = sessionTimeoutMs;
+        membership.rebalanceTimeoutMs = Math.max(0, rebalanceTimeoutMs ?? 0);
+        membership.instanceId = groupInstanceId ?? null;
         membership.isJoining = true;
       },
       LeaveGroup: (request: OfGroup) => leaves(recorder, request),
       ConsumerGroupHeartbeat(request: ClientRequest<ConsumerGroupHeartbeatRequest>) {
-        const { memberEpoch, subscribedTopicNames } = request.body;
-        if (memberEpoch === 0) joins(recorder, request, subscribedTopicNames ?? []);
+        const { memberEpoch, subscribedTopicNames, rebalanceTimeoutMs, instanceId } = request.body;
         if (memberEpoch < 0) leaves(recorder, request);
+        const membership =
+          memberEpoch === 0 && joins(recorder, request, subscribedTopicNames ?? []);
+        if (!membership) return;
+        membership.sessionTimeoutMs = consumerSessionMs;
+        membership.rebalanceTimeoutMs = Math.max(0, rebalanceTimeoutMs ?? 0);
+        membership.instanceId = instanceId ?? null;
       },
     },
     onResponse: {
-      JoinGroup(request: ClientRequest<JoinGroupRequest>, { memberId }: { memberId: string }) {
+      JoinGroup(request: ClientRequest<JoinGroupRequest>, response: JoinGroupResponse) {
+        const { memberId = '' } = response;
+        noteAdmission(recorder, request, response.errorCode);
         const membership = membershipOf(request);
         if (membership === undefined) return;
         membership.isJoining = false;
@@ -58,6 +71,7 @@ export function observeGroups(recorder: Recorder): RequestHandlers {
         noteEviction(recorder, request, response.errorCode);
       },
       ConsumerGroupHeartbeat(request: OfGroup, response: ConsumerGroupHeartbeatResponse) {
+        noteAdmission(recorder, request, response.errorCode);
         noteEviction(recorder, request, response.errorCode);
         const partitions = response.assignment?.topicPartitions.flatMap((topic) =>
           topic.partitions.map((index) => recorder.partitionOf(topic, index)),
@@ -71,6 +85,26 @@ export function observeGroups(recorder: Recorder): RequestHandlers {
 export function noteEviction(recorder: Recorder, request: OfGroup, code: number): void {
   if (code !== errorCode.unknownMemberId && code !== errorCode.fencedMemberEpoch) return;
   recorder.add({ is: 'evicted', ...request.origin, group: request.body.groupId });
+}
+
+/** Clients do not retry after these. */
+const fatal: readonly number[] = [
+  errorCode.unreleasedInstanceId,
+  errorCode.fencedInstanceId,
+  errorCode.groupMaxSizeReached,
+  errorCode.invalidSessionTimeout,
+  errorCode.inconsistentGroupProtocol,
+  errorCode.unsupportedAssignor,
+  errorCode.groupAuthorizationFailed,
+];
+
+function noteAdmission(recorder: Recorder, request: OfGroup, code = 0): void {
+  const membership = membershipOf(request);
+  if (membership === undefined) return;
+  membership.wasAdmitted ||= code === errorCode.none;
+  request.service!.rejection = fatal.includes(code)
+    ? { error: errorName(code), group: request.body.groupId, atUs: recorder.now }
+    : null;
 }
 
 const membershipOf = ({ service, body }: OfGroup): Membership | undefined =>
@@ -90,6 +124,9 @@ function joins(
     everTopics: new Set<string>(),
     assigned: [],
     sessionTimeoutMs: 0,
+    rebalanceTimeoutMs: 0,
+    instanceId: null,
+    wasAdmitted: false,
     memberIds: new Set<string>(),
     isJoining: false,
     leftUs: null,

@@ -37,6 +37,8 @@ export interface ObserverOptions extends AdminOptions {
   /** The machines of services and of the load. */
   readonly own: readonly string[];
   readonly keepsRecords: boolean;
+  /** Under KIP-848, the broker sets the session timeout. */
+  readonly groupConsumerSessionTimeoutMs: number;
 }
 
 /** Requests that count as work of a service. */
@@ -86,7 +88,7 @@ export class Observer {
     const all: RequestHandlers[] = [
       observeProduces(this.recorder, keepsRecords ? this.topics : null, () => this.codec),
       observeFetches(this.recorder, this.spans, keepsRecords),
-      observeGroups(this.recorder),
+      observeGroups(this.recorder, options.groupConsumerSessionTimeoutMs),
       observeCommits(this.recorder, this.startOffsets),
       this.transactions,
       ...(keepsRecords

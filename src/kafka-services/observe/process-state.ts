@@ -14,6 +14,11 @@ export interface Membership {
   readonly everTopics: Set<string>;
   assigned: readonly string[];
   sessionTimeoutMs: number;
+  rebalanceTimeoutMs: number;
+  /** Null for a dynamic member. */
+  instanceId: string | null;
+  /** The coordinator has accepted one of its requests to join. */
+  wasAdmitted: boolean;
   /** Of its dynamic members under the classic protocol. */
   readonly memberIds: Set<string>;
   /** A JoinGroup request waits for its response. */
@@ -27,9 +32,6 @@ export interface Position {
   readonly atUs: Micros;
 }
 
-/** Under KIP-848, the broker sets it. */
-const defaultSessionMs = 45_000;
-
 export class KafkaProcess extends ServiceProcess {
   readonly groups = new Map<string, Membership>();
   /** The last fetch offset, by partition and then by connection. */
@@ -38,6 +40,9 @@ export class KafkaProcess extends ServiceProcess {
   readonly assignedNumbers = new Set<number>();
   /** Topics of which it fetched a partition whose number it had never been assigned. */
   readonly fetchedUnassigned = new Set<string>();
+  /** The fatal error of its last request to join a group; null if that had none. */
+  rejection: { readonly error: string; readonly group: string; readonly atUs: Micros } | null =
+    null;
   readonly #framers = new Map<number, RequestFramer>();
   readonly #requestCauses = new Map<string, Cause>();
 
@@ -55,7 +60,7 @@ export class KafkaProcess extends ServiceProcess {
 
   get sessionMs(): number | null {
     const known = [...this.groups.values()].map(({ sessionTimeoutMs }) => sessionTimeoutMs);
-    return known.length === 0 ? null : Math.max(0, ...known) || defaultSessionMs;
+    return known.length === 0 ? null : Math.max(0, ...known);
   }
 
   get isJoining(): boolean {

@@ -6,7 +6,16 @@ export const exitDuringFault: Excuse = {
   name: 'exit-during-fault',
   reason:
     'A service may exit with an error when a fault affects it, or a machine that it depends on, or while `late-start` holds another one down.',
-  scope: 'Processes that started at most 15 s, and exited at most 90 s, after the fault ended.',
+  scope:
+    "Processes that started within a broker's session and an election after the fault ended (at least 15 s), and exited within their group's session and rebalance timeouts (at least 90 s).",
+};
+
+export const sessionNotExpired: Excuse = {
+  name: 'session-not-expired',
+  reason:
+    'The coordinator rejects a static member with UNRELEASED_INSTANCE_ID, or any member of a full group, while the session of its predecessor lasts. Clients treat that as fatal.',
+  scope:
+    'An exit after that error, until the session of an ended process of the same service has expired and a coordinator can have taken over.',
 };
 
 export const killedDuringFault: Excuse = {

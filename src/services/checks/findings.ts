@@ -51,6 +51,8 @@ export class Findings {
   readonly warnings = new Warnings();
   /** Why the trial checked too little to pass. */
   readonly inconclusive: string[] = [];
+  /** By service, what a dependency could not do for it. That matters only if the service fails. */
+  readonly lacks = new Map<string, string>();
   readonly standIns: StandIn[] = [];
   /** What the history alone shows about each violation of a flow, by `keyOfFlow`. */
   readonly flows = new Map<string, FlowFailure>();

@@ -4,7 +4,6 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
-import { secondsToMicros } from '../../base/time.ts';
 import { realProcessHint } from '../commands/advice.ts';
 import { isUnconnected, unconnectedHint } from '../commands/start-up.ts';
 import type { ServiceContext } from '../context.ts';
@@ -13,24 +12,22 @@ import { faultsReaching } from '../faults/reach.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { instancesOf } from '../machines/schema.ts';
 import { Story } from '../story/story.ts';
-import { exitDuringFault } from './excuses.ts';
+import { exitDuringFault, sessionNotExpired } from './excuses.ts';
 import type { Narrated } from './findings.ts';
 import { serviceRuns } from './properties.ts';
 import { unreachedBy } from './works.ts';
 
-/** Leaders are elected, and coordinators load, within this time after a fault. */
-const recoveryUs = secondsToMicros(15);
-/** Clients notice a dead connection by timeouts of 30 to 60 s, and then retry for a while. */
-const noticedWithinUs = secondsToMicros(90);
 /** Fewer exits can be a race at start-up, such as with another service. They get a warning. */
 const exitsThatFail = 3;
 
 export function explainingFault(
   context: ServiceContext,
-  { machine, startedUs, end }: ServiceProcess,
+  exited: ServiceProcess,
 ): Disturbance | undefined {
+  const { machine, startedUs, end } = exited;
+  const { recoveryUs, noticeUs } = context.messaging.waitsOf(exited);
   const exitUs = end?.atUs ?? context.now();
-  const fromUs = Math.max(startedUs - recoveryUs, exitUs - noticedWithinUs);
+  const fromUs = Math.max(startedUs - recoveryUs, exitUs - noticeUs);
   // Nothing shows yet who depends on a service that has never run.
   const isAbsent = ({ kind, machines }: Disturbance): boolean =>
     kind === 'late-start' && !machines.includes(machine);
@@ -65,6 +62,12 @@ export class RunsCheck {
     if (fault !== undefined) {
       const cause = `${fault.kind} of ${fault.machines.join(', ')}`;
       warnings.add(exitDuringFault, service, `${machine} exited after ${cause}: ${error}`);
+      return false;
+    }
+    const { error: rejection, holder } = this.#context.messaging.rejectionOf(exited) ?? {};
+    if (holder !== undefined) {
+      const why = `${rejection}, because the session of an earlier process had not expired`;
+      warnings.add(sessionNotExpired, service, `${machine} exited after ${why}: ${error}`);
       return false;
     }
     this.#unexplained.push(exited);
@@ -149,13 +152,15 @@ export class RunsCheck {
     return findings.violation(serviceRuns, { ...about, machine: subject }, tell, { isFinal });
   }
 
-  /** The two usual mistakes of a first scenario. */
+  /** The usual mistakes of a first scenario. */
   #hint(last: ServiceProcess | undefined): string {
     if (last === undefined) return '';
     if (isUnconnected(last) && /broker|connect/i.test(last.error)) return ` (${unconnectedHint})`;
     const { machines, sourceRoot } = this.#context;
     const refused = realProcessHint(last.error, machines[last.service]!, sourceRoot);
     if (refused !== '') return refused;
+    const rejection = this.#context.messaging.rejectionOf(last);
+    if (rejection !== undefined) return ` (its group rejected it with ${rejection.error})`;
     const hint = this.#context.messaging.hint(last.service);
     if (hint !== undefined) return ` (${hint})`;
     const addresses = unreachedBy(this.#context, last.service).slice(0, 3).join(', ');

@@ -58,6 +58,7 @@ function lacksOf(context: ServiceContext, service: string): string[] {
       (count > own.length || own.some(({ error }) => error.includes(refusalWords))),
   );
   return [
+    ...[context.findings.lacks.get(service) ?? []].flat(),
     ...refusals.map(({ message }) => message),
     ...unreachedBy(context, service)
       .filter(

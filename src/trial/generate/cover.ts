@@ -107,15 +107,19 @@ export function smallOf(scenario: Scenario): Scenario {
     transactionStateLogReplicationFactor: 1,
     transactionStateLogMinIsr: 1,
   };
-  const single = { replicationFactor: 1 };
   return {
     ...scenario,
     phases: short,
     cluster: { ...cluster, settings },
-    topics: topics.map((topic) => ({
-      ...topic,
-      ...single,
-      configs: { ...topic.configs, 'min.insync.replicas': '1' },
-    })),
+    // A topic that a service creates has what the service asks for.
+    topics: topics.map((topic) =>
+      topic.createdByService
+        ? topic
+        : {
+            ...topic,
+            replicationFactor: 1,
+            configs: { ...topic.configs, 'min.insync.replicas': '1' },
+          },
+    ),
   };
 }

@@ -33,10 +33,13 @@ import { hasServices } from '../scenario/service-fields.ts';
 
 export function observerOf(experiment: Setting): Observer {
   const { world, history, model, view, cluster, scenario, guarantees } = experiment;
-  const { numPartitions, autoCreateTopicsEnable } = nodeSettings(scenario.cluster.settings);
+  const { numPartitions, autoCreateTopicsEnable, groupConsumerSessionTimeoutMs } = nodeSettings(
+    scenario.cluster.settings,
+  );
   const own = [...instancesOf(scenario).values()].flat();
   return new Observer({
     ...{ world, history, view, guarantees, numPartitions, autoCreateTopicsEnable },
+    groupConsumerSessionTimeoutMs,
     logs: model.logs,
     nodes: new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId])),
     workload: cluster.roster.clients.filter((name) => !own.includes(name)),
@@ -90,7 +93,11 @@ export function servicesOf(
     committedOffset: (group: string, partition: string) =>
       model.groups.find(group)?.offsets.get(partition)?.observation.offset ?? -1,
   };
-  const messaging = kafkaMessaging(context, experiment.cluster.roster.brokers);
+  const messaging = kafkaMessaging(
+    context,
+    experiment.cluster.roster.brokers,
+    nodeSettings(scenario.cluster.settings),
+  );
   return new KafkaServices(context, flows, expectedToBreak(scenario));
 }
 
