@@ -30,12 +30,12 @@ export function selectionOf(flags: SelectionFlags): Selection {
     flags.require &&
     itemsOf(flags.require).flatMap((item) => {
       const [guarantee = '', ...fault] = item.split(':');
+      const named = chosen('--require', columns, [fault.length === 0 ? 'all' : fault.join(':')]);
       const cells = chosen('--require', rows, [guarantee]).flatMap((row) =>
-        chosen('--require', columns, [fault.length === 0 ? 'all' : fault.join(':')])
-          .filter((column) => isApplicable(row, column))
-          .map((column) => `${row.id}:${column.id}`),
+        named.map((column) => ({ row, column })),
       );
-      if (cells.length > 0) return cells;
+      if (cells.some(({ row, column }) => isApplicable(row, column)))
+        return cells.map(({ row, column }) => `${row.id}:${column.id}`);
       throw new UsageError(
         `--require: ${item}: that fault cannot affect that guarantee: remove it`,
       );
@@ -60,9 +60,12 @@ function chosen<T extends { id: string }>(
 
 const keyOf = ({ guarantee, fault }: Cell): string => `${guarantee}:${fault}`;
 
-/** A required cell is met only if it held. */
+/** A cell that should not apply is required too, because a trial can still break it. */
 export const unmetRequirements = (required: readonly string[], cells: readonly Cell[]): string[] =>
-  cells.filter((cell) => cell.status !== 'held' && required.includes(keyOf(cell))).map(keyOf);
+  cells
+    .filter(({ status }) => status === 'breaks' || status === 'untested')
+    .map(keyOf)
+    .filter((key) => required.includes(key));
 
 export function exitCodeOf({ required, cells }: Pick<AuditResult, 'required' | 'cells'>): number {
   const unmet = cells.filter((cell) => required?.unmet.includes(keyOf(cell)));

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseInput, parseSets } from '../../src/audit/files/read.ts';
-import { selectionOf } from '../../src/audit/selection.ts';
+import type { Cell } from '../../src/audit/report/result.ts';
+import { selectionOf, unmetRequirements } from '../../src/audit/selection.ts';
 import { modelOf } from '../../src/audit/settings/model.ts';
 import { scenario } from '../../src/trial/scenario/validate.ts';
 
@@ -111,10 +112,11 @@ describe('the files of an audit', () => {
 });
 
 it('--require names cells that run and that a fault can affect', () => {
-  expect(selectionOf({ require: ['all:consumer-crash'] }).required).toEqual([
-    'offsets-durable:consumer-crash',
-    'at-least-once:consumer-crash',
-  ]);
+  const required = selectionOf({ require: ['all:consumer-crash'] }).required!;
+  const unmet = (status: string) =>
+    unmetRequirements(required, [{ guarantee: 'order', fault: 'consumer-crash', status } as Cell]);
+  expect(unmet('not-applicable')).toEqual([]);
+  expect(unmet('breaks')).toEqual(['order:consumer-crash']);
   expect(() => selectionOf({ require: ['order:consumer-crash'] })).toThrow('cannot affect');
   const outside = { require: ['order:lost-disk'], faults: ['broker-crash'] };
   expect(() => selectionOf(outside)).toThrow('"lost-disk" is not one of all, broker-crash');
