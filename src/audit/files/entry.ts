@@ -14,6 +14,14 @@ export interface Entry {
   readonly role?: Role;
   /** For the output of `kafka-topics --describe`. */
   readonly topic?: string;
+  /** The property, variable or YAML path as it was written. Never print it. */
+  readonly key?: string;
+  /** The number of its document in the file, or the name of its Compose service. */
+  readonly part?: number | string;
+  /** Spring's precedence: a lower rank does not override a higher one, even from a later file. */
+  readonly rank?: number;
+  /** Its value depends on the Spring profile or the Compose service. */
+  readonly isDisputed?: boolean;
 }
 
 /** The entries of one file, or of all `--set` flags. */
@@ -21,6 +29,8 @@ export interface Input {
   /** Null for `--set`. */
   readonly path: string | null;
   readonly entries: readonly Entry[];
+  /** The nested keys of a YAML file of unknown purpose. `entries` ignores their nesting. */
+  readonly nested?: readonly Entry[];
 }
 
 export const invalid = ({ source, name }: Entry, problem: string): UsageError =>

@@ -1,10 +1,13 @@
 /** Reads configuration files and `--set` flags. */
+import { yamlLeaves } from '../../formats/yaml-leaves.ts';
+import { isCompose } from '../../kafka/config-files/compose.ts';
 import { settingsIn } from '../../kafka/config-files/file.ts';
 import { linesOf, looksLikeSetting, parseSetting } from '../../kafka/config-files/lines.ts';
 import { printable } from '../../report/printable.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { mebibyte, readTextFile } from '../../sweep/files/text-file.ts';
 import type { Entry, Input } from './entry.ts';
+import { isOfSpring, withSpringSettings } from './spring.ts';
 import { parseTopicLine } from './topic-description.ts';
 
 const mostBytes = 8 * mebibyte;
@@ -31,18 +34,41 @@ export function readSettingsFile(path: string): string {
 export function parseInput(path: string, text: string): Input {
   const lines = linesOf(text);
   const sourceOf = (line: number): string => `${printable(path)}:${line}`;
-  const entries = settingsIn(lines, (line, problem) => {
+  const reject = (line: number, problem: string): never => {
     throw new UsageError(`${sourceOf(line)}: ${problem}`);
-  }).flatMap(({ name, value, line }): Entry[] => {
-    const source = sourceOf(line);
-    return parseTopicLine(lines[line - 1]!.trim(), source) ?? [{ name, value, source }];
-  });
+  };
+  const strimzi = lines.findIndex((line) => /^[^#]*apiVersion\W+kafka\.strimzi\.io/.test(line));
+  if (strimzi >= 0)
+    reject(
+      strimzi + 1,
+      'Strimzi resources are not read: give spec.kafka.config as server.properties, the number ' +
+        'of brokers with --set brokers=N, and the output of kafka-topics --describe',
+    );
+  const isYaml = /\.ya?ml$/i.test(path) || lines.some((line) => /^spring[\w.]*:\s*$/.test(line));
+  const documents = isYaml && !isCompose(lines) ? yamlLeaves(lines.join('\n'), reject) : [];
+  const leaves = documents.flatMap((document, part) =>
+    document.map((leaf) => ({ ...leaf, name: leaf.key, source: sourceOf(leaf.line), part })),
+  );
+  if (leaves.some(isOfSpring)) return { path, entries: withSpringSettings(leaves) };
+  // Spring separates the documents of a properties file with a comment.
+  let document = 0;
+  const documentOf = lines.map((line) => (/^[#!]---\s*$/.test(line) ? ++document : document));
+  const entries = withSpringSettings(
+    settingsIn(lines, reject).flatMap(({ name, value, line, variable, service }): Entry[] => {
+      const source = sourceOf(line);
+      const [key, part] = [variable ?? name, service ?? documentOf[line - 1]!];
+      return (
+        parseTopicLine(lines[line - 1]!.trim(), source) ?? [{ name, value, source, key, part }]
+      );
+    }),
+  );
   if (!entries.some(({ name }) => looksLikeSetting(name)))
     throw new UsageError(
       `${printable(path)}: no settings found: give a properties file, a file of KAFKA_* ` +
-        'variables, or the output of kafka-topics --describe',
+        'variables, a Spring Boot application.yml, or the output of kafka-topics --describe',
     );
-  return { path, entries };
+  const nested = leaves.filter(({ key, isNested }) => isNested && !/\.KAFKA_\w+$/.test(key));
+  return { path, entries, nested };
 }
 
 /** `flags` are the values of `--set`. Throws a UsageError. */

@@ -42,7 +42,7 @@ const assignors: Known = {
   read(text) {
     const plain = (name: string): string => name.toLowerCase().replace(/^.*\.|assignor$|-/g, '');
     const known = (name: string) => assignorNames.find((one) => plain(one) === plain(name.trim()));
-    return text === ''
+    return text === '' || text.includes('${')
       ? null
       : [...new Set(text.split(',').map((n) => known(n) ?? 'custom'))].join();
   },

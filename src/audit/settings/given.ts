@@ -37,6 +37,8 @@ export class GivenSettings {
     // Only now, so that `--set` can replace a placeholder in a file.
     for (const [key, { entry, name, role }] of latest) {
       const { read, expected } = knownSetting(role!, name)!;
+      if (entry.isDisputed)
+        throw invalid(entry, 'it differs between profiles or services: choose a value with --set');
       const value = read(entry.value);
       if (value === null)
         throw invalid(entry, `invalid value: expected ${expected}. ${remedyFor(entry)}`);
@@ -88,6 +90,11 @@ export class GivenSettings {
     const { entry, name, role, reason = null } = placed;
     if (role === null) {
       this.#list(entry, reason);
+      return;
+    }
+    const current = latest.get(`${role} ${name}`)?.entry;
+    if (current !== undefined && entry.rank !== undefined && entry.rank < (current.rank ?? 1)) {
+      if (entry.rank > 0) this.#list(entry, `overridden by ${current.source}`);
       return;
     }
     // `--set min.insync.replicas=2` is meant for the audited topic too.

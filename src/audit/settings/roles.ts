@@ -22,7 +22,7 @@ const fileNames: readonly (readonly [RegExp, ...Role[]])[] = [
   [/client/i, 'producer', 'consumer'],
 ];
 
-const rolesOfName = (name: string): Role[] =>
+export const rolesOfName = (name: string): Role[] =>
   allRoles.filter((role) => knownSetting(role, javaNames.get(name) ?? name) !== undefined);
 
 /** `producer.acks` is a prefixed name; `producer.id.expiration.ms` is a broker's own. */
@@ -65,7 +65,7 @@ export function placeEntries({ path, entries }: Input): Placed[] {
 }
 
 /** What an entry reveals about the purpose of its file. */
-function evidentRoles({ name, role }: Entry): Role[] {
+export function evidentRoles({ name, role }: Entry): Role[] {
   if (role !== undefined || sharedNames.has(name)) return [];
   if (/^(node\.id|broker\.id|process\.roles|log\.dirs|listeners)$/.test(name)) return ['broker'];
   if (name === 'group.id' || name.endsWith('.deserializer')) return ['consumer'];

@@ -7,6 +7,7 @@ import { auditPage } from '../../audit/report/page.ts';
 import { auditText } from '../../audit/report/terminal.ts';
 import { Runner } from '../../audit/runner.ts';
 import { exitCodeOf, type SelectionFlags, selectionOf } from '../../audit/selection.ts';
+import { rejectUnread } from '../../audit/settings/unread.ts';
 import { counted } from '../../report/format.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { parseCount } from '../../sweep/seeds.ts';
@@ -36,6 +37,7 @@ export async function audit(files: readonly string[], flags: AuditFlags): Promis
   const inputs = [...files.map(readInput), parseSets(flags.set ?? [])];
   const { topic, shrink: shrinks } = flags;
   const options = { ...selectionOf(flags), inputs, topic, rounds, shrinks, outputDirectory };
+  if (options.required !== null) rejectUnread(inputs);
   const folder = auditFolder(outputDirectory);
   saveFiles(folder, {});
   const workers = new Workers(workersOf(flags.workers), { atOnce: 0 });
