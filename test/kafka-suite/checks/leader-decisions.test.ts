@@ -70,7 +70,11 @@ describe('batch-judged-by-sequence', () => {
       ...stage.judge.skipsIn(() => produce(stage, batchOf(6), 0, 2, meanwhile)),
       ...stage.found.filter((name) => name === wrong),
     ];
-    expect(acknowledges(leader(), truncates)).toEqual(['log-replaced-meanwhile']);
+    // The stage has no disks, so the files after the truncation are skipped too.
+    expect(acknowledges(leader(), truncates)).toEqual([
+      'log-replaced-meanwhile',
+      'files-unreadable',
+    ]);
     expect(acknowledges(truncates(leader()))).toEqual([wrong]);
   });
 

@@ -4,6 +4,7 @@
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { ReplicaLog } from '../../model/replica-log.ts';
 import type { Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
@@ -19,10 +20,10 @@ export function checkCheckpoint(
   atUs: Micros,
   report: Report,
 ): void {
-  if (checkpoint === null) return;
+  if (checkpoint === null) return noCase;
   if (checkpoint.observation.kind === 'high-watermark-stored') atRisk(checkpointsInTime);
   const sinceUs = atUs - checkpoint.atUs;
-  if (sinceUs <= msToMicros(2 * intervalMs + spareMs)) return;
+  if (sinceUs <= msToMicros(2 * intervalMs + spareMs)) return holds;
   report(checkpointsInTime, {
     about: { partition, node, ms: microsToMs(sinceUs), intervalMs },
     atUs,

@@ -5,6 +5,7 @@
 
 import type { Offset, ProducerId, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import * as batch from '../../../kafka/records/batch.ts';
 import { readRecords } from '../../../kafka/records/reader.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
@@ -43,7 +44,7 @@ export function compactionInvariant(logs: ClusterLogs, report: Report): Invarian
   return {
     on: {
       'settings-used': ({ observation: { node, partition, topicId, by } }) => {
-        if (by !== 'log') return;
+        if (by !== 'log') return noCase;
         const replica = logs.partition(partition, topicId).replica(node);
         if (compacts(replica)) selectable.add(replica);
       },
@@ -65,7 +66,7 @@ export function compactionInvariant(logs: ClusterLogs, report: Report): Invarian
         const replica = known.replica(node);
         replica.noteDamage(logs.storage);
         const pass = passes.get(replica);
-        if (known.isDeleted) return;
+        if (known.isDeleted) return noCase;
         if (replica.isDamaged || pass === undefined) noteGone(logs, known, seen);
         else new Look(logs, known, replica, pass, seen, report).check();
       },
@@ -95,7 +96,7 @@ function reportPolicy(
 function checkBound(known: PartitionLogs, seen: SeenOf<'log-compacting'>, report: Report): void {
   const { node, to } = seen.observation;
   const { partition, committed, isDeleted } = known;
-  if (to <= committed.end || isDeleted) return;
+  if (to <= committed.end || isDeleted) return holds;
   report(compactionSafe, {
     about: { partition, node, offset: committed.end, problem: 'is not committed' },
     atUs: seen.atUs,
@@ -122,7 +123,7 @@ function learn({ storage }: ClusterLogs, known: PartitionLogs, replica: ReplicaL
     const isNew = offset >= keys.end && batch.lastOffset(bytes, position) < learnable;
     const isAhead = offset >= learnable && differing === null && !replica.isDamaged;
     if (isAhead && batch.isControl(bytes, position)) keys.decide(bytes, position);
-    if (!isSure || !isNew) return;
+    if (!isSure || !isNew) return noCase;
     // Of a damaged one only as far as all is without doubt as it was.
     if (replica.isDamaged)
       isSure =
@@ -170,7 +171,7 @@ function noteGone(
 ): void {
   const left = new Set<Offset>();
   const visit = (bytes: Uint8Array, position: number): void => {
-    if (batch.isControl(bytes, position)) return;
+    if (batch.isControl(bytes, position)) return noCase;
     for (const { offset } of readRecords(bytes, position)) left.add(offset);
   };
   storage.eachBatch(node, plainName, visit, { from, to });
@@ -225,7 +226,7 @@ class Look {
   }
 
   #take(bytes: Uint8Array, position: number): void {
-    if (batch.isControl(bytes, position)) return;
+    if (batch.isControl(bytes, position)) return noCase;
     const horizon = batch.deleteHorizon(bytes, position);
     const records = readRecords(bytes, position).map(recordFact);
     for (const record of records) {
@@ -242,14 +243,14 @@ class Look {
   #checkGone(record: CommittedRecord): void {
     const { keys } = this.#known;
     const { offset, value } = record;
-    if (keys.isGone(offset) || !this.#pass.present.has(offset)) return;
+    if (keys.isGone(offset) || !this.#pass.present.has(offset)) return noCase;
     keys.goes(offset, this.#seen.atUs);
     atRisk(compactionSafe, this.#known);
     const { nowMs } = this.#seen.observation;
     const { from, ms } = this.#pass.lag;
     if (ms > 0 && offset >= from && nowMs - record.timestamp < ms)
       this.#unsafe(offset, 'is younger than min.compaction.lag.ms');
-    if (keys.isReplaced(record)) return;
+    if (keys.isReplaced(record)) return holds;
     if (value !== null) this.#unsafe(offset, 'was the last value of its key');
     else if (!(nowMs >= (this.#pass.horizons.get(offset) ?? Number.POSITIVE_INFINITY)))
       this.#unsafe(offset, 'is a tombstone that had not reached its delete horizon');
@@ -260,7 +261,7 @@ class Look {
     if (this.#known.keys.isAborted(offset)) this.#incomplete(offset, 'was never committed');
     else if ((this.#pass.newest.get(key) ?? -1) > offset)
       this.#incomplete(offset, 'is superseded by a later record with the same key');
-    if (value !== null) return;
+    if (value !== null) return holds;
     const before = this.#pass.horizons.get(offset);
     if (before !== undefined && before !== horizon)
       this.#incomplete(offset, 'is a tombstone whose delete horizon was extended');

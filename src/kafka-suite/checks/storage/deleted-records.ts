@@ -24,14 +24,14 @@ export function deletedRecordsCheck({ report }: CheckContext): EventHandlers<Kaf
         for (const { errorCode, lowWatermark = -1, partitionIndex } of partitions) {
           const partition = `${name}-${partitionIndex}`;
           const offset = offsets.get(partition);
-          if (errorCode !== 0 || offset === undefined) continue;
+          if (errorCode !== 0 || offset === undefined) continue; // no case
           if (offset < 0 || offsets.size > 1) {
             const excuse = offset < 0 ? deletionWithoutOffset : awaitedOtherPartition;
             skipped(deletedWhenAcknowledged, excuse);
             continue;
           }
           atRisk(deletedWhenAcknowledged);
-          if (lowWatermark >= offset) continue;
+          if (lowWatermark >= offset) continue; // holds
           report(deletedWhenAcknowledged, {
             about: { node, partition, offset, lowWatermark },
             atUs,

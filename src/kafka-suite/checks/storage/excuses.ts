@@ -33,5 +33,11 @@ export const deletionWithoutOffset: Excuse = {
   scope: 'That partition of the DeleteRecords request.',
 };
 
+export const filesUnreadable: Excuse = {
+  name: 'files-unreadable',
+  reason: "The replica's directory is missing or has sectors that cannot be read.",
+  scope: 'That comparison of its files with what it wrote, and of its state with those files.',
+};
+
 export const ifDamaged = ({ isDamaged }: { readonly isDamaged: boolean }): Excuse | null =>
   isDamaged ? damagedDisk : null;

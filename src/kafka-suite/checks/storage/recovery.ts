@@ -4,7 +4,8 @@
  */
 
 import type { Offset } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import {
   type BatchFact,
@@ -16,7 +17,7 @@ import type { SeenOf } from '../../model/seen.ts';
 import type { StoredLog } from '../../model/stored/storage.ts';
 import type { Invariant, Proof, Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
-import { ifDamaged } from './excuses.ts';
+import { filesUnreadable, ifDamaged } from './excuses.ts';
 import {
   epochsAsWritten,
   flushedSurvives,
@@ -80,11 +81,11 @@ function checkOpening(
 ): void {
   replica.checkpoint = seen;
   const { former, stored } = replica;
-  if (former === null) return;
+  if (former === null) return noCase;
   if (former.hasLost ? former.flushedEnd > former.start : former.end > former.start)
     atRisk(flushedSurvives);
   checkSurvival(replica, former, seen, report);
-  if (stored === null) return;
+  if (stored === null) return skipped(recoveredAsWritten, filesUnreadable);
   if (stored.batches.length > 0) atRisk(recoveredAsWritten);
   const mayBe = former.hasLost ? (batch: BatchFact) => replica.wasCut(batch) : undefined;
   const wrong = wrongBytes(stored, former.batches, seen.observation, mayBe);
@@ -103,7 +104,7 @@ function checkCut(
   const { node, partition: directory } = seen.observation;
   replica.noteDamage(storage);
   const stored = storage.logOf(node, directory);
-  if (stored === null) return;
+  if (stored === null) return skipped(recoveredAsWritten, filesUnreadable);
   const wrong = wrongBytes(stored, replica.batches, replica);
   if (wrong !== null) reportBytes(replica, seen, wrong, report);
   checkKnowledge(logs, replica, stored, seen, report);
@@ -117,7 +118,7 @@ function checkSurvival(
 ): void {
   const owed = former.hasLost ? former.flushedEnd : former.end;
   const offset = firstLost(replica, former, owed);
-  if (offset === null) return;
+  if (offset === null) return holds;
   const { node, partition } = replica;
   const lost = former.batches.find((batch) => batch.baseOffset === offset);
   const about = { partition, node, offset, owed, end: replica.end, power: former.hasLost };
@@ -139,12 +140,12 @@ function firstLost(replica: ReplicaLog, former: FormerLog, owed: Offset): Offset
   // Both are in order: one walk beside the other.
   let at = 0;
   for (const batch of former.batches) {
-    if (batch.lastOffset < former.start) continue;
+    if (batch.lastOffset < former.start) continue; // no case
     if (batch.lastOffset >= owed) break;
     if (at === 0) at = replica.indexOf(batch.baseOffset);
     while ((replica.batch(at)?.lastOffset ?? Infinity) < batch.baseOffset) at++;
     const standing = replica.batch(at);
-    if (standing !== undefined && sameBatch(standing, batch)) continue;
+    if (standing !== undefined && sameBatch(standing, batch)) continue; // holds
     // A compaction that was not durable yet is undone by the same loss.
     const covers = standing !== undefined && standing.baseOffset <= batch.baseOffset;
     if (!former.hasLost || !covers || !replica.wasCut(standing)) return batch.baseOffset;
@@ -200,7 +201,7 @@ function checkMark(
   replica.storedHighWatermark = Math.min(storedHighWatermark, end);
   replica.highWatermark = highWatermark;
   if (least > start) atRisk(highWatermarkRestarts);
-  if (highWatermark >= least && highWatermark <= most) return;
+  if (highWatermark >= least && highWatermark <= most) return holds;
   report(highWatermarkRestarts, {
     about: { partition, node, highWatermark, least, most },
     excusedBy: ifDamaged(replica),
@@ -220,7 +221,7 @@ function checkRead(
   const { from: offset, baseOffset: found, crc } = seen.observation;
   const standing = replica.batch(replica.indexOf(offset));
   atRisk(readAsWritten);
-  if (standing?.baseOffset === found && standing.crc === crc) return;
+  if (standing?.baseOffset === found && standing.crc === crc) return holds;
   replica.noteDamage(storage);
   report(readAsWritten, {
     excusedBy: ifDamaged(replica),

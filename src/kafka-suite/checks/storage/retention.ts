@@ -5,6 +5,7 @@
 
 import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { TopicSettings } from '../../../kafka/config.ts';
 import { type Guarantees, topicGuarantees } from '../../config/guarantees.ts';
 import {
@@ -49,15 +50,15 @@ export function retentionInvariant(logs: ClusterLogs, owed: Owed, report: Report
         const { node, start, topicId } = seen.observation;
         const known = logs.partition(seen.observation.partition, topicId);
         // What is committed of a topic that goes is followed no longer.
-        if (known.isDeleted) return;
+        if (known.isDeleted) return noCase;
         // Snapshots govern the metadata log; see `quorum/snapshots.ts`.
-        if (known.plainName === metadataPartition) return;
+        if (known.plainName === metadataPartition) return noCase;
         if (start > 0) atRisk(retentionSafe, known);
         const range = begins(known, start);
         const asked = owed.deletableBelow(known.plainName);
         const certain = whyNeverDeletable(known, start, asked, owed.guarantees);
         const though = certain ?? whyNotDue(logs, known, range, asked, seen);
-        if (though === null) return;
+        if (though === null) return holds;
         const { partition } = known;
         report(retentionSafe, {
           about: { partition, node, start, though },

@@ -6,6 +6,7 @@
 import type { LeaderEpoch, NodeId, Offset } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { type Guarantees, isPromised } from '../../config/guarantees.ts';
 import {
   type ClusterLogs,
@@ -41,16 +42,16 @@ export function syncedInvariant(
       'high-watermark': (seen) => {
         const { role, partition, topicId, highWatermark, leaderEpoch, maximalIsr } =
           seen.observation;
-        if (role !== 'leader' || maximalIsr === undefined) return;
+        if (role !== 'leader' || maximalIsr === undefined) return noCase;
         checkInterval(logs.partition(partition, topicId), seen, report);
         const given = { logs: logs.partition(partition, topicId), highWatermark, leaderEpoch };
-        if (given.logs.isDeleted || !syncsEachAppend(given, maximalIsr, guarantees)) return;
+        if (given.logs.isDeleted || !syncsEachAppend(given, maximalIsr, guarantees)) return noCase;
         atRisk(syncedWhenAcknowledged, given.logs);
         checkSynced(given, maximalIsr, maximalIsr.length, seen, report);
       },
       'quorum-high-watermark': (seen) => {
         const { node, role, highWatermark, epoch: leaderEpoch } = seen.observation;
-        if (role !== 'leader') return;
+        if (role !== 'leader') return noCase;
         const metadata = logs.partition(metadataPartition, zeroUuid);
         const given = { logs: metadata, highWatermark, leaderEpoch };
         const current = logs.voters.of(node, voters);
@@ -70,10 +71,10 @@ function checkDurable(
   const known = logs.partition(directory, topicId);
   const replica = known.replica(node);
   const range = { from: Math.max(from, replica.start), to: Math.min(to, replica.flushedEnd) };
-  if (known.isDeleted || range.from >= range.to) return;
+  if (known.isDeleted || range.from >= range.to) return noCase;
   atRisk(flushedIsDurable);
   const unsynced = logs.storage.unsyncedOf(replica.place, range);
-  if (unsynced === null) return;
+  if (unsynced === null) return holds;
   replica.noteDamage(logs.storage);
   const { partition } = known;
   report(flushedIsDurable, {
@@ -89,10 +90,10 @@ function checkInterval(known: PartitionLogs, seen: SeenOf<'high-watermark'>, rep
   const { highWatermark, node } = seen.observation;
   const { flushedEnd, settings, settingsFrom, start } = known.replica(node);
   const flushMessages = settings?.flushMessages ?? Number.MAX_SAFE_INTEGER;
-  if (flushMessages === Number.MAX_SAFE_INTEGER || known.isDeleted) return;
+  if (flushMessages === Number.MAX_SAFE_INTEGER || known.isDeleted) return noCase;
   atRisk(flushesAsSet, known);
   const unsynced = highWatermark - Math.max(flushedEnd, settingsFrom, start);
-  if (unsynced < flushMessages) return;
+  if (unsynced < flushMessages) return holds;
   const { partition } = known;
   report(flushesAsSet, {
     about: { partition, node, unsynced, flushMessages },
@@ -135,7 +136,7 @@ function checkSynced(
 ): void {
   const demand = { nodes, needed, offset: highWatermark, leaderEpoch };
   const short = shortfall(logs, 'flushedEnd', demand);
-  if (short === null) return;
+  if (short === null) return holds;
   const { partition } = logs;
   const { lacking, excusedBy } = short;
   const synced = lacking.map((node) => logs.replica(node).flushedEnd);

@@ -28,7 +28,7 @@ export function wrongEpochs(
 function writtenEpochs(batches: readonly StoredBatch[], start: Offset): EpochStart[] {
   const starts: EpochStart[] = [];
   for (const { baseOffset, lastOffset, leaderEpoch: epoch } of batches) {
-    if (lastOffset < start || epoch < 0 || epoch === starts.at(-1)?.epoch) continue;
+    if (lastOffset < start || epoch < 0 || epoch === starts.at(-1)?.epoch) continue; // no case
     starts.push({ epoch, startOffset: Math.max(baseOffset, start) });
   }
   return starts;
@@ -58,7 +58,7 @@ export function wrongProducer(
   const written = new Map<ProducerId, Written>();
   for (const batch of batches) {
     const { producerId, producerEpoch, lastSequence, maxTimestamp, lastOffset } = batch;
-    if (producerId < 0) continue;
+    if (producerId < 0) continue; // no case
     const before = written.get(producerId);
     const goesOn = lastSequence < 0 && before?.producerEpoch === producerEpoch;
     written.set(producerId, {
@@ -82,13 +82,14 @@ export function wrongProducer(
     const isAhead = own === undefined || isFurther(known, own);
     const isLeftOut = isAhead && compactedTo > (own?.sequenceEnd ?? 0);
     const isByMarker = own?.mayBeByMarker && told({ ...own, lastSequence: -1 }) === told(known);
-    if (isDeleted || isByMarker || isLeftOut || (own !== undefined && told(own) === told(known)))
-      continue;
+    if (isDeleted || isByMarker || isLeftOut || (own !== undefined && told(own) === told(known))) {
+      continue; // holds
+    }
     const says = own === undefined ? 'nothing' : told(own);
     return { producer: known.producerId, known: told(known), written: says };
   }
   for (const own of written.values()) {
-    if (own.end <= start || own.lastActiveMs <= forgetsUntilMs) continue;
+    if (own.end <= start || own.lastActiveMs <= forgetsUntilMs) continue; // holds
     return { producer: own.producerId, known: 'nothing', written: told(own) };
   }
   return null;
@@ -114,7 +115,7 @@ export function forgottenBatches(
 ): { producer: ProducerId; known: string; written: string } | null {
   const owed = new Map<ProducerId, { producerEpoch: number; count: number }>();
   for (const { baseOffset, lastSequence, maxTimestamp, producerEpoch, producerId } of batches) {
-    if (producerId < 0) continue;
+    if (producerId < 0) continue; // no case
     const before = owed.get(producerId);
     const mayBeGone = baseOffset < compactedBelow || maxTimestamp <= forgetsUntilMs;
     const count = before?.producerEpoch === producerEpoch ? before.count : 0;
@@ -126,7 +127,7 @@ export function forgottenBatches(
   for (const { producerEpoch, producerId, remembered } of producers) {
     const own = owed.get(producerId);
     const count = own?.producerEpoch === producerEpoch ? Math.min(own.count, retriedBatches) : 0;
-    if (remembered >= count) continue;
+    if (remembered >= count) continue; // holds
     return {
       producer: producerId,
       known: `the last ${remembered} batches`,

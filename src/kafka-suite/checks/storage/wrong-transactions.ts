@@ -29,7 +29,7 @@ export function writtenTransactions(batches: readonly StoredBatch[]): WrittenTra
   for (const batch of batches) {
     const { inTransaction, lastOffset, producerId } = batch;
     const own = open.get(producerId);
-    if (inTransaction === null) continue;
+    if (inTransaction === null) continue; // no case
     if (inTransaction !== 'records') {
       if (own !== undefined) Object.assign(own, { outcome: inTransaction, marker: lastOffset });
       open.delete(producerId);
@@ -85,10 +85,10 @@ function wrongAbort(
   const lastCommitted = new Map<ProducerId, Offset>();
   for (const { batches, marker, outcome, producerId } of written) {
     const offset = batches.find(({ lastOffset }) => lastOffset >= start)?.baseOffset;
-    if (offset === undefined || outcome === 'open') continue;
+    if (offset === undefined || outcome === 'open') continue; // no case
     if (outcome === 'commit') {
       lastCommitted.set(producerId, batches.at(-1)!.lastOffset);
-      continue;
+      continue; // no case
     }
     const first = byMarker.get(marker)?.firstOffset ?? Number.POSITIVE_INFINITY;
     if (first > offset) return { offset, known: inWords.commit, written: inWords.abort };
@@ -107,7 +107,7 @@ function wrongOpen(
 ): WrongTransaction | null {
   for (const { batches: own, outcome } of written) {
     const offset = own.find(({ lastOffset }) => lastOffset >= start)?.baseOffset;
-    if (offset === undefined) continue;
+    if (offset === undefined) continue; // no case
     if (outcome === 'open' && (firstOpen < 0 || firstOpen > offset))
       return { offset, known: 'decided', written: inWords.open };
     if (outcome !== 'open' && offset === firstOpen)
