@@ -21,7 +21,9 @@ export const alterPartitionCheck = (context: RulesContext) =>
         if (result === undefined) return `it left out ${name}`;
         const state = decided.metadata.partition(name, decided.end);
         // A deposed controller may know a topic, but not its newest partitions.
-        if (state === undefined && result.errorCode === errorCode.unknownTopicOrPartition) continue;
+        if (state === undefined && result.errorCode === errorCode.unknownTopicOrPartition) {
+          continue; // holds
+        }
         const problem =
           state?.topicId === topicId
             ? problemOf(decided, state, proposal, result)

@@ -5,7 +5,8 @@
 
 import { getOrCreate } from '../../../base/collections.ts';
 import type { NodeId, Offset } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { NodeConfig } from '../../../kafka/config.ts';
 import { readRecords } from '../../../kafka/records/reader.ts';
 import { topicOf } from '../../model/incarnations.ts';
@@ -18,9 +19,10 @@ import {
 import type { Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
 import { checkCheckpoint } from '../storage/checkpoints.ts';
-import { ifDamaged } from '../storage/excuses.ts';
+import { filesUnreadable, ifDamaged } from '../storage/excuses.ts';
 import { compactionSafe, recoveredAsWritten } from '../storage/properties.ts';
 import { wrongBytes } from '../storage/wrong-bytes.ts';
+import { metadataHistoryUnknown } from './excuses.ts';
 import { metadataAsLogged, settingsAsCommitted } from './properties.ts';
 import { imageDifference, type Replay, replay as replayHistory } from './replay.ts';
 import { type CommittedValues, wrongSetting } from './wrong-setting.ts';
@@ -58,16 +60,20 @@ function checkFiles(given: AtRest, { config, boot }: LiveNode, report: Report): 
   for (const known of logs.all) {
     const { partition, plainName, replicas, isDeleted } = known;
     const replica = replicas.get(node);
-    if (isDeleted) continue;
-    if (replica === undefined || replica.boot !== boot) continue;
+    if (isDeleted) continue; // no case
+    if (replica === undefined || replica.boot !== boot) continue; // no case
     if (isSettled && plainName !== metadataPartition)
       checkCheckpoint(replica, intervalMs, endUs, report);
     replica.noteDamage(logs.storage);
     // The records in a damaged batch cannot be read.
     if (!replica.isDamaged) checkCompacted(given, known, node, report);
     const stored = logs.storage.logOf(node, plainName);
-    const wrong = stored === null ? null : wrongBytes(stored, replica.batches, replica);
-    if (wrong === null) continue;
+    if (stored === null) {
+      skipped(recoveredAsWritten, filesUnreadable);
+      continue;
+    }
+    const wrong = wrongBytes(stored, replica.batches, replica);
+    if (wrong === null) continue; // holds
     const { offset, problem, own, found } = wrong;
     report(recoveredAsWritten, {
       about: { partition, node, offset, problem },
@@ -87,7 +93,7 @@ function checkCompacted(
   report: Report,
 ): void {
   const { start, end } = replicas.get(node)!;
-  if (keys.end === 0) return;
+  if (keys.end === 0) return noCase;
   const present = new Set<Offset>();
   storage.eachBatch(node, plainName, (bytes, position) => {
     for (const { offset } of readRecords(bytes, position)) present.add(offset);
@@ -95,7 +101,7 @@ function checkCompacted(
   const lacking = keys
     .between(start, end)
     .find(({ offset }) => !present.has(offset) && !keys.isGone(offset));
-  if (lacking === undefined) return;
+  if (lacking === undefined) return holds;
   const { offset } = lacking;
   report(compactionSafe, {
     about: { partition, node, offset, problem: 'is missing, although no compaction removed it' },
@@ -110,9 +116,12 @@ function checkMetadata(given: AtRest, report: Report): void {
   const replays = new Map<Offset, Replay | null>();
   for (const node of live) {
     const copy = copies.of(node.config.nodeId);
-    if (copy === undefined || copy.boot !== node.boot || copy.applied < 0) continue;
+    if (copy === undefined || copy.boot !== node.boot || copy.applied < 0) continue; // no case
     const replay = getOrCreate(replays, copy.applied, () => replayUpTo(given, copy.applied));
-    if (replay === null) continue;
+    if (replay === null) {
+      skipped(metadataAsLogged, metadataHistoryUnknown);
+      continue;
+    }
     atRisk(metadataAsLogged);
     checkImage(node, copy, replay.lines, given.endUs, report);
     if (isSettled) checkSettings(given, node, copy, replay.values, report);
@@ -135,7 +144,7 @@ function checkImage(
   report: Report,
 ): void {
   const difference = imageDifference(describe(), logged);
-  if (difference === null) return;
+  if (difference === null) return holds;
   report(metadataAsLogged, {
     about: { node, offset, ...difference },
     atUs,
@@ -154,16 +163,16 @@ function checkSettings(
   const hasValues = values.lines().length > 0;
   for (const inUse of copy.settings.values()) {
     const { plainName, topicId } = inUse;
-    if (plainName === metadataPartition) continue;
+    if (plainName === metadataPartition) continue; // no case
     const { partition, isDeleted } = logs.partition(plainName, topicId);
-    if (isDeleted) continue;
+    if (isDeleted) continue; // no case
     const topic = topicOf(partition);
     if (hasValues) atRisk(settingsAsCommitted);
     for (const by of ['log', 'partition'] as const) {
       const used = inUse[by];
       const wrong =
         used === null ? null : wrongSetting(used, values, topic, node, settings.topicDefaults);
-      if (wrong === null) continue;
+      if (wrong === null) continue; // holds
       report(settingsAsCommitted, {
         about: { partition, node, by, ...wrong },
         atUs,

@@ -6,6 +6,7 @@ import type { BrokerEpoch, NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { BrokerRegistrationRequest } from '../../../kafka/protocol/apis/62-broker-registration.ts';
 import type { BrokerHeartbeatRequest } from '../../../kafka/protocol/apis/63-broker-heartbeat.ts';
 import type { KafkaEvents, RpcMessage } from '../../model/events.ts';
@@ -50,7 +51,7 @@ export function brokerClaimsCheck({ logs, report }: CheckContext): EventHandlers
     'request BrokerHeartbeat': (message) => {
       const request = message.request as BrokerHeartbeatRequest;
       const current = processes.get(message.node);
-      if (current === undefined || current.last?.request === request) return;
+      if (current === undefined || current.last?.request === request) return noCase;
       const { applied, last } = current;
       current.last = { request, applied };
       atRisk(brokerReportsItsState);
@@ -62,7 +63,7 @@ export function brokerClaimsCheck({ logs, report }: CheckContext): EventHandlers
     'request BrokerRegistration': (message) => {
       const { brokerId, previousBrokerEpoch: epoch } = message.request as BrokerRegistrationRequest;
       const cleanFrom = processes.get(message.node)?.cleanFrom ?? 0;
-      if (epoch < 0 || epoch >= cleanFrom) return;
+      if (epoch < 0 || epoch >= cleanFrom) return holds;
       // A disk that ignores syncs can bring back the file of an earlier clean shutdown.
       const excuse = logs.storage.pastOf(brokerId, null).damages > 0 ? damagedDisk : null;
       const fact = cleanFrom === Infinity ? 'crashed' : `had epoch ${cleanFrom}`;

@@ -4,6 +4,7 @@
  */
 import type { BrokerEpoch, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { alterPartitionApi } from '../../../kafka/protocol/apis/56-alter-partition.ts';
 import type { Lives } from '../../model/lives.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
@@ -47,13 +48,14 @@ export function livesStatements(logs: ClusterLogs, lives: Lives, report: Report)
       Fetch: (statement) => {
         const { node, atUs, request } = statement;
         const { replicaId, replicaEpoch } = request.replicaState;
-        if (replicaEpoch < 0) return;
+        if (replicaEpoch < 0) return noCase;
         const of = known.get(node)?.get(replicaId);
-        if (of === undefined || of.epoch <= replicaEpoch || atUs < of.sinceUs + graceUs) return;
+        if (of === undefined || of.epoch <= replicaEpoch || atUs < of.sinceUs + graceUs)
+          return noCase;
         const isHeeded = statement.answer.responses.some(({ partitions }) =>
           partitions.some(({ errorCode }) => errorCode === 0),
         );
-        if (!isHeeded) return;
+        if (!isHeeded) return holds;
         const says = { replicaId, replicaEpoch };
         report(heedsFormerLife, {
           about: { node, of: replicaId, epoch: replicaEpoch, registered: of.epoch, partition: '' },
@@ -67,7 +69,7 @@ export function livesStatements(logs: ClusterLogs, lives: Lives, report: Report)
           for (const [p, { partitionIndex, errorCode, partitionEpoch }] of partitions.entries()) {
             const asked = statement.request.topics[t]?.partitions[p];
             const isr = isrs.get(`${topicId}/${partitionIndex}`);
-            if (errorCode !== 0 || asked === undefined || isr === undefined) continue;
+            if (errorCode !== 0 || asked === undefined || isr === undefined) continue; // no case
             if (isr.now.partitionEpoch === partitionEpoch)
               checkMembers(isr, statement, asked.newIsrWithEpochs, report);
           }
@@ -89,8 +91,8 @@ function noteIsr(
   const { partition, topicId, partitionEpoch, isr } = observation;
   const key = `${topicId}/${partition.slice(partition.lastIndexOf('-') + 1)}`;
   const known = isrs.get(key);
-  if (known !== undefined && known.now.partitionEpoch >= partitionEpoch) return;
-  if (logs.partition(partition, topicId).isDeleted) return;
+  if (known !== undefined && known.now.partitionEpoch >= partitionEpoch) return noCase;
+  if (logs.partition(partition, topicId).isDeleted) return noCase;
   const epochs = new Map(
     isr.map((node) => [node, lives.registered(node)?.observation.brokerEpoch ?? -1]),
   );
@@ -107,9 +109,11 @@ function checkMembers(
   const { node, atUs } = statement;
   for (const { brokerId, brokerEpoch } of proposed) {
     const registered = now.epochs.get(brokerId);
-    if (registered === undefined || registered < 0 || before.includes(brokerId)) continue;
+    if (registered === undefined || registered < 0 || before.includes(brokerId)) {
+      continue; // no case
+    }
     atRisk(heedsFormerLife);
-    if (registered === brokerEpoch) continue;
+    if (registered === brokerEpoch) continue; // holds
     report(heedsFormerLife, {
       about: { node, of: brokerId, epoch: brokerEpoch, registered, partition: 'an ISR' },
       atUs,

@@ -7,6 +7,7 @@ import type { Micros, NodeId } from '../../../base/ids.ts';
 import { atRisk, skipped } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
@@ -43,7 +44,7 @@ export function brokerLifecycleCheck({
   };
   const checkExit = ({ last, mayShutDown, stopping }: Process, atUs: Micros): void => {
     const request = last?.request as BrokerHeartbeatRequest | undefined;
-    if (!request?.wantShutDown || stopping === undefined || mayShutDown) return;
+    if (!request?.wantShutDown || stopping === undefined || mayShutDown) return holds;
     const withinUs = momentOf(request.brokerId, atUs).clockUs - stopping.sinceUs;
     if (withinUs >= stopping.timeoutUs) skipped(brokerFollowsLifecycle, shutdownMayHaveTimedOut);
     else wrong(last!, `exited within ${microsToMs(withinUs)} ms without permission`, atUs);
@@ -64,13 +65,13 @@ export function brokerLifecycleCheck({
     'response BrokerHeartbeat': ({ request, answer }) => {
       const current = processes.get((request as BrokerHeartbeatRequest).brokerId);
       const { isCaughtUp, shouldShutDown } = answer as BrokerHeartbeatResponse;
-      if (current === undefined) return;
+      if (current === undefined) return noCase;
       current.isCaughtUp ||= isCaughtUp;
       current.mayShutDown ||= shouldShutDown;
     },
     'request BrokerHeartbeat': (message) => {
       const current = processes.get(message.node);
-      if (current === undefined || current.last?.request === message.request) return;
+      if (current === undefined || current.last?.request === message.request) return noCase;
       current.last = message;
       atRisk(brokerFollowsLifecycle);
       const { wantFence, wantShutDown } = message.request as BrokerHeartbeatRequest;

@@ -6,6 +6,7 @@
 import { type Micros, type Offset, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { errorCode, errorName } from '../../../kafka/protocol/errors.ts';
 import type { Api } from '../../../kafka/protocol/schema.ts';
 import type { AppliedMetadata, NodeMetadata } from '../../model/applied-metadata.ts';
@@ -60,7 +61,8 @@ export function onDecided<A extends Api>(
       const arrival = arrivals.get(request as object);
       const metadata = applied.nodes.get(node);
       const code = (answer as { errorCode: number }).errorCode;
-      if (arrival === undefined || metadata === undefined || !decisionCodes.includes(code)) return;
+      if (arrival === undefined || metadata === undefined || !decisionCodes.includes(code))
+        return noCase;
       const { brokerId = -1, brokerEpoch } = request as { brokerId?: number; brokerEpoch?: number };
       atRisk(controllerResponseMatchesLog);
       const { end, clockUs } = arrival;
@@ -70,7 +72,7 @@ export function onDecided<A extends Api>(
         isStale || code === errorCode.staleBrokerEpoch
           ? wrongCode(code, isStale ? errorCode.staleBrokerEpoch : errorCode.none)
           : problemOf({ node, request, answer, metadata, end, clockUs } as Decided<A>);
-      if (problem === null) return;
+      if (problem === null) return holds;
       report(controllerResponseMatchesLog, {
         about: { node, api, broker: brokerId, problem },
         atUs,

@@ -13,6 +13,7 @@ import {
 } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { brokerHeartbeatApi } from '../../../kafka/protocol/apis/63-broker-heartbeat.ts';
 import type { Lives } from '../../model/lives.ts';
 import type { Moment, MomentOf } from '../../model/node-time.ts';
@@ -127,7 +128,7 @@ class Tenure {
   answers(heartbeat: Heartbeat): void {
     const { answer, node, request } = heartbeat;
     const receipt = this.#receipts.get(request);
-    if (receipt === undefined || answer.errorCode !== 0) return;
+    if (receipt === undefined || answer.errorCode !== 0) return noCase;
     this.#active ??= receipt.at;
     const kept = { heard: receipt.at, epoch: request.brokerEpoch, answer: heartbeat };
     this.#sessionOf(request.brokerId).kept = answer.isFenced === false ? kept : null;
@@ -159,14 +160,14 @@ class Tenure {
     const now = this.#given.momentOf(node, seen.atUs);
     if (!fenced) {
       this.touches(broker, now);
-      return;
+      return noCase;
     }
     session.kept = null;
-    if (kept?.epoch !== brokerEpoch || leavesIn >= brokerEpoch) return;
-    if (session.wantedFenceUs >= kept.heard.atUs) return;
+    if (kept?.epoch !== brokerEpoch || leavesIn >= brokerEpoch) return noCase;
+    if (session.wantedFenceUs >= kept.heard.atUs) return noCase;
     atRisk(fencedBySession);
     const silentUs = now.clockUs - kept.heard.clockUs;
-    if (silentUs >= this.#given.sessionUs) return;
+    if (silentUs >= this.#given.sessionUs) return holds;
     const evidence = [evidenceOf(kept.answer), seenEvidence(seen)] as const;
     this.#wrong({ node, broker, fenced }, silentUs, { atUs: seen.atUs, evidence });
   }
@@ -178,11 +179,11 @@ class Tenure {
     const since = touched !== null && touched.atUs > active.atUs ? touched : active;
     const silentUs = taken.atUs - since.atUs;
     const limitUs = this.#given.sessionUs + graceUs;
-    if (silentUs <= limitUs || isReported) return;
+    if (silentUs <= limitUs || isReported) return holds;
     const { atUs, node } = heartbeat;
     const registered = this.#given.lives.registered(broker)!;
     // A deposed controller has no session for a broker that its successor has unfenced.
-    if (registered.observation.offset > (this.#given.applied.get(node) ?? -1)) return;
+    if (registered.observation.offset > (this.#given.applied.get(node) ?? -1)) return noCase;
     const excusedBy = whyLate(since, taken, limitUs);
     session.isReported = excusedBy === null;
     const evidence = [seenEvidence(registered), evidenceOf(heartbeat)] as const;

@@ -6,6 +6,7 @@
 import type { NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { AppliedPartition } from '../../model/applied-metadata.ts';
 import type { KafkaEvents } from '../../model/events.ts';
 import { topicOf } from '../../model/incarnations.ts';
@@ -39,14 +40,14 @@ function checkChange(
 ): void {
   const { observation, atUs } = seen;
   const metadata = applied.nodes.get(observation.node);
-  if (metadata === undefined) return;
+  if (metadata === undefined) return noCase;
   const isOfBroker = observation.kind === 'broker-committed';
   const affected = isOfBroker
     ? metadata.partitions(end).filter(({ leader }) => leader < 0)
     : [observation];
   for (const after of affected) {
     const before = isOfBroker ? after : metadata.partition(after.partition, after.offset);
-    if (before === undefined) continue;
+    if (before === undefined) continue; // no case
     atRisk(legalPartitionChange);
     const available = after.replicas.filter((id) => metadata.isAvailable(id, after, end));
     let problem = leaderProblem(before, after, available);
@@ -54,7 +55,7 @@ function checkChange(
       const minIsr = settings.minInsyncReplicas(topicOf(after.partition));
       problem ??= epochProblem(before, after) ?? membersProblem(before, after, minIsr);
     }
-    if (problem === null) continue;
+    if (problem === null) continue; // holds
     const { partition } = logs.partition(after.partition, after.topicId);
     const about = { partition, record: observation.offset, problem };
     report(legalPartitionChange, { about, atUs, partition, evidence: [seenEvidence(seen)] });

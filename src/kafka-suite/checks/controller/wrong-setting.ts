@@ -62,9 +62,9 @@ export function wrongSetting(
   const hasSmall = values.of(configResource.topic, topic).has(smallSegments);
   for (const config of topicConfigs) {
     const { name, setting } = config;
-    if (setting === null || (hasSmall && name === 'segment.bytes')) continue;
+    if (setting === null || (hasSmall && name === 'segment.bytes')) continue; // no case
     const set = committedValue(config, values, topic, node);
-    if (set === undefined && name === smallSegments) continue;
+    if (set === undefined && name === smallSegments) continue; // no case
     const committed = set === undefined ? plainSetting(String(ofNode[setting])) : plainSetting(set);
     const has = plainSetting(String(used[setting]));
     if (has !== committed) return { setting: name, used: has, committed };
