@@ -6,6 +6,7 @@
 import { type LeaderEpoch, type Micros, type NodeId, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { beginQuorumEpochApi } from '../../../kafka/protocol/apis/53-begin-quorum-epoch.ts';
 import { metadataTopicId } from '../../../kafka/raft/wire.ts';
 import type { Moment, MomentOf } from '../../model/node-time.ts';
@@ -107,7 +108,7 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
       Vote: ({ node, request, answer, atUs }) => {
         const asked = request.topics[0]?.partitions[0];
         const isGranted = answer.topics[0]?.partitions[0]?.voteGranted === true;
-        if (asked?.preVote !== true || !isGranted) return;
+        if (asked?.preVote !== true || !isGranted) return noCase;
         const known = supports.get(asked.replicaId) ?? { voters: new Set(), lastUs: atUs };
         known.voters.add(node);
         known.lastUs = atUs;
@@ -116,7 +117,7 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
       Fetch: (statement) => {
         const { node, request, answer, atUs } = statement;
         const { topicId, partitions } = answer.responses[0] ?? {};
-        if (topicId !== metadataTopicId || partitions?.[0]?.errorCode !== 0) return;
+        if (topicId !== metadataTopicId || partitions?.[0]?.errorCode !== 0) return noCase;
         hear(tenures.get(node), request.replicaState.replicaId, atUs);
         // Observers stay with whoever answers them as the leader.
         actsAsLeader('Fetch', statement);
@@ -160,7 +161,7 @@ function checkCandidate(
   const { others, needed } = othersOf(node, timing);
   const would = [...(supporters ?? [])].filter((voter) => others.includes(voter));
   if (needed > 0) atRisk(askedBeforeElected);
-  if (would.length >= needed) return;
+  if (would.length >= needed) return holds;
   report(askedBeforeElected, {
     about: { node, epoch, would, needed: needed + 1 },
     atUs: seen.atUs,
@@ -181,7 +182,7 @@ function checkHealthy(
   report: Report,
 ): void {
   const { node, epoch } = seen.observation;
-  if (node === leader) return;
+  if (node === leader) return noCase;
   const timeoutUs = msToMicros(timing.fetchTimeoutMs);
   const refuses = (voter: NodeId): boolean => {
     const known = heard.get(voter);
@@ -192,7 +193,7 @@ function checkHealthy(
   const others = all.filter((voter) => voter !== leader);
   const refusing = others.filter(refuses);
   if (refusing.length > 0) atRisk(healthyControllerStays);
-  if (others.length - refusing.length >= needed) return;
+  if (others.length - refusing.length >= needed) return holds;
   report(healthyControllerStays, {
     about: { node, epoch, leader, refusing },
     atUs: seen.atUs,
@@ -212,10 +213,10 @@ function checkTenure(
   report: Report,
   evidence: (tenure: Tenure) => Evidence,
 ): void {
-  if (tenure === undefined) return;
+  if (tenure === undefined) return noCase;
   const { node } = tenure;
   const { others, needed } = othersOf(node, timing);
-  if (needed === 0) return;
+  if (needed === 0) return noCase;
   const heardUs = others
     .map((voter) => Math.max(tenure.heard.get(voter)?.lastUs ?? 0, tenure.sinceUs))
     .sort((a, b) => b - a)[needed - 1]!;
@@ -224,7 +225,7 @@ function checkTenure(
   tenure.sign = timing.momentOf(node, atUs);
   if (atUs - heardUs <= timeoutUs + delayUs) {
     tenure.overdueUs = null;
-    return;
+    return holds;
   }
   atRisk(leadsWithMajority);
   const overdueUs = tenure.overdueUs ?? atUs;
@@ -233,7 +234,7 @@ function checkTenure(
   tenure.overdueUs = wasHeld ? atUs : overdueUs;
   // A fetch that had waited in its process counts from when that goes on, and nobody may be left to
   // have the answer.
-  if (atUs - overdueUs < timeoutUs + delayUs) return;
+  if (atUs - overdueUs < timeoutUs + delayUs) return holds;
   const { epoch } = tenure;
   report(leadsWithMajority, {
     about: { node, epoch, seconds: Math.floor((atUs - heardUs) / 1_000_000) },

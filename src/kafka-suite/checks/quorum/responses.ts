@@ -7,6 +7,7 @@
 import { type LeaderEpoch, type NodeId, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
 import type { voteApi } from '../../../kafka/protocol/apis/52-vote.ts';
 import type { beginQuorumEpochApi } from '../../../kafka/protocol/apis/53-begin-quorum-epoch.ts';
@@ -56,7 +57,7 @@ export function quorumResponsesCheck({ logs, report }: CheckContext): EventHandl
   function checkEpoch(message: RpcMessage, requested?: LeaderEpoch, code?: number): void {
     const epoch = states.get(message.node)?.observation.epoch;
     const sign = epochSigns.get(code);
-    if (epoch === undefined || requested === undefined || sign === undefined) return;
+    if (epoch === undefined || requested === undefined || sign === undefined) return noCase;
     if (requested !== epoch) atRisk(quorumResponseMatchesState);
     if (Math.sign(requested - epoch) !== sign) wrong(message, requested, errorName(code!));
   }
@@ -77,7 +78,7 @@ export function quorumResponsesCheck({ logs, report }: CheckContext): EventHandl
     'response EndQuorumEpoch': checkAnnouncement,
     'response Fetch': (message) => {
       const { request, answer } = message as Statement<typeof fetchApi>;
-      if (answer.responses[0]?.topicId !== metadataTopicId) return;
+      if (answer.responses[0]?.topicId !== metadataTopicId) return noCase;
       const code = first(answer.responses)?.errorCode;
       if (code === errorCode.none) unserved.delete(request.replicaState.replicaId);
       checkEpoch(message, first(request.topics)?.currentLeaderEpoch, code);
@@ -104,10 +105,10 @@ export function quorumResponsesCheck({ logs, report }: CheckContext): EventHandl
       const [asked, result] = [first(request.topics), first(answer.topics)];
       checkEpoch(message, asked?.replicaEpoch, result?.errorCode);
       const state = states.get(node)?.observation;
-      if (!state || !asked || result?.errorCode !== errorCode.none) return;
+      if (!state || !asked || result?.errorCode !== errorCode.none) return noCase;
       const { role, leader, votedFor } = state;
       if (result.voteGranted && role === 'leader') wrong(message, asked.replicaEpoch, 'its vote');
-      if (result.voteGranted || !upToDate.has(request) || role === 'observer') return;
+      if (result.voteGranted || !upToDate.has(request) || role === 'observer') return noCase;
       atRisk(quorumResponseMatchesState);
       const hasCause = asked.preVote
         ? role === 'leader' || (role === 'follower' && !unserved.has(node))

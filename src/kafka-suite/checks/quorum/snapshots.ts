@@ -4,12 +4,15 @@
  * snapshot that no node loads, or the settings that go by time.
  */
 import { type NodeId, zeroUuid } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import type { Invariant, Report } from '../contract.ts';
 import type { AtRest, LiveNode } from '../controller/at-rest.ts';
+import { metadataHistoryUnknown } from '../controller/excuses.ts';
 import { imageDifference, replay } from '../controller/replay.ts';
 import { seenEvidence } from '../evidence.ts';
+import { snapshotMayBePending } from './excuses.ts';
 import { metadataLogBounded, snapshotAsLogged, trimsBelowSnapshot } from './properties.ts';
 
 export function snapshotsInvariant({ metadata }: ClusterLogs, report: Report): Invariant {
@@ -21,10 +24,11 @@ export function snapshotsInvariant({ metadata }: ClusterLogs, report: Report): I
         const { node, offset } = seen.observation;
         const logged = replay(metadata, offset);
         const describe = images.get(node);
-        if (logged === null || describe === undefined) return;
+        if (describe === undefined) return noCase;
+        if (logged === null) return skipped(snapshotAsLogged, metadataHistoryUnknown);
         atRisk(snapshotAsLogged);
         const difference = imageDifference(describe(), logged.lines);
-        if (difference === null) return;
+        if (difference === null) return holds;
         report(snapshotAsLogged, {
           about: { node, offset, ...difference },
           atUs: seen.atUs,
@@ -34,10 +38,10 @@ export function snapshotsInvariant({ metadata }: ClusterLogs, report: Report): I
       },
       'log-start-moved': (seen) => {
         const { node, partition, start } = seen.observation;
-        if (partition !== metadataPartition || start === 0) return;
+        if (partition !== metadataPartition || start === 0) return noCase;
         atRisk(trimsBelowSnapshot);
         const covered = metadata.newestSnapshots.get(node)?.observation.endOffset ?? 0;
-        if (start <= covered) return;
+        if (start <= covered) return holds;
         const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
         report(trimsBelowSnapshot, { about: { node, start, covered }, ...found });
       },
@@ -55,7 +59,9 @@ export function checkBounded(given: AtRest, report: Report): void {
 function checkNode({ logs, copies, endUs }: AtRest, { config }: LiveNode, report: Report): void {
   const { nodeId: node, settings } = config;
   const copy = copies.of(node);
-  if (copy === undefined || copy.shown.atUs > endUs - snapshotWithinUs) return;
+  if (copy === undefined) return noCase;
+  if (copy.shown.atUs > endUs - snapshotWithinUs)
+    return skipped(metadataLogBounded, snapshotMayBePending);
   const snapshot = logs.metadata.newestSnapshots.get(node)?.observation;
   const covered = snapshot?.endOffset ?? 0;
   const { start } = logs.partition(metadataPartition, zeroUuid).replica(node);

@@ -6,6 +6,7 @@
  */
 import { type NodeId, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import type { AppendedChange } from '../../model/voter-history.ts';
@@ -21,7 +22,8 @@ export function voterChangesInvariant(
 ): Invariant {
   const acknowledged = (change: 'add' | 'remove', voter: NodeId, atUs: number, by: Evidence) => {
     atRisk(voterChangeCommitted);
-    if (logs.voters.committed.some((one) => one.change === change && one.voter === voter)) return;
+    if (logs.voters.committed.some((one) => one.change === change && one.voter === voter))
+      return holds;
     const found = { atUs, partition: null, evidence: [by] } as const;
     report(voterChangeCommitted, { about: { change, voter }, ...found });
   };
@@ -42,7 +44,7 @@ export function voterChangesInvariant(
         const { node, voters } = seen.observation;
         atRisk(oneVoterAtATime);
         const problem = problemOf(logs, configured, seen.observation);
-        if (problem === null) return;
+        if (problem === null) return holds;
         const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
         report(oneVoterAtATime, { about: { node, voters, problem }, ...found });
       },
@@ -51,7 +53,8 @@ export function voterChangesInvariant(
         const logged =
           logs.voters.committed.findLast((one) => one.offset <= offset)?.voters ?? configured;
         atRisk(votersAsLogged);
-        if (voters.length === logged.length && voters.every((id) => logged.includes(id))) return;
+        if (voters.length === logged.length && voters.every((id) => logged.includes(id)))
+          return holds;
         const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
         report(votersAsLogged, { about: { node, offset, voters, logged }, ...found });
       },
@@ -61,14 +64,14 @@ export function voterChangesInvariant(
         const { voterId, ackWhenCommitted } = statement.request;
         const { errorCode: code } = statement.answer;
         if (code === 0 ? !ackWhenCommitted : !isRepeat(statement.node, 'add', voterId, code))
-          return;
+          return noCase;
         const says = statementEvidence('AddRaftVoter', statement, { voterId });
         acknowledged('add', voterId, statement.atUs, says);
       },
       RemoveRaftVoter: (statement) => {
         const { voterId } = statement.request;
         const { errorCode: code } = statement.answer;
-        if (code !== 0 && !isRepeat(statement.node, 'remove', voterId, code)) return;
+        if (code !== 0 && !isRepeat(statement.node, 'remove', voterId, code)) return noCase;
         const says = statementEvidence('RemoveRaftVoter', statement, { voterId });
         acknowledged('remove', voterId, statement.atUs, says);
       },

@@ -3,12 +3,14 @@
  * long. It does not verify that a voter votes once, which `replication/leaders.ts` does.
  */
 import { type LeaderEpoch, type Micros, type NodeId, zeroUuid } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { voteApi } from '../../../kafka/protocol/apis/52-vote.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
 import { type Statement, statementEvidence } from '../requests.ts';
+import { electionUnreadable } from './excuses.ts';
 import { onlyVotersVote, voteIsKept, votesForCompleteLogs } from './properties.ts';
 
 type Asked = Statement<typeof voteApi>['request']['topics'][number]['partitions'][number];
@@ -26,7 +28,7 @@ export function voteStatements(
 ): Invariant {
   const replaced = new Set<NodeId>();
   const stranger = (atUs: Micros, node: NodeId, epoch: LeaderEpoch, does: string, by: Evidence) => {
-    if (!replaced.has(node)) return;
+    if (!replaced.has(node)) return holds;
     report(onlyVotersVote, {
       about: { node, epoch, does },
       atUs,
@@ -46,7 +48,7 @@ export function voteStatements(
       },
     },
     diskReplaced: (node) => {
-      if (!(logs.voters.committed.at(-1)?.voters ?? voters).includes(node)) return;
+      if (!(logs.voters.committed.at(-1)?.voters ?? voters).includes(node)) return noCase;
       atRisk(onlyVotersVote);
       replaced.add(node);
     },
@@ -54,11 +56,11 @@ export function voteStatements(
       Vote: (statement) => {
         const asked = statement.request.topics[0]?.partitions[0];
         const isGranted = statement.answer.topics[0]?.partitions[0]?.voteGranted === true;
-        if (asked === undefined || !isGranted) return;
+        if (asked === undefined || !isGranted) return noCase;
         const { replicaId: candidate, replicaEpoch: epoch, preVote } = asked;
         const says = statementEvidence('Vote', statement, { epoch, candidate, preVote });
         checkLogs(logs, statement, asked, says, report);
-        if (preVote) return;
+        if (preVote) return noCase;
         stranger(statement.atUs, statement.node, epoch, 'votes', says);
         checkKept(logs, statement, asked, says, report);
       },
@@ -78,7 +80,7 @@ function checkLogs(
   atRisk(votesForCompleteLogs);
   const isBehind =
     lastOffsetEpoch < ownEpoch || (lastOffsetEpoch === ownEpoch && lastOffset < own.end);
-  if (!isBehind) return;
+  if (!isBehind) return holds;
   report(votesForCompleteLogs, {
     about: { node, candidate, ends: lastOffset, inEpoch: lastOffsetEpoch, own: own.end, ownEpoch },
     atUs,
@@ -95,10 +97,10 @@ function checkKept(
   report: Report,
 ): void {
   const kept = storage.electionOf(node);
+  if (kept === undefined) return skipped(voteIsKept, electionUnreadable);
   atRisk(voteIsKept);
-  if (kept === undefined) return;
-  if (kept !== null && kept.epoch > epoch) return;
-  if (kept?.epoch === epoch && kept.votedFor === candidate) return;
+  if (kept !== null && kept.epoch > epoch) return holds;
+  if (kept?.epoch === epoch && kept.votedFor === candidate) return holds;
   const hasVoted = kept !== null && kept.votedFor >= 0;
   const onDisk = hasVoted ? `node ${kept.votedFor} in epoch ${kept.epoch}` : 'no vote';
   report(voteIsKept, {
