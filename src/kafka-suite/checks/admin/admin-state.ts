@@ -5,6 +5,7 @@
  */
 import { getOrCreate } from '../../../base/collections.ts';
 import type { Uuid } from '../../../base/ids.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import { brokerConfig } from '../../../kafka/metadata/broker-configs.ts';
 import { canonical } from '../../../kafka/metadata/config-def.ts';
 import { topicConfig } from '../../../kafka/metadata/topic-configs.ts';
@@ -74,17 +75,17 @@ export class Expected {
 
   #apply(operation: Operation): void {
     const { change } = operation;
-    if (change === null || operation.outcome === 'fail') return;
+    if (change === null || operation.outcome === 'fail') return noCase;
     switch (change.does) {
       case 'create':
         this.#create(change, operation);
-        return;
+        return noCase;
       case 'delete':
         this.#delete(change, operation);
-        return;
+        return noCase;
       case 'grow':
         this.#grow(change, operation);
-        return;
+        return noCase;
       case 'configure':
         this.#configure(change, operation);
     }
@@ -121,13 +122,13 @@ export class Expected {
 
   #delete({ topic: name, topicId }: ChangeOf<'delete'>, operation: Operation): void {
     // Who was told the id by a broker that lags deletes once more what is gone.
-    if (this.deletedIds.has(topicId)) return;
+    if (this.deletedIds.has(topicId)) return noCase;
     const topic = this.#topic(name);
     if (operation.outcome !== 'ok') {
       topic.exists.add(false);
       topic.leaving.set(topicId, operation);
       for (const { candidates } of topic.configs.values()) candidates.add(null);
-      return;
+      return noCase;
     }
     topic.exists = new Set([false]);
     topic.partitions = new Set();
@@ -209,7 +210,7 @@ function allow(
   created: Readonly<Record<string, string>>,
 ): void {
   if (change?.does === 'grow') topic.partitions.add(change.partitions);
-  if (change?.does !== 'configure') return;
+  if (change?.does !== 'configure') return noCase;
   for (const [config, value] of toldAll('topic', change.configs)) {
     if (created[config] === undefined) allowValue(topic, config, null);
     allowValue(topic, config, value);

@@ -3,11 +3,13 @@
  * and never something that nobody requested. It does not verify whether or when an operation with
  * an unknown outcome took effect.
  */
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { BrokerView, Operation, TopicView } from '../../history/operations.ts';
 import type { Checker, Report } from '../contract.ts';
 import { operationEvidence, toldEvidence } from '../evidence.ts';
 import { Asked, Expected } from './admin-state.ts';
+import { replicasUndetermined } from './excuses.ts';
 import { expectedReplicas, replicasInWords } from './expected-replicas.ts';
 import { adminDurable, metadataMadeUp } from './properties.ts';
 
@@ -22,7 +24,7 @@ interface Difference {
 
 export const checkAdministration: Checker = ({ history, guarantees }, report) => {
   const { views } = history;
-  if (views.length === 0) return;
+  if (views.length === 0) return noCase;
   const operations = history.operations.withServices;
   const expected = new Expected(guarantees.initial, operations);
   const asked = new Asked(guarantees.initial, operations, guarantees.initialDefaults);
@@ -32,7 +34,7 @@ export const checkAdministration: Checker = ({ history, guarantees }, report) =>
   for (const view of views) {
     if (changes.some(({ invokedUs }) => invokedUs < view.atUs)) atRisk(metadataMadeUp);
     checkMadeUp(view, asked, report);
-    if (view.phase !== 'final') continue;
+    if (view.phase !== 'final') continue; // no case
     if (isDone) atRisk(adminDurable);
     checkFinal(view, expected, replicas, report);
   }
@@ -74,7 +76,7 @@ function* topicDifferences(
     if (topic === undefined) {
       if (!exists.has(false))
         yield { what: `topic ${name}`, told: 'not there', owed: 'there', cause };
-      continue;
+      continue; // holds
     }
     const gone = expected.deletedIds.get(topic.id);
     if (gone !== undefined || !exists.has(true)) {
@@ -93,10 +95,10 @@ function* configDifferences(
   expected: Expected,
 ): Generator<Difference> {
   for (const { resource, name, values } of view.configs) {
-    if (resource === 'topic' && !exists.has(name)) continue;
+    if (resource === 'topic' && !exists.has(name)) continue; // no case
     for (const [config, { candidates, cause }] of expected.configsOf(resource, name)) {
       const value = values[config] ?? null;
-      if (candidates.has(value)) continue;
+      if (candidates.has(value)) continue; // holds
       const what = `${config} of ${resource} ${name}`;
       yield { what, told: String(value), owed: inWords(candidates), cause };
     }
@@ -109,9 +111,13 @@ function* replicaDifferences(
 ): Generator<Difference> {
   for (const [partition, { candidates, cause }] of expected) {
     const own = replicas[partition];
-    if (own === undefined || candidates === null) continue;
+    if (own === undefined) continue; // no case
+    if (candidates === null) {
+      skipped(adminDurable, replicasUndetermined);
+      continue;
+    }
     const told = replicasInWords(own);
-    if (candidates.has(told)) continue;
+    if (candidates.has(told)) continue; // holds
     yield { what: `replicas of ${partition}`, told, owed: inWords(candidates), cause };
   }
 }

@@ -18,3 +18,12 @@ export const lookupAfterTopicDeletion: Excuse = {
     'that name.',
   scope: 'Records of a topic whose deletion was committed before the lookup completed.',
 };
+
+export const replicasUndetermined: Excuse = {
+  name: 'replicas-undetermined',
+  reason: 'The replicas of the partition do not follow from the operations.',
+  scope:
+    'A partition whose reassignment may have been cancelled, whose first one has no known ' +
+    'outcome, or whose topic may have been created again, until a later reassignment settles ' +
+    'it.',
+};

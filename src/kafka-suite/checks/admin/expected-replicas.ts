@@ -27,11 +27,11 @@ export function expectedReplicas(
   const late = new Map<string, Reassign[]>();
   for (const operation of operations) {
     const { change, outcome } = operation;
-    if (change === null || outcome === 'fail') continue;
+    if (change === null || outcome === 'fail') continue; // no case
     if (change.does === 'create' || change.does === 'delete') {
       for (const [name, own] of expected) if (topicOf(name) === change.topic) own.candidates = null;
     }
-    if (change.does !== 'reassign') continue;
+    if (change.does !== 'reassign') continue; // no case
     const name = `${change.topic}-${change.partition}`;
     const others = late.get(name) ?? [];
     const before = expected.get(name)?.candidates ?? null;

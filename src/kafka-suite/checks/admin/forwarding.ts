@@ -7,6 +7,7 @@ import type { Micros, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { Check } from '../../../harness/check/check.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { KafkaEvents, RpcMessage } from '../../model/events.ts';
 import type { Moment } from '../../model/node-time.ts';
 import type { CheckContext } from '../definition.ts';
@@ -29,19 +30,19 @@ export function forwardingCheck({
 
   function receive(message: RpcMessage): void {
     const { node, api, peer, atUs } = message;
-    if (node === undefined || brokers.has(peer.split(':')[0]!)) return;
+    if (node === undefined || brokers.has(peer.split(':')[0]!)) return noCase;
     waiting.set(keyOf(message), { node, api, since: momentOf(node, atUs) });
   }
 
   function complete(key: string, atUs: Micros): void {
     const request = waiting.get(key);
-    if (request === undefined) return;
+    if (request === undefined) return noCase;
     waiting.delete(key);
     atRisk(forwardedInTime);
     const { node, api, since } = request;
     const timeoutMs = nodes.settings(node).requestTimeoutMs;
     const limitUs = msToMicros(timeoutMs) + graceUs;
-    if (atUs - since.atUs <= limitUs) return;
+    if (atUs - since.atUs <= limitUs) return holds;
     const ms = microsToMs(atUs - since.atUs);
     report(forwardedInTime, {
       about: { node, api, ms, timeoutMs },

@@ -8,6 +8,7 @@ import { appendTo } from '../../../base/collections.ts';
 import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { Send } from '../../history/history.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Case, Checker, Report } from '../contract.ts';
@@ -26,12 +27,12 @@ interface LookUp {
 
 export const checkLookUps: Checker = (given, report) => {
   const lookUps = lookUpsOf(given);
-  if (lookUps.length === 0) return;
+  if (lookUps.length === 0) return noCase;
   const wanted = new Set(lookUps.map(({ partition }) => partition));
   const known = new Map<string, Send[]>();
   for (const send of given.history.sends) {
     const { partition } = send;
-    if (partition === null || send.offset < 0 || !wanted.has(partition)) continue;
+    if (partition === null || send.offset < 0 || !wanted.has(partition)) continue; // no case
     appendTo(known, partition, send);
   }
   for (const lookUp of lookUps) checkOne(lookUp, known.get(lookUp.partition) ?? [], given, report);
@@ -79,7 +80,7 @@ function checkOne(lookUp: LookUp, sends: readonly Send[], given: Case, report: R
       !given.isCompacted(partition, send.offset, completedUs) &&
       (offset < 0 || send.offset < offset),
   );
-  if (missed.length === 0) return;
+  if (missed.length === 0) return holds;
   const knownUs = given.deposed.lacksSince(partition, invokedUs, completedUs);
   const known = missed.find((send) => send.completedUs < knownUs);
   if (given.isDeleted(partition, completedUs)) say(missed[0]!, lookupAfterTopicDeletion);

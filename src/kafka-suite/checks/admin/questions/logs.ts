@@ -12,7 +12,7 @@ import { type Difference, differences, indexOf, type Question, type Truth } from
 function ledBy({ view }: Truth, broker: NodeId): ReadonlyMap<string, readonly number[]> {
   const topics = new Map<string, number[]>();
   for (const state of view.partitions.values()) {
-    if (state.leader !== broker) continue;
+    if (state.leader !== broker) continue; // no case
     const topic = topicOf(state.partition);
     topics.set(topic, [...(topics.get(topic) ?? []), indexOf(state)]);
   }
@@ -32,7 +32,7 @@ export const howLargeLogsAre: Question = async ({ ask, brokers }, { logs, view }
     );
     const is = new Map<string, string>();
     for (const { partition, replicas } of view.partitions.values()) {
-      if (!replicas.includes(broker)) continue;
+      if (!replicas.includes(broker)) continue; // no case
       let size = 0;
       logs.storage.eachBatch(broker, partition, (bytes, position) => {
         size += sizeInBytes(bytes, position);
@@ -68,7 +68,7 @@ export const whereLogsEnd: Question = async ({ ask, brokers }, truth) => {
     }
     const is = new Map<string, string>();
     for (const { leader, partition, topicId } of truth.view.partitions.values()) {
-      if (leader !== broker) continue;
+      if (leader !== broker) continue; // no case
       const { end, start } = truth.logs.partition(partition, topicId).replica(broker);
       is.set(`where ${partition} begins`, String(start));
       is.set(`where ${partition} ends`, String(end));

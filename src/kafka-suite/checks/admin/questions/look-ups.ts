@@ -3,6 +3,7 @@
  * have been through all cuts, compactions and restarts; the trial reads the records themselves.
  */
 import type { LeaderEpoch, NodeId, Offset, WallMs } from '../../../../base/ids.ts';
+import { noCase } from '../../../../harness/check/exit.ts';
 import { listOffsetsApi } from '../../../../kafka/protocol/apis/02-list-offsets.ts';
 import { offsetForLeaderEpochApi } from '../../../../kafka/protocol/apis/23-offset-for-leader-epoch.ts';
 import * as batch from '../../../../kafka/records/batch.ts';
@@ -80,7 +81,7 @@ function storedIn({ logs }: Truth, broker: NodeId, { partition, topicId }: Commi
   const epochEnds = new Map<LeaderEpoch, Offset>();
   logs.storage.eachBatch(broker, partition, (bytes, position) => {
     const end = batch.lastOffset(bytes, position) + 1;
-    if (end <= start) return;
+    if (end <= start) return noCase;
     const leaderEpoch = batch.leaderEpoch(bytes, position);
     epochEnds.set(leaderEpoch, end);
     for (const { offset, timestamp } of readRecords(bytes, position))

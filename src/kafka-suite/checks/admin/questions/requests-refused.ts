@@ -166,7 +166,7 @@ export const whoMayNotActForGroups: Question = async ({ ask, brokers }, truth) =
     const is = new Map<string, string>();
     for (const group of names) {
       const coordinator = truth.groups.find(group)?.coordinator;
-      if (coordinator === undefined) continue;
+      if (coordinator === undefined) continue; // no case
       const speaks = truth.view.partitions.get(coordinator)?.leader === broker;
       const orElse = (code: number) => errorName(speaks ? code : errorCode.notCoordinator);
       told.set(`deleting group ${group}`, errorName(codes.get(group) ?? -1));

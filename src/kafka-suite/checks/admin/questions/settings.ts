@@ -29,8 +29,8 @@ export const whichSettingsHold: Question = async ({ ask, brokers }, truth) => {
     const is = new Map<string, string>();
     for (const { name, setting } of topicConfigs) {
       // Where it is set it counts in place of `segment.bytes`, and nowhere else.
-      if (setting === null || name === smallSegments) continue;
-      if (name === 'segment.bytes' && values.get(smallSegments)) continue;
+      if (setting === null || name === smallSegments) continue; // no case
+      if (name === 'segment.bytes' && values.get(smallSegments)) continue; // no case
       told.set(`${name} of ${topic}`, plainSetting(values.get(name) ?? ''));
       if (used !== null) is.set(`${name} of ${topic}`, plainSetting(String(used[setting])));
     }

@@ -1,5 +1,6 @@
 /** Who leads each partition in which epoch, and which replicas it has. */
 import { type NodeId, zeroUuid } from '../../../../base/ids.ts';
+import { noCase } from '../../../../harness/check/exit.ts';
 import { metadataApi } from '../../../../kafka/protocol/apis/03-metadata.ts';
 import { describeTopicPartitionsApi } from '../../../../kafka/protocol/apis/75-describe-topic-partitions.ts';
 import { errorCode, errorName } from '../../../../kafka/protocol/errors.ts';
@@ -144,7 +145,7 @@ async function* pages({ ask }: Asker, broker: NodeId, limit: number) {
     for (const { name, partitions } of page.topics)
       for (const partition of partitions) yield { name, partition };
     // A page that does not get on would be asked for without end.
-    if (page.nextCursor === null || !isBeyond(page.nextCursor, cursor)) return;
+    if (page.nextCursor === null || !isBeyond(page.nextCursor, cursor)) return noCase;
     cursor = page.nextCursor;
   }
 }
