@@ -21,7 +21,7 @@ export const checkLosses: Checker = (given, report) => {
   for (const send of history.sends) {
     const place = order.placeOf[send.value];
     // What is read of aborted transactions is told as such.
-    if (send.outcome === 'fail' && send.transaction !== null) continue;
+    if (send.outcome === 'fail' && send.transaction !== null) continue; // no case
     if (send.outcome === 'fail') atRisk(failedRead);
     const isRead = place !== undefined && !isElsewhere(send, place, order);
     if (place !== undefined && send.outcome === 'fail')

@@ -39,15 +39,15 @@ function checkConflictingReads({ order }: Case, report: Report): void {
 
 function checkAcknowledgedOffsets({ history, order, epochsOf }: Case, report: Report): void {
   for (const send of history.sends) {
-    if (send.outcome !== 'ok' || send.offset < 0) continue;
+    if (send.outcome !== 'ok' || send.offset < 0) continue; // no case
     const { value, offset } = send;
     const place = order.placeOf[value];
-    if (place === undefined) continue;
+    if (place === undefined) continue; // no case
     const partition = send.partition!;
     if (epochsOf(partition) > 1)
       atRisk(inconsistentOffsets, { partition, producer: send.producer });
     const standing = order.partitions.get(partition)?.byOffset.get(offset);
-    if (standing === undefined || standing.value === value) continue;
+    if (standing === undefined || standing.value === value) continue; // holds
     report(inconsistentOffsets, {
       about: { value, partition, offset, standing: standing.value },
       atUs: send.completedUs,
@@ -68,7 +68,7 @@ function checkDuplicates(given: Case, report: Report): void {
     const send: Send | undefined = history.sends[value];
     const first = order.placeOf[value]!;
     const isInNamesake = areNamesakes(first.partition, place.partition);
-    if (isInNamesake && reportReturn(value, send, [first, place], report)) continue;
+    if (isInNamesake && reportReturn(value, send, [first, place], report)) continue; // reported
     report(duplicate, {
       about: {
         value,

@@ -21,7 +21,7 @@ export const checkOrder: Checker = (given, report) => {
 function checkSends({ history }: Case, report: Report): void {
   const latest = new Map<string, Send>();
   for (const send of history.sends) {
-    if (send.outcome !== 'ok' || send.offset < 0) continue;
+    if (send.outcome !== 'ok' || send.offset < 0) continue; // no case
     const { producer, completedUs } = send;
     const partition = send.partition!;
     const line = `${producer}/${send.incarnation}/${partition}`;
@@ -29,7 +29,7 @@ function checkSends({ history }: Case, report: Report): void {
     latest.set(line, send);
     if (before !== undefined && send.invokedUs < before.completedUs)
       atRisk(nonmonotonicSend, { partition, producer });
-    if (before === undefined || before.offset < send.offset) continue;
+    if (before === undefined || before.offset < send.offset) continue; // holds
     report(nonmonotonicSend, {
       about: {
         producer,
@@ -54,17 +54,17 @@ function checkRecords({ history, order }: Case, report: Report): void {
     for (let offset = 0; offset <= highestRead; offset++) {
       const seen = byOffset.get(offset);
       const send = seen === undefined ? undefined : history.sends[seen.value];
-      if (seen === undefined || send === undefined) continue;
+      if (seen === undefined || send === undefined) continue; // no case
       const line = `${writerOf(history, send)}/${send.key}`;
       const before = latest.get(line);
       // A repeated value is a duplicate, which is judged elsewhere; its first place counts here.
       const isElsewhere = order.placeOf[send.value]!.partition !== partition;
-      if (met.has(send.value) || (before !== undefined && isElsewhere)) continue;
+      if (met.has(send.value) || (before !== undefined && isElsewhere)) continue; // no case
       met.add(send.value);
       latest.set(line, send);
       if (before !== undefined && wereTogether(before, send))
         atRisk(recordOrder, { partition, producer: send.producer });
-      if (before === undefined || before.value < send.value) continue;
+      if (before === undefined || before.value < send.value) continue; // holds
       const { producer, key, value } = send;
       report(recordOrder, {
         about: { producer, partition, first: value, second: before.value, key, offset },

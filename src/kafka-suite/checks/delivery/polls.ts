@@ -6,6 +6,7 @@ import { getOrCreate } from '../../../base/collections.ts';
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { holds } from '../../../harness/check/exit.ts';
 import type { Poll } from '../../history/history.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { type Evidence, readEvidence } from '../evidence.ts';
@@ -79,12 +80,12 @@ function checkGap(given: Case, poll: Poll, nth: number, before: Offset, report: 
   let skipped = -1;
   let excusedBy: Excuse | null = null;
   for (let offset = before + 1; offset < next; offset++) {
-    if (!known.has(offset)) continue;
+    if (!known.has(offset)) continue; // no case
     skipped = offset;
     excusedBy = ofJump ?? whyGone(given, partition, offset, atUs);
     if (excusedBy === null) break;
   }
-  if (skipped < 0) return;
+  if (skipped < 0) return holds;
   report(pollSkip, {
     about: { consumer, partition, before, next, skipped },
     ...{ atUs, partition, excusedBy },

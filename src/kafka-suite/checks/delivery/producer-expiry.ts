@@ -7,6 +7,7 @@ import type { Micros, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
+import { holds } from '../../../harness/check/exit.ts';
 import type { KafkaEvents } from '../../model/events.ts';
 import type { Moment } from '../../model/node-time.ts';
 import type { CheckContext } from '../definition.ts';
@@ -42,7 +43,7 @@ export function producerExpiry({
       atRisk(producerExpiresOnTime);
       const { min, max } = nodes.wallMs(node);
       const { producerIdExpirationMs: expirationMs } = nodes.settings(node);
-      if (untilMs + expirationMs >= min && untilMs + expirationMs <= max) return;
+      if (untilMs + expirationMs >= min && untilMs + expirationMs <= max) return holds;
       const about = {
         node,
         expirationMs,
@@ -59,7 +60,7 @@ export function producerExpiry({
       const { atUs, observation } = seen;
       const { node, role } = observation;
       const wait = role === 'leader' ? waits.get(node) : undefined;
-      if (wait === undefined || atUs - wait.since.atUs <= wait.limitUs) return;
+      if (wait === undefined || atUs - wait.since.atUs <= wait.limitUs) return holds;
       const did = `has not looked for idle producers for ${microsToMs(atUs - wait.since.atUs)} ms`;
       report(producerExpiresOnTime, {
         about: { node, expirationMs: nodes.settings(node).producerIdExpirationMs, did },

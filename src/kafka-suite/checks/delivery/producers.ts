@@ -4,6 +4,7 @@
  */
 import type { ProducerEpoch, ProducerId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { initProducerIdApi } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
 import * as batch from '../../../kafka/records/batch.ts';
@@ -32,9 +33,11 @@ export function producerDemands(report: Report): Invariant {
       Produce: (demand) => {
         for (const { topicId, name, partitionData } of demand.request.topicData) {
           for (const { index, records } of partitionData) {
-            if (records === null || records.length < batch.batchHeaderSize) continue;
+            if (records === null || records.length < batch.batchHeaderSize) continue; // no case
             const id = batch.producerId(records, 0);
-            if (id < 0 || (!producers.has(id) && isOfProbe(demand.machine, records))) continue;
+            if (id < 0 || (!producers.has(id) && isOfProbe(demand.machine, records))) {
+              continue; // no case
+            }
             const partitions = producers.get(id) ?? new Map<string, Numbered>();
             producers.set(id, partitions);
             const place = `${name ?? topicId}-${index}`;
@@ -61,12 +64,12 @@ function checkNumbers(
   const sequence = batch.baseSequence(records, 0);
   const after = batch.lastSequence(records, 0) + 1;
   const known = partitions.get(partition);
-  if (known !== undefined && known.epoch > epoch) return;
+  if (known !== undefined && known.epoch > epoch) return noCase;
   if (known !== undefined && known.epoch < epoch) atRisk(numbersInOrder);
   const expected = known?.epoch === epoch ? known.next : 0;
   partitions.set(partition, { epoch, next: Math.max(expected, after) });
   // Numbers begin again behind the highest.
-  if (sequence <= expected || after < sequence) return;
+  if (sequence <= expected || after < sequence) return holds;
   const { machine, atUs } = demand;
   report(numbersInOrder, {
     about: { machine, partition, epoch, sequence, expected },
@@ -91,7 +94,7 @@ export function producerIdStatements(report: Report): Invariant {
       InitProducerId: (said) => {
         const { answer, atUs, node, request } = said;
         const { errorCode, producerId = -1 } = answer;
-        if (errorCode !== 0) return;
+        if (errorCode !== 0) return noCase;
         const first = given.get(producerId);
         if (given.size > 0) atRisk(producerIdsDiffer);
         if (first === undefined) given.set(producerId, said);
@@ -100,7 +103,7 @@ export function producerIdStatements(report: Report): Invariant {
           first === undefined ||
           (transactionalId !== null && transactionalId === first.request.transactionalId)
         )
-          return;
+          return holds;
         report(producerIdsDiffer, {
           about: { node, producerId, first: first.node },
           atUs,

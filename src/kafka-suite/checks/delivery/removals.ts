@@ -40,7 +40,7 @@ function finalPollsOf(given: Case, partition: string): readonly Poll[] {
     byPartition = new Map();
     finalPolls.set(given, byPartition);
     for (const poll of given.history.polls) {
-      if (poll.phase !== 'final') continue;
+      if (poll.phase !== 'final') continue; // no case
       if (!byPartition.has(poll.partition)) byPartition.set(poll.partition, []);
       byPartition.get(poll.partition)!.push(poll);
     }

@@ -9,6 +9,7 @@ import type { Micros, NodeId } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
 import { atRisk, skipped } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { producerOf } from '../../../kafka/log/log-observer.ts';
 import type { ProducerHeader } from '../../../kafka/observation.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
@@ -91,7 +92,7 @@ export class SequenceCheck {
 
   #opened(seen: SeenOf<'log-opened'>): void {
     const { node, partition, topicId } = seen.observation;
-    if (partition.startsWith('__')) return;
+    if (partition.startsWith('__')) return noCase;
     const logs = this.#context.logs.partition(partition, topicId);
     const log = logs.replica(node);
     const replica = { log, logs, states: new ProducerStates(), restoredUs: 0, firstBatchUs: -1 };
@@ -105,7 +106,7 @@ export class SequenceCheck {
 
   #restored(seen: SeenOf<'log-opened' | 'log-truncated'>): void {
     const replica = this.#of(seen);
-    if (replica === undefined) return;
+    if (replica === undefined) return noCase;
     replica.restoredUs = seen.atUs;
     replica.states.restored(seen.observation.knowledge, seen.atUs);
   }
@@ -114,9 +115,9 @@ export class SequenceCheck {
     const { atUs, observation } = seen;
     const { producer, baseOffset, inTransaction, leaderEpoch } = observation;
     const replica = producer !== undefined || baseOffset === 0 ? this.#of(seen) : undefined;
-    if (replica === undefined) return;
+    if (replica === undefined) return noCase;
     if (baseOffset === 0) replica.firstBatchUs = atUs;
-    if (producer === undefined) return;
+    if (producer === undefined) return noCase;
     const isMarker = producer.firstSequence < 0;
     if (!isMarker && replica.log.leadsIn === leaderEpoch) {
       const state = replica.states.of(producer.producerId);
@@ -133,7 +134,7 @@ export class SequenceCheck {
   #responded(said: Produce): void {
     const { node, request, answer } = said;
     const sinceUs = this.#receivedUs.get(request);
-    if (sinceUs === undefined) return;
+    if (sinceUs === undefined) return noCase;
     for (const { topicId, name, partitionResponses } of answer?.responses ?? []) {
       const key = topicId === undefined || topicId === zeroUuid ? name : topicId;
       const sent = request.topicData.findLast((one) => one.topicId === key || one.name === key);
@@ -156,14 +157,13 @@ export class SequenceCheck {
     sinceUs: Micros,
   ): void {
     const batch = producerOf(records);
-    if (batch === undefined) return;
-    if (replica.restoredUs >= sinceUs)
-      return void skipped(batchJudgedBySequence, logReplacedMeanwhile);
+    if (batch === undefined) return noCase;
+    if (replica.restoredUs >= sinceUs) return skipped(batchJudgedBySequence, logReplacedMeanwhile);
     const { errorCode: code, baseOffset } = outcome;
     if (code === none && isRemoved(replica, baseOffset))
-      return void skipped(batchJudgedBySequence, batchRemoved);
+      return skipped(batchJudgedBySequence, batchRemoved);
     atRisk(batchJudgedBySequence);
-    if (code === none && holds(replica, baseOffset, batch)) return;
+    if (code === none && hasBatchAt(replica, baseOffset, batch)) return holds;
     const states = replica.states.since(batch.producerId, sinceUs);
     // A leader may require the first batch of a new log to have sequence 0.
     const wasNew = replica.log.end === 0 || replica.firstBatchUs >= sinceUs;
@@ -216,7 +216,7 @@ function isRemoved({ log, logs }: Replica, offset: number): boolean {
   return !(producerId >= 0) && offset < logs.compactedBelow;
 }
 
-function holds({ log }: Replica, offset: number, batch: ProducerHeader): boolean {
+function hasBatchAt({ log }: Replica, offset: number, batch: ProducerHeader): boolean {
   const found = log.batchAt(offset);
   if (found === undefined) return false;
   const { producerId, producerEpoch, lastSequence } = found.producer ?? (found as StoredBatch);

@@ -26,10 +26,10 @@ export function checkSurvival(
   report: Report,
 ): void {
   for (const send of history.sends) {
-    if (send.outcome !== 'ok' || send.offset < 0) continue;
+    if (send.outcome !== 'ok' || send.offset < 0) continue; // no case
     const partition = send.partition!;
     const known = logs.find(partition);
-    if (known !== undefined && survives(known, send, isLive)) continue;
+    if (known !== undefined && survives(known, send, isLive)) continue; // holds
     const isRemoved = send.offset < (known?.deletedBelow ?? 0) || known?.keys.isGone(send.offset);
     const removal = isRemoved ? recordRemoved : null;
     const committed = known?.committed.batchAt(send.offset) ?? null;
@@ -63,10 +63,12 @@ export function putAtRisk(
     return Math.max(-1, ...nodes.map((node) => struckUntil.get(node) ?? -1));
   };
   for (const { outcome, offset, partition, producer, completedUs } of sends) {
-    if (outcome !== 'ok' || offset < 0 || logs.incarnations.isDeleted(partition!)) continue;
+    if (outcome !== 'ok' || offset < 0 || logs.incarnations.isDeleted(partition!)) {
+      continue; // no case
+    }
     const last = lastOf.get(partition!) ?? lastStruck(partition!);
     lastOf.set(partition!, last);
-    if (last <= completedUs) continue;
+    if (last <= completedUs) continue; // no case
     for (const property of [ackedNotLost, lostWrite, unseen])
       atRisk(property, { partition: partition!, producer });
   }
@@ -79,7 +81,7 @@ function survives(
 ): boolean {
   const committed = partition.committed.batchAt(send.offset);
   for (const replica of partition.replicas.values()) {
-    if (!isLive(replica.node)) continue;
+    if (!isLive(replica.node)) continue; // no case
     const stands =
       committed === undefined || send.offset < partition.compactedBelow
         ? replica.batchAt(send.offset) !== undefined
