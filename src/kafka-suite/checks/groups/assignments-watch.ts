@@ -8,6 +8,7 @@
  * it: no two members of a group whose broker assigns have one partition, given or not given up.
  */
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { GroupLog, SeenKept } from '../../model/groups/group-log.ts';
 import type { GroupWatch } from '../../model/groups/group-logs.ts';
 import { topicOf } from '../../model/incarnations.ts';
@@ -47,7 +48,7 @@ export function assignmentsWatch(report: Report): GroupWatch {
     record(log, seen, { deletedTopics }) {
       const before = log.before(seen);
       const isNew = before === null || before.observation.at < seen.observation.at;
-      if (!isNew) return;
+      if (!isNew) return noCase;
       checkEpochs(before, seen, report);
       if (isOf(seen, 'group-generation')) {
         if (seen.observation.generation < 0) targets.converts(log.group);
@@ -122,7 +123,7 @@ class Targets {
    */
   comesBack(log: GroupLog, { observation }: SeenOf<'member-target'>): void {
     const { at, group, memberId, partitions } = observation;
-    if (log.subscribed.get(memberId)?.observation.at !== at - 1) return;
+    if (log.subscribed.get(memberId)?.observation.at !== at - 1) return noCase;
     this.#last.get(group)?.set(memberId, partitions);
   }
 
@@ -169,7 +170,7 @@ function judge(sharing: Sharing, deleted: ReadonlySet<string>, report: Report): 
   const isWhole = assignor === 'cooperative-sticky' && holdsNothingBack(shares);
   // A topic of a name that was there before is another: nobody had anything of it.
   const isNew = shares.some(({ had }) => had.some((each) => deleted.has(topicOf(each))));
-  if (!(isSticky || isWhole) || !haveOneSubscription(shares)) return;
+  if (!(isSticky || isWhole) || !haveOneSubscription(shares)) return noCase;
   const { kept, mightKeep } = stickiness(shares);
   if (mightKeep > 0) atRisk(sticky);
   if (kept < mightKeep)
@@ -198,10 +199,10 @@ function checkBalance(sharing: Sharing, report: Report): void {
   const isEven =
     even.has(assignor) || (assignor === 'cooperative-sticky' && holdsNothingBack(shares));
   const isByTopic = assignor === 'range' && shares.every(isOfTopicsThere);
-  if (!isByTopic && !(isEven && isOne)) return;
+  if (!isByTopic && !(isEven && isOne)) return noCase;
   if (isOne) atRisk(balanced);
   const { least, most } = isByTopic ? spreadByTopic(shares) : spreadOf(shares);
-  if (most - least <= 1) return;
+  if (most - least <= 1) return holds;
   report(balanced, {
     about: { group, epoch, assignor, most, least },
     atUs: seen.atUs,
@@ -213,9 +214,9 @@ function checkBalance(sharing: Sharing, report: Report): void {
 function checkEpochs(before: SeenKept | null, seen: SeenKept, report: Report): void {
   const was = before === null ? null : epochOf(before);
   const now = epochOf(seen);
-  if (was === null || now === null || was.epoch < 0 || now.epoch < 0) return;
+  if (was === null || now === null || was.epoch < 0 || now.epoch < 0) return noCase;
   atRisk(memberEpochMonotonic, { partition: seen.observation.coordinator });
-  if (now.epoch >= was.epoch) return;
+  if (now.epoch >= was.epoch) return holds;
   const { coordinator, group } = seen.observation;
   report(memberEpochMonotonic, {
     about: { group, whose: now.whose, before: was.epoch, now: now.epoch },
@@ -244,11 +245,11 @@ function checkHolders(
   const { assigned, at, coordinator, group, memberId } = seen.observation;
   const mine = new Set(assigned);
   for (const [other, known] of log.assigned) {
-    if (other === memberId || known.observation.at > at) continue;
+    if (other === memberId || known.observation.at > at) continue; // no case
     const { assigned: theirs, revoking } = known.observation;
     const shared = [...theirs, ...revoking].filter((each) => mine.has(each));
     const partition = shared.find((each) => !deleted.has(topicOf(each))) ?? shared[0];
-    if (partition === undefined) continue;
+    if (partition === undefined) continue; // holds
     report(exclusiveOwnership, {
       about: { group, partition, first: other, second: memberId },
       atUs: seen.atUs,

@@ -21,7 +21,7 @@ export const checkCloses: Checker = (given, report) => {
     const isPending = outcome === 'pending';
     const doneUs = isPending ? endUs : completedUs;
     const isLate = doneUs - invokedUs > withinUs + slackUs;
-    if (!isLate) continue;
+    if (!isLate) continue; // holds
     const { by, group } = stay;
     const tookMs = isPending ? -1 : microsToMs(doneUs - invokedUs);
     report(closeReturns, {

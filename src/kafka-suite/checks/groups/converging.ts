@@ -45,7 +45,7 @@ export function obstacleToRest(
     for (const topic of topics) {
       for (const partition of partitionsOf(topic)) {
         const owners = beliefs.of(group, partition).map(({ stay }) => stay.by);
-        if (owners.length === 1) continue;
+        if (owners.length === 1) continue; // holds
         const who = owners.length === 0 ? 'nobody' : owners.join(' and ');
         return { group, obstacle: `${partition} is owned by ${who}` };
       }
@@ -62,7 +62,7 @@ export function obstacleToRest(
 export function liveStays({ stays }: GroupHistory): ReadonlyMap<string, readonly Stay[]> {
   const live = new Map<string, Stay[]>();
   for (const stay of stays) {
-    if (stay.ended !== null || subscriptionOf(stay) === null) continue;
+    if (stay.ended !== null || subscriptionOf(stay) === null) continue; // no case
     appendTo(live, stay.group, stay);
   }
   return live;

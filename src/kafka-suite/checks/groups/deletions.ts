@@ -11,15 +11,15 @@ import { deletedGroupGone } from './properties.ts';
 export const checkDeletions: Checker = ({ deposedResponses, groups, history }, report) => {
   for (const operation of history.operations.all) {
     const { about, completedUs, invokedUs, kind, outcome } = operation;
-    if (kind !== 'delete-group' || outcome !== 'ok') continue;
+    if (kind !== 'delete-group' || outcome !== 'ok') continue; // no case
     const log = groups.find(String(about.group));
-    if (log === undefined) continue;
+    if (log === undefined) continue; // no case
     const isStale = deposedResponses.has(log.group, { notFound: true }, invokedUs, completedUs);
     for (const partition of log.partitions) {
-      if (log.inForce(partition, invokedUs) < 0) continue;
+      if (log.inForce(partition, invokedUs) < 0) continue; // no case
       atRisk(deletedGroupGone, { group: log.group, partition: log.coordinator });
       const since = log.between(partition, invokedUs, completedUs);
-      if (since.length > 0) continue;
+      if (since.length > 0) continue; // holds
       const offset = log.inForce(partition, completedUs);
       report(deletedGroupGone, {
         about: { group: log.group, partition, offset },

@@ -144,3 +144,43 @@ export const topicNameUnknown: Excuse = {
   reason: 'A KIP-848 member never learned the name of an assigned topic id.',
   scope: 'Comparisons of its partitions with an assignment or a heartbeat that has this id.',
 };
+
+export const assignmentUnseen: Excuse = {
+  name: 'assignment-unseen',
+  reason:
+    'The check does not know when the member asked for its offset, or has no record of its ' +
+    'group.',
+  scope: 'That start of a member in that partition.',
+};
+
+export const offsetChangedMeanwhile: Excuse = {
+  name: 'offset-changed-meanwhile',
+  reason:
+    'The offset changed after the request arrived, and the response may have been built ' +
+    'before that.',
+  scope: 'That partition of the OffsetFetch response.',
+};
+
+export const memberMayHaveTimedOut: Excuse = {
+  name: 'member-may-have-timed-out',
+  reason:
+    'The member had missed a timeout, so its group may have been deleted and may reuse ' +
+    'generations.',
+  scope: 'That JoinGroup request.',
+};
+
+export const sameOffsetCommitted: Excuse = {
+  name: 'same-offset-committed',
+  reason:
+    'Another commit has the same offset as the aborted one, so the log does not tell them ' +
+    'apart.',
+  scope: 'That aborted commit from outside the group.',
+};
+
+export const assignmentChangedSince: Excuse = {
+  name: 'assignment-changed-since',
+  reason:
+    "The owner's record is newer than the commit, and the check does not keep earlier " +
+    'assignments.',
+  scope: 'That offset, when it takes effect.',
+};

@@ -5,6 +5,7 @@
 import { getOrCreate } from '../../../base/collections.ts';
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { Commit, OwnershipChange, Stay } from '../../history/groups.ts';
 import type { Case, Checker } from '../contract.ts';
 import { memberEvidence } from '../evidence.ts';
@@ -21,19 +22,21 @@ interface Work {
 
 export const checkGivenUp: Checker = (given, report) => {
   const { ownership, stays } = given.history.groups;
-  if (!stays.some(({ commitsItself }) => commitsItself)) return;
+  if (!stays.some(({ commitsItself }) => commitsItself)) return noCase;
   const works = new Works(given);
   for (const change of ownership) {
     const stay = stays[change.stay]!;
-    if (!stay.commitsItself) continue;
+    if (!stay.commitsItself) continue; // no case
     for (const partition of change.partitions) {
       const { behind, commit } = works.take(change, partition);
-      if (change.does !== 'revoked' || behind < 0) continue;
+      if (change.does !== 'revoked' || behind < 0) continue; // no case
       const { by, group } = stay;
       const { atUs } = change;
       atRisk(givesUpCommitted, { group, partition });
       const hasTried = commit !== null && commit.offset >= behind;
-      if (hasTried && commit.by.outcome === 'ok' && commit.by.completedUs <= atUs) continue;
+      if (hasTried && commit.by.outcome === 'ok' && commit.by.completedUs <= atUs) {
+        continue; // holds
+      }
       // A member that is out of range has no position to commit.
       const isOutOfRange = behind < given.deletedBelow(partition, atUs);
       const excusedBy = hasTried

@@ -4,11 +4,13 @@
  * that transaction was open.
  */
 import type { Offset } from '../../../base/ids.ts';
+import { skipped } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { holds, reported } from '../../../harness/check/exit.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { operationEvidence } from '../evidence.ts';
-import { laterCommitWins } from './excuses.ts';
+import { laterCommitWins, sameOffsetCommitted } from './excuses.ts';
 import { committedOffsetDurable } from './properties.ts';
 import { whyAmbiguous } from './unclear.ts';
 
@@ -32,8 +34,11 @@ export const checkLoneCommits: Checker = (given, report) => {
   for (const operation of all) {
     const commit = commitOf(operation);
     const { offset, partitions, topic } = commit;
-    const isTelling = isAborted(commit) ? !wanted.has(offset) : operation.outcome === 'ok';
-    if (!isTelling) continue;
+    if (!isAborted(commit) && operation.outcome !== 'ok') continue; // no case
+    if (isAborted(commit) && wanted.has(offset)) {
+      skipped(committedOffsetDurable, sameOffsetCommitted);
+      continue;
+    }
     for (let index = 0; index < partitions; index++)
       checkOne(given, operation, `${topic}-${index}`, report);
   }
@@ -57,12 +62,12 @@ function checkOne(given: Case, operation: Operation, partition: string, report: 
       evidence: [operationEvidence(operation)],
     });
   if (isAborted(commitOf(operation))) {
-    if (own === undefined) return;
+    if (own === undefined) return holds;
     const owed = log?.inForce(partition, own.atUs - 1) ?? -1;
     say(own.atUs, { owed, told: offset, how: 'an aborted transaction sets' });
-    return;
+    return reported;
   }
-  if (own !== undefined) return;
+  if (own !== undefined) return holds;
   // The other offset may be that of a transaction that was still open as well.
   const gaveWay = ends === 'commit' && since.some((told) => told.offset >= 0);
   const about = { owed: offset, told: -1, how: 'its coordinators replicated' };

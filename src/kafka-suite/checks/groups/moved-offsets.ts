@@ -2,6 +2,7 @@
 
 import type { Micros, Offset } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { Commit } from '../../history/groups.ts';
 import type { ToldOffset } from '../../model/groups/group-log.ts';
 import { hasPredecessor, plainNameOf, topicOf } from '../../model/incarnations.ts';
@@ -119,10 +120,10 @@ export class MovedOffsets {
   /** The log start can also move back, if a new leader has deleted less. */
   #addReset({ stay: { group }, partition, atUs, from, to, commit, start }: Move): void {
     const { deletedBelow, groups, guarantees } = this.#given;
-    if (from >= deletedBelow(partition, atUs)) return;
+    if (from >= deletedBelow(partition, atUs)) return noCase;
     // The first start of a group skips nothing: its guarantee begins there.
     if (from < 0 && !groups.find(group)?.between(plainNameOf(partition), 0, start!.atUs).length)
-      return;
+      return noCase;
     const jump = { atUs, excuse: resetByPolicy };
     if (to > from && guarantees.groups.get(group)?.reset === 'latest')
       this.#add(group, partition, { ...jump, direction: 'skips', low: from, high: to });
@@ -137,7 +138,7 @@ export class MovedOffsets {
     const mayHaveExpired =
       removal === 'expired' ||
       (offset < 0 && removal === null && this.#given.guarantees.groups.get(group)?.offsetsExpire);
-    if (!wasAsked && !mayHaveExpired) return;
+    if (!wasAsked && !mayHaveExpired) return noCase;
     const jump = {
       atUs,
       excuse: wasAsked && removal !== 'expired' ? offsetsMoved : offsetsExpired,
@@ -160,7 +161,7 @@ export class MovedOffsets {
     );
     const isOver = ({ completedUs, isTransactional, outcome }: Commit): boolean =>
       !isTransactional && outcome !== 'pending' && completedUs < atUs;
-    if (same.length === 0 || !same.every(isOver)) return;
+    if (same.length === 0 || !same.every(isOver)) return noCase;
     const excuse = abandonedCommitArrived;
     // Only the built-in client records its requests.
     const senders = members.filter(({ stay }) => stay.group === group);
@@ -170,7 +171,7 @@ export class MovedOffsets {
         : senders.reduce((sum, one) => sum + unansweredCommits(one, partition, offset, atUs), 0);
     const earlier = this.#jumps.get(`${group}/${partition}`) ?? [];
     const arrived = earlier.filter((one) => one.excuse === excuse && one.low === offset).length;
-    if (arrived >= copies) return;
+    if (arrived >= copies) return noCase;
     this.#add(group, partition, { atUs, excuse, direction: 'repeats', low: offset, high });
   }
 

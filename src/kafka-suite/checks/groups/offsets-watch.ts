@@ -9,6 +9,7 @@
  * an epoch since which its member has not had the partition all along (KIP-1251).
  */
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { OffsetAge } from '../../../kafka/observation.ts';
 import type { GroupLog } from '../../model/groups/group-log.ts';
 import type { GroupLogs, GroupWatch } from '../../model/groups/group-logs.ts';
@@ -27,19 +28,19 @@ export function offsetsWatch(report: Report): GroupWatch {
   return {
     record(log, seen, logs) {
       if (isOf(seen, 'member-assigned')) holdings.take(seen, logs);
-      if (!isOf(seen, 'offset-committed')) return;
+      if (!isOf(seen, 'offset-committed')) return noCase;
       const { coordinator, leaderEpoch, group, partition } = seen.observation;
       if (!seen.observation.found) {
         checkExpiry(log, seen, report);
         checkOvertaken(log, seen, report);
         checkSignature(log, seen, holdings, report);
-        return;
+        return holds;
       }
       const load = `${coordinator}/${leaderEpoch}`;
       const keys = found.get(load) ?? new Set();
       found.set(load, keys.add(`${group}/${partition}`));
       const known = log.offsets.get(partition);
-      if (known === undefined) return;
+      if (known === undefined) return noCase;
       atRisk(committedOffsetDurable, { group, partition: coordinator });
       if (known.observation.at > seen.observation.at) reportLost(known, seen, report);
     },
@@ -49,9 +50,9 @@ export function offsetsWatch(report: Report): GroupWatch {
       const keys = found.get(load);
       found.delete(load);
       for (const log of logs.all) {
-        if (log.coordinator !== coordinator) continue;
+        if (log.coordinator !== coordinator) continue; // no case
         for (const [partition, known] of log.offsets) {
-          if (keys?.has(`${log.group}/${partition}`) === true) continue;
+          if (keys?.has(`${log.group}/${partition}`) === true) continue; // holds
           if (known.observation.offset >= 0) reportLost(known, seen, report);
         }
       }
@@ -81,20 +82,20 @@ function reportLost(
 function checkOvertaken(log: GroupLog, seen: Committed, report: Report): void {
   const { at, partition, stagedAt } = seen.observation;
   const known = log.offsets.get(partition);
-  if (stagedAt === undefined || known === undefined || known.observation.found) return;
+  if (stagedAt === undefined || known === undefined || known.observation.found) return noCase;
   if (known.observation.at < at && judgedAt(known.observation) > stagedAt)
     reportLost(known, seen, report, 'an earlier transaction sets');
 }
 
 function checkExpiry(log: GroupLog, seen: Committed, report: Report): void {
   const { group, partition, removal, coordinator } = seen.observation;
-  if (removal?.why !== 'expired') return;
+  if (removal?.why !== 'expired') return noCase;
   atRisk(offsetExpiresDue);
   const { age } = removal;
   // The log shows whether the group ever had members, whatever its coordinator says.
   const hadMembers = age.group === 'simple' && (log.generation?.observation.generation ?? 0) > 0;
   const why = whyNotDue(hadMembers ? { ...age, group: 'empty' } : age);
-  if (why === null) return;
+  if (why === null) return holds;
   const ageMs = age.nowMs - age.commitTimestamp;
   report(offsetExpiresDue, {
     about: { group, partition, why, ageMs, retentionMs: age.retentionMs },
@@ -117,9 +118,9 @@ function whyNotDue(age: OffsetAge): string | null {
 
 function checkSignature(log: GroupLog, seen: Committed, holdings: Holdings, report: Report): void {
   const { coordinator, generation: signed, group, memberId, partition } = seen.observation;
-  if (memberId === '' || signed < 0) return;
+  if (memberId === '' || signed < 0) return noCase;
   const stale = hasEpochs(log) ? staleEpoch(log, seen, holdings) : staleGeneration(log, seen);
-  if (stale === null) return;
+  if (stale === null) return holds;
   const { by, current, why } = stale;
   report(noStaleCommit, {
     about: { group, partition, memberId, signed, current, why },
@@ -176,7 +177,7 @@ class Holdings {
     const { assigned, epoch, found, group, leaderEpoch, memberId, revoking } = observation;
     const key = `${memberId} ${group}`;
     // A deposed coordinator can report an old record after its successor has moved on.
-    if (leaderEpoch < (this.#reporters.get(key) ?? -1)) return;
+    if (leaderEpoch < (this.#reporters.get(key) ?? -1)) return noCase;
     this.#reporters.set(key, leaderEpoch);
     const before = this.#of.get(key);
     const now = new Map<string, number>();

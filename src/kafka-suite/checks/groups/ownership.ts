@@ -75,7 +75,7 @@ function missedRebalance({ groups }: History, { since, stay }: Belief, next: Bel
   if (stay.instanceId === null || stay.protocol !== 'classic') return false;
   const joined = new Set<number | undefined>();
   for (const step of groups.members.find((one) => one.stay === stay)?.steps ?? []) {
-    if (step.is !== 'response' || step.request.api !== 'JoinGroup') continue;
+    if (step.is !== 'response' || step.request.api !== 'JoinGroup') continue; // no case
     // A late join is given the current generation, whose assignment was made without it.
     if (step.atUs <= next.since.atUs && step.request.overdueUs < since.atUs)
       joined.add((step.body as JoinGroupResponse | null)?.generationId);

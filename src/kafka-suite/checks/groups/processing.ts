@@ -5,6 +5,7 @@
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import { readsFromStart } from '../../config/guarantees.ts';
 import type { Stay } from '../../history/groups.ts';
 import type { Case, Checker, Report } from '../contract.ts';
@@ -53,7 +54,7 @@ function linesOf(given: Case, report: Report): ReadonlyMap<string, Line> {
   const { stays, starts, commits, processed } = given.history.groups;
   for (const { stay, partition } of starts) lineOf(stays[stay]!, partition).starts++;
   for (const { stay, outcome, invokedUs: atUs, offsets } of commits) {
-    if (outcome !== 'ok') continue;
+    if (outcome !== 'ok') continue; // no case
     for (const { partition, offset } of offsets)
       lineOf(stays[stay]!, partition).commits.push({ atUs, by: stays[stay]!.by, offset });
   }
@@ -89,14 +90,14 @@ function reportRepeated(given: Case, line: Line, offset: Offset, again: Action, 
 function checkSkipped(line: Line, given: Case, report: Report): void {
   const { group, partition, processed, commits } = line;
   const known = given.order.partitions.get(partition)?.byOffset;
-  if (known === undefined) return;
+  if (known === undefined) return noCase;
   // A later rewind does not extend what an earlier commit had to cover.
   let before = readsFromStart(given.guarantees, group, partition) ? 0 : Infinity;
   const passed = new Set<Offset>();
   for (const { atUs, by, offset: committed } of commits) {
     for (let offset = before; offset < committed; offset++) {
       const seen = known.get(offset);
-      if (seen === undefined || processed.has(offset) || passed.has(offset)) continue;
+      if (seen === undefined || processed.has(offset) || passed.has(offset)) continue; // holds
       passed.add(offset);
       const excusedBy: Excuse | null =
         movedOffsetsOf(given).whyReplaced({ group, partition, offset }, atUs) ??

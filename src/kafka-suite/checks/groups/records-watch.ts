@@ -4,6 +4,7 @@
  */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds } from '../../../harness/check/exit.ts';
 import type { SeenKept } from '../../model/groups/group-log.ts';
 import type { GroupWatch } from '../../model/groups/group-logs.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
@@ -16,7 +17,7 @@ export function recordsWatch(logs: ClusterLogs, report: Report): GroupWatch {
   const checkCommitted = (seen: SeenKept | SeenOf<'groups-loaded'>, at: Offset): void => {
     const { coordinator: partition, node } = seen.observation;
     const committed = logs.find(partition)?.committed.end;
-    if (committed === undefined || at < committed) return;
+    if (committed === undefined || at < committed) return holds;
     report(answersWhatIsKept, {
       about: { node, api: 'for its groups', what: `offset ${at} of ${partition}` },
       atUs: seen.atUs,
@@ -38,7 +39,7 @@ export function recordsWatch(logs: ClusterLogs, report: Report): GroupWatch {
 function checkLoaded(before: SeenKept, seen: SeenKept, report: Report): void {
   atRisk(loadedAsWritten, { partition: seen.observation.coordinator });
   const [written, loaded] = [contentOf(before), contentOf(seen)];
-  if (written === loaded) return;
+  if (written === loaded) return holds;
   const { at: offset, coordinator: partition, node } = seen.observation;
   report(loadedAsWritten, {
     about: { partition, node, offset, written, loaded },

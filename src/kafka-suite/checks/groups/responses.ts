@@ -3,6 +3,7 @@
  * verify how long a response takes.
  */
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { decodeSubscription } from '../../../kafka/client/group/consumer-protocol.ts';
 import type { joinGroupApi } from '../../../kafka/protocol/apis/11-join-group.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
@@ -41,7 +42,7 @@ function memberships(report: Report): Invariant {
     told: Membership,
   ): void => {
     atRisk(answersWhatIsKept);
-    if (keptOf(told) >= told.epoch) return;
+    if (keptOf(told) >= told.epoch) return holds;
     const what = `${told.memberId} in epoch ${told.epoch} of group ${told.group}`;
     report(answersWhatIsKept, {
       about: { node: said.node, api, what },
@@ -69,9 +70,9 @@ function memberships(report: Report): Invariant {
         const memberId = answer.memberId ?? request.memberId;
         const told = { group, memberId, epoch: answer.memberEpoch };
         if (answer.errorCode === errorCode.none) check('ConsumerGroupHeartbeat', said, told);
-        if (request.memberEpoch !== 0) return;
+        if (request.memberEpoch !== 0) return noCase;
         if (keptOf(told) > 0) atRisk(fencesTheStale);
-        if (answer.errorCode !== errorCode.fencedMemberEpoch) return;
+        if (answer.errorCode !== errorCode.fencedMemberEpoch) return holds;
         const says = { group, memberId, error: 'FENCED_MEMBER_EPOCH' };
         const evidence = [statementEvidence('ConsumerGroupHeartbeat', said, says)] as const;
         report(fencesTheStale, {
@@ -110,10 +111,10 @@ function generations(report: Report): Invariant {
         const isFirst = !found && stored.get(key) !== generation;
         stored.set(key, generation);
         const join = joins.get(key);
-        if (!isFirst || join?.answer.generationId !== generation) return;
+        if (!isFirst || join?.answer.generationId !== generation) return noCase;
         atRisk(assignedAsJoined);
         const memberId = members.find((member) => !told.has(`${generation} ${member}`));
-        if (memberId === undefined) return;
+        if (memberId === undefined) return holds;
         const says = { group, generation, members: join.answer.members.map((one) => one.memberId) };
         report(assignedAsJoined, {
           about: { group, generation, memberId },
@@ -144,11 +145,11 @@ function claims(report: Report): Invariant {
           protocols: [first],
         } = demand.request;
         if (demand.request.protocolType !== 'consumer' || memberId === '' || first === undefined)
-          return;
+          return noCase;
         const { generation, ownedPartitions } = decodeSubscription(first.metadata);
-        if (generation < 0 || ownedPartitions.length === 0) return;
+        if (generation < 0 || ownedPartitions.length === 0) return noCase;
         atRisk(claimsWhatItGot);
-        if (given.has(`${generation} ${memberId} ${group}`)) return;
+        if (given.has(`${generation} ${memberId} ${group}`)) return holds;
         const about = { group, memberId, generation };
         const evidence = [demandEvidence('JoinGroup', demand, about)] as const;
         report(claimsWhatItGot, { about, atUs: demand.atUs, partition: null, evidence });

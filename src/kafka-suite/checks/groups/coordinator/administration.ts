@@ -5,6 +5,7 @@
 import type { Micros, NodeId } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
+import { holds, noCase, reported } from '../../../../harness/check/exit.ts';
 import type { KafkaEvents, RpcMessage } from '../../../model/events.ts';
 import { topicOf } from '../../../model/incarnations.ts';
 import { isOf, type SeenOf } from '../../../model/seen.ts';
@@ -19,11 +20,11 @@ export function administrationWatch(context: CheckContext): EventHandlers<KafkaE
   const ask = (node: NodeId | undefined, group: string): void => void asked.add(`${node} ${group}`);
   const checkCause = (seen: SeenOf<'offset-committed'>): void => {
     const { coordinator, group, node, partition, removal } = seen.observation;
-    if (removal === null || removal.why === 'expired') return;
+    if (removal === null || removal.why === 'expired') return noCase;
     atRisk(offsetRemovedForCause);
     const isAsked = removal.why === 'asked';
     if (isAsked ? asked.has(`${node} ${group}`) : groups.deletedTopics.has(topicOf(partition)))
-      return;
+      return holds;
     const why = isAsked ? 'nobody asked for that' : 'its topic was not deleted';
     const place = {
       atUs: seen.atUs,
@@ -39,7 +40,7 @@ export function administrationWatch(context: CheckContext): EventHandlers<KafkaE
       for (const group of (request as { groupsNames: string[] }).groupsNames) ask(node, group);
     },
     'group record'([, seen]) {
-      if (!isOf(seen, 'offset-committed') || seen.observation.found) return;
+      if (!isOf(seen, 'offset-committed') || seen.observation.found) return noCase;
       checkCause(seen);
       checkLive(context, seen);
     },
@@ -51,20 +52,22 @@ function checkLive({ report, served: all }: CheckContext, seen: SeenOf<'offset-c
   const { coordinator, group, memberId, node, offset, partition, removal, stagedAt } =
     seen.observation;
   const isReset = offset >= 0 && memberId === '' && stagedAt === undefined;
-  if (!isReset && (removal === null || removal.why === 'topic-deleted')) return;
+  if (!isReset && (removal === null || removal.why === 'topic-deleted')) return noCase;
   atRisk(liveGroupProtected);
   const served = all.find(node, group);
-  if (served === undefined) return;
+  if (served === undefined) return holds;
   const localUs: Micros = all.nodes.localUs(node, seen.atUs);
   for (const member of served.members.values()) {
     const { memberId: live, topics } = member.identity;
-    if (!served.stored.has(live) || served.causeOfRemoval(member, localUs) !== null) continue;
-    if (!isReset && topics?.includes(topicOf(partition)) !== true) continue;
+    if (!served.stored.has(live) || served.causeOfRemoval(member, localUs) !== null) {
+      continue; // no case
+    }
+    if (!isReset && topics?.includes(topicOf(partition)) !== true) continue; // no case
     const what = isReset ? 'reset' : removal?.why === 'asked' ? 'deleted' : 'expired';
     report(liveGroupProtected, {
       about: { group, partition, memberId: live, what },
       ...{ atUs: seen.atUs, partition: coordinator, evidence: [seenEvidence(seen)] },
     });
-    return;
+    return reported;
   }
 }

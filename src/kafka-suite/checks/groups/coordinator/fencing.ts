@@ -6,6 +6,7 @@
 import { atRisk } from '../../../../base/mark.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
 import type { Excuse } from '../../../../harness/check/excuse.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import { errorCode, errorName } from '../../../../kafka/protocol/errors.ts';
 import type { KafkaEvents } from '../../../model/events.ts';
 import { type GroupResponse, isCommit } from '../../../model/groups/served/exchange.ts';
@@ -18,11 +19,11 @@ import { noFalseFencing, staleMemberRejected } from './properties.ts';
 export const fencingWatch = (report: Report): EventHandlers<KafkaEvents> => ({
   'group response'([served, response]) {
     const { api, generation, group, memberId, node } = response.request;
-    if (memberId === '' || api === 'LeaveGroup') return;
+    if (memberId === '' || api === 'LeaveGroup') return noCase;
     const stale = whyStale(served, response);
     if (stale !== null) atRisk(staleMemberRejected);
     const isWrong = stale === null ? isFencedFalsely(served, response) : isAccepted(response);
-    if (!isWrong) return;
+    if (!isWrong) return holds;
     const about = { node, group, memberId, api, generation };
     const evidence = [responseEvidence(response)] as const;
     const place = { atUs: response.atUs, partition: null, evidence };

@@ -3,7 +3,7 @@
  * leader epoch and metadata of its commit. It does not verify that this node is still the
  * coordinator, which `commits.ts` does.
  */
-import { atRisk } from '../../../../base/mark.ts';
+import { atRisk, skipped } from '../../../../base/mark.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
 import type { offsetCommitApi } from '../../../../kafka/protocol/apis/08-offset-commit.ts';
 import type { RequestOf } from '../../../../kafka/protocol/schema.ts';
@@ -11,7 +11,7 @@ import type { KafkaEvents, RpcMessage } from '../../../model/events.ts';
 import { type Fetched, fetchedOffsets } from '../../../model/groups/fetched.ts';
 import { topicOf } from '../../../model/incarnations.ts';
 import type { CheckContext } from '../../definition.ts';
-import { topicReplaced } from '../excuses.ts';
+import { offsetChangedMeanwhile, topicReplaced } from '../excuses.ts';
 import { fetchReturnsCommitted } from './properties.ts';
 
 export function fetchedOffsetsWatch({
@@ -30,10 +30,10 @@ export function fetchedOffsetsWatch({
       committed.add(keyOf({ group: groupId, index, offset, leaderEpoch, metadata }));
     }
   };
-  const whyWrong = (one: Fetched, { node, request }: RpcMessage): string | null => {
-    const known = served.find(node!, one.group)?.offsets.get(one.partition);
-    // A fault can delay the response after it was built.
-    if (known !== undefined && known.order > (received.get(request as object) ?? -1)) return null;
+  const whyWrong = (
+    one: Fetched,
+    known: { readonly offset: number } | undefined,
+  ): string | null => {
     if (known !== undefined) atRisk(fetchReturnsCommitted);
     const offset = known?.offset ?? -1;
     if (offset !== one.offset) return `its newest replicated offset is ${offset}`;
@@ -46,8 +46,14 @@ export function fetchedOffsetsWatch({
       void received.set(request as object, served.now(node!, atUs).order),
     'response OffsetFetch'(message) {
       for (const one of fetchedOffsets(message)) {
-        const why = whyWrong(one, message);
-        if (why === null) continue;
+        const known = served.find(message.node!, one.group)?.offsets.get(one.partition);
+        // A fault can delay the response after it was built.
+        if (known !== undefined && known.order > (received.get(message.request as object) ?? -1)) {
+          skipped(fetchReturnsCommitted, offsetChangedMeanwhile);
+          continue;
+        }
+        const why = whyWrong(one, known);
+        if (why === null) continue; // holds
         const { group, offset, partition } = one;
         const [atUs, node] = [message.atUs, message.node!];
         const isReplaced = offset < 0 && groups.deletedTopics.has(topicOf(partition));

@@ -8,6 +8,7 @@ import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
 import type { Excuse } from '../../../../harness/check/excuse.ts';
+import { noCase } from '../../../../harness/check/exit.ts';
 import type { leaveGroupApi } from '../../../../kafka/protocol/apis/13-leave-group.ts';
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
 import type { ResponseInput } from '../../../../kafka/protocol/schema.ts';
@@ -74,8 +75,9 @@ export function rebalancesWatch({
         one.api !== 'SyncGroup' ||
         one.generation !== generation ||
         generation !== served.generation
-      )
-        continue;
+      ) {
+        continue; // no case
+      }
       const sinceUs = one.received.localUs;
       const late = overtaken.lateness(one, sinceUs, momentOf(served.node, response.atUs));
       if (late)
@@ -92,7 +94,7 @@ export function rebalancesWatch({
   const noteLeave = (served: ServedGroup, { request, sent }: GroupResponse): void => {
     const { memberId, groupGeneration } = request;
     const leaver = leaving(request)[0]?.memberId ?? memberId;
-    if (!served.members.has(leaver) || served.generation !== groupGeneration) return;
+    if (!served.members.has(leaver) || served.generation !== groupGeneration) return noCase;
     const isComplete = haveAllJoined(served, sent.localUs, leaver);
     for (const one of served.waiting) {
       const isDecided = one.api === 'JoinGroup' ? isComplete : one.generation === groupGeneration;
@@ -119,7 +121,7 @@ export function rebalancesWatch({
         const again = [...served.waiting].findLast((one) => isRepeatOf(request, one));
         if (again !== undefined) firstOf.set(again, firstOf.get(request) ?? request);
       }
-      if (request.api !== 'Heartbeat') return;
+      if (request.api !== 'Heartbeat') return noCase;
       if (code === errorCode.none || code === errorCode.rebalanceInProgress)
         checkWaiting(served, response);
       if (code === errorCode.rebalanceInProgress) checkOvertaken(served, response);
@@ -131,7 +133,7 @@ export function rebalancesWatch({
 function checkStart(served: ServedGroup, response: GroupResponse, report: Report): void {
   const { atUs, code, request, sent } = response;
   const { generation, group, groupGeneration, node, received } = request;
-  if (generation !== served.generation || generation !== groupGeneration) return;
+  if (generation !== served.generation || generation !== groupGeneration) return noCase;
   const finding = () => {
     const evidence = [responseEvidence(response)] as const;
     return { about: { node, group, generation }, atUs, partition: null, evidence };

@@ -4,6 +4,7 @@
  */
 import { atRisk } from '../../../../base/mark.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
@@ -41,7 +42,7 @@ export function reconciliationWatch({ groups, report }: CheckContext): EventHand
     'group response'([served, response]) {
       const { group, memberId, node } = response.request;
       const current = served.consumer.assigned.get(memberId);
-      if (current === undefined) return;
+      if (current === undefined) return noCase;
       let what = dueForClassic(served.consumer, current, response);
       if (isQuiet(served, response)) {
         atRisk(heartbeatReconciles);
@@ -50,7 +51,7 @@ export function reconciliationWatch({ groups, report }: CheckContext): EventHand
           dueForMember(served.consumer, current, response) ??
           dueForTarget(served.consumer, current, isComparable);
       }
-      if (what === null) return;
+      if (what === null) return holds;
       report(heartbeatReconciles, {
         about: { node, group, memberId, what },
         ...{ atUs: response.atUs, partition: null, evidence: [responseEvidence(response)] },

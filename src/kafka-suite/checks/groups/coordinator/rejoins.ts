@@ -2,8 +2,9 @@
  * Verifies that a classic group rebalances when a member of its stored generation joins for a new
  * assignment. It does not verify that the rebalance ends, which `rebalances.ts` does.
  */
-import { atRisk } from '../../../../base/mark.ts';
+import { atRisk, skipped } from '../../../../base/mark.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import type { MemberShare } from '../../../../kafka/observation.ts';
 import type { JoinGroupRequest } from '../../../../kafka/protocol/apis/11-join-group.ts';
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
@@ -11,6 +12,7 @@ import type { KafkaEvents } from '../../../model/events.ts';
 import { subscriptionIn } from '../../../model/groups/served/identities.ts';
 import type { JoinResponse } from '../../../model/groups/served/responses.ts';
 import type { CheckContext } from '../../definition.ts';
+import { memberMayHaveTimedOut } from '../excuses.ts';
 import { listed } from '../protocol/steps.ts';
 import { responseEvidence } from './evidence.ts';
 import { rejoinRebalances } from './properties.ts';
@@ -29,7 +31,7 @@ export function rejoinsWatch(context: CheckContext): EventHandlers<KafkaEvents> 
       const join = request as JoinGroupRequest;
       const served = context.served.find(node!, join.groupId);
       // The first rebalance after a downgrade reuses the number of the stored generation.
-      if (!served?.record || context.groups.find(join.groupId)?.isHandedDown) return;
+      if (!served?.record || context.groups.find(join.groupId)?.isHandedDown) return noCase;
       const { generation, protocol, shares } = served.record;
       const share = shares?.find(({ instanceId, memberId }) =>
         join.memberId === ''
@@ -37,9 +39,10 @@ export function rejoinsWatch(context: CheckContext): EventHandlers<KafkaEvents> 
           : memberId === join.memberId,
       );
       const member = served.members.get(share?.memberId ?? '');
-      if (share === undefined || member === undefined) return;
+      if (share === undefined || member === undefined) return noCase;
       // The group may have been deleted since, and then uses its generation numbers again.
-      if (served.timeoutOf(member, context.served.nodes.localUs(node!, atUs)) !== null) return;
+      if (served.timeoutOf(member, context.served.nodes.localUs(node!, atUs)) !== null)
+        return skipped(rejoinRebalances, memberMayHaveTimedOut);
       const isSynced = join.memberId !== '' && member.generation === generation && member.isSynced;
       const change = changeOf(join, share, protocol);
       if (change !== null) atRisk(rejoinRebalances);
@@ -48,11 +51,11 @@ export function rejoinsWatch(context: CheckContext): EventHandlers<KafkaEvents> 
     'group response'([, response]) {
       const { body, group, node } = response.request;
       const before = befores.get(body as object);
-      if (before === undefined || response.code !== errorCode.none) return;
+      if (before === undefined || response.code !== errorCode.none) return noCase;
       const { generationId: generation = -1, leader, memberId } = response.body as JoinResponse;
       const isLeader = before.isSynced && leader === memberId;
       const why = before.change ?? (isLeader ? 'it leads the group' : null);
-      if (why === null || leader === '' || generation !== before.generation) return;
+      if (why === null || leader === '' || generation !== before.generation) return holds;
       context.report(rejoinRebalances, {
         about: { node, group, memberId, generation, why },
         ...{ atUs: response.atUs, partition: null, evidence: [responseEvidence(response)] },

@@ -7,6 +7,7 @@ import type { Micros } from '../../../../base/ids.ts';
 import { atRisk, skipped } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
 import type { KafkaEvents } from '../../../model/events.ts';
 import { type GroupResponse, isCommit } from '../../../model/groups/served/exchange.ts';
@@ -31,8 +32,8 @@ export function sessionsWatch(context: CheckContext): EventHandlers<KafkaEvents>
       const { code, request } = response;
       // The coordinator may have failed to write a removal as well.
       if (code === errorCode.coordinatorNotAvailable) overdue.delete(served);
-      if (code !== errorCode.none) return;
-      if (request.api !== 'Heartbeat' && !isCommit(request.api)) return;
+      if (code !== errorCode.none) return noCase;
+      if (request.api !== 'Heartbeat' && !isCommit(request.api)) return noCase;
       const seen = overdue.get(served) ?? new Overdue();
       overdue.set(served, seen);
       for (const member of served.members.values())
@@ -45,7 +46,7 @@ export function sessionsWatch(context: CheckContext): EventHandlers<KafkaEvents>
 function checkRemoval({ atUs, cause, localUs, member, served, shownBy }: Removal, report: Report) {
   atRisk(noEarlyEviction);
   if (cause?.endsWith('timeout')) atRisk(evictedInTime);
-  if (cause !== null) return;
+  if (cause !== null) return holds;
   const { group, node } = served;
   const silentMs = microsToMs(localUs - member.renewedUs);
   const sessionMs = served.sessionOf(member).leastMs;
@@ -79,10 +80,10 @@ function checkPresent(
   const revokeByUs = (served.revoking.get(memberId) ?? Infinity) + msToMicros(rebalance.mostMs);
   const dueUs: Micros = Math.min(sessionEndUs, revokeByUs);
   const { localUs } = response.request.received;
-  if (localUs <= dueUs || served.isWaiting(member)) return;
+  if (localUs <= dueUs || served.isWaiting(member)) return holds;
   const { group, node } = served;
   const late = overdue.lateness(member, dueUs, momentOf(node, response.atUs));
-  if (late === null) return;
+  if (late === null) return holds;
   const timeout = dueUs === sessionEndUs ? 'session' : 'rebalance';
   report(evictedInTime, {
     about: { node, group, memberId, timeout, lateMs: microsToMs(localUs - dueUs) },

@@ -4,6 +4,7 @@
  */
 import { atRisk } from '../../../../base/mark.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import { assignedIn } from '../../../../kafka/client/group/consumer-protocol.ts';
 import type { JoinGroupRequest } from '../../../../kafka/protocol/apis/11-join-group.ts';
 import type { SyncGroupResponse } from '../../../../kafka/protocol/apis/14-sync-group.ts';
@@ -34,13 +35,13 @@ export function storedWatch(report: Report): EventHandlers<KafkaEvents> {
     'group response'([served, response]) {
       const { atUs, body, code, request } = response;
       const { api, group, memberId, node } = request;
-      if (code !== errorCode.none) return;
+      if (code !== errorCode.none) return noCase;
       if (api === 'JoinGroup') joins.set((body as JoinResponse).memberId, response);
       let what: string | null = null;
       if (api === 'SyncGroup') what = classicMismatch(served, response, joins.get(memberId));
       else if (isQuiet(served, response)) what = consumerMismatch(served, response);
       else if (request.generation === awayEpoch) what = awayMismatch(served, response);
-      if (what === null) return;
+      if (what === null) return holds;
       report(storedAsAgreed, {
         about: { node, group, memberId, what },
         ...{ atUs, partition: null, evidence: [responseEvidence(response)] },

@@ -81,7 +81,7 @@ function reachedBy(
   // A commit whose response came too late counts if the coordinator's log has it.
   const stored = groups.find(stay.group)?.offsets.get(partition)?.observation.offset;
   for (const { invokedUs, offsets, outcome, stay: id } of commits) {
-    if (id !== stay.id || invokedUs < since.atUs) continue;
+    if (id !== stay.id || invokedUs < since.atUs) continue; // no case
     for (const one of offsets) {
       const isDone = outcome === 'ok' || one.offset === stored;
       if (isDone && one.partition === partition) reached = Math.max(reached, one.offset);

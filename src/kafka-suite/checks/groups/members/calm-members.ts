@@ -6,6 +6,7 @@ import type { Micros } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../../base/time.ts';
 import type { Excuse } from '../../../../harness/check/excuse.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import { latencyOf } from '../../../../harness/scenario/scenario.ts';
 import { longestTailUs } from '../../../../sim/latency.ts';
 import type { Stay } from '../../../history/groups.ts';
@@ -62,10 +63,10 @@ function checkSession(experiment: ClusterSetting, stay: Stay): void {
   const { by, group, id, sessionTimeoutUs } = stay;
   // A heartbeat that a fault has swallowed can still end a session.
   const fromUs = times.calmUs + sessionTimeoutUs + secondsToMicros(1);
-  if (fromUs > world.now) return;
+  if (fromUs > world.now) return noCase;
   atRisk(memberKeepsSession);
   for (const { atUs, does, partitions, stay: own } of history.groups.ownership) {
-    if (own !== id || does !== 'lost' || atUs < fromUs) continue;
+    if (own !== id || does !== 'lost' || atUs < fromUs) continue; // no case
     const moved = hasMoved(model, stay, atUs) ? coordinatorMoved : null;
     report(memberKeepsSession, {
       about: { group, by, calmMs: microsToMs(atUs - times.calmUs) },
@@ -89,11 +90,12 @@ function checkLeft(
 ): void {
   const close = history.groups.closes.find((one) => one.stay === stay.id);
   // A close that runs out of time stops without leaving.
-  if (close?.outcome !== 'ok' || close.completedUs - close.invokedUs >= close.withinUs) return;
+  if (close?.outcome !== 'ok' || close.completedUs - close.invokedUs >= close.withinUs)
+    return noCase;
   atRisk(leavesOnClose);
   // With KIP-848, a static member announces that it will return.
   const isStatic = stay.instanceId !== null && stay.protocol === 'classic';
-  if (hasLeft !== isStatic) return;
+  if (hasLeft !== isStatic) return holds;
   const atUs = close.completedUs;
   const moved = hasMoved(model, stay, atUs) ? coordinatorMoved : null;
   report(leavesOnClose, {

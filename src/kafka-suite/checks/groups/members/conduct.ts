@@ -27,12 +27,12 @@ export const checkConduct: Checker = (given, report) => {
 function checkCommitOrder({ history: { groups } }: Case, report: Report): void {
   const last = new Map<number, Commit>();
   for (const commit of groups.commits) {
-    if (commit.isTransactional || commit.outcome !== 'ok') continue;
+    if (commit.isTransactional || commit.outcome !== 'ok') continue; // no case
     const before = last.get(commit.stay);
     last.set(commit.stay, commit);
-    if (before === undefined || before.completedUs <= commit.invokedUs) continue;
+    if (before === undefined || before.completedUs <= commit.invokedUs) continue; // no case
     atRisk(commitsInOrder);
-    if (before.completedUs <= commit.completedUs) continue;
+    if (before.completedUs <= commit.completedUs) continue; // holds
     const stay = groups.stays[commit.stay]!;
     const { offset, partition } = before.offsets[0]!;
     const atUs = before.completedUs;
@@ -72,14 +72,14 @@ function checkEarlyCommits(given: Case, work: readonly Work[], report: Report): 
     const stay = stays[id]!;
     const { by, group } = stay;
     const mode = given.guarantees.groups.get(group)?.commits;
-    if (mode !== 'auto' && mode !== 'after') continue;
+    if (mode !== 'auto' && mode !== 'after') continue; // no case
     atRisk(commitsAfterProcessing, { group, partition });
     while ((commits[next]?.invokedUs ?? Infinity) < fromUs) next++;
     for (let at = next; (commits[at]?.invokedUs ?? Infinity) < atUs; at++) {
       const { invokedUs, offsets: committed, stay: own } = commits[at]!;
       const offset = committed.find((one) => one.partition === partition)?.offset;
       // Only the end of this poll certainly stems from it: a position can also move back.
-      if (own !== id || offset !== offsets.at(-1)! + 1) continue;
+      if (own !== id || offset !== offsets.at(-1)! + 1) continue; // holds
       report(commitsAfterProcessing, {
         about: { group, by, partition, offset },
         ...{ atUs: invokedUs, partition, group, excusedBy: whyAmbiguous(given, partition, atUs) },
@@ -99,7 +99,7 @@ function checkStalls(given: Case, work: readonly Work[], report: Report): void {
     // A static classic member only stops its heartbeats.
     const isStatic = stay.protocol === 'classic' && stay.instanceId !== null;
     const withinUs = stay.maxPollIntervalUs + (isStatic ? stay.sessionTimeoutUs : 0) + slackUs;
-    if (atUs - fromUs <= withinUs) continue;
+    if (atUs - fromUs <= withinUs) continue; // no case
     atRisk(stalledMemberYields);
     const hasYielded = groups.ownership.some(
       (one) =>
@@ -108,7 +108,7 @@ function checkStalls(given: Case, work: readonly Work[], report: Report): void {
         one.atUs >= fromUs &&
         one.atUs <= fromUs + withinUs,
     );
-    if (hasYielded) continue;
+    if (hasYielded) continue; // holds
     const { by, group } = stay;
     const [busyMs, withinMs] = [microsToMs(atUs - fromUs), microsToMs(withinUs)];
     report(stalledMemberYields, {

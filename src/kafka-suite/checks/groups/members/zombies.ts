@@ -4,6 +4,7 @@
  */
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs } from '../../../../base/time.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import type { OwnershipChange } from '../../../history/groups.ts';
 import type { Poll } from '../../../history/history.ts';
 import type { Case, Report } from '../../contract.ts';
@@ -17,7 +18,7 @@ export function checkZombies(given: Case, report: Report): void {
   const told = new Map<string, OwnershipChange>();
   let next = 0;
   for (const poll of given.history.polls) {
-    if (poll.stay === null) continue;
+    if (poll.stay === null) continue; // no case
     for (; next < ownership.length && ownership[next]!.atUs <= poll.atUs; next++) {
       const change = ownership[next]!;
       for (const partition of change.partitions) told.set(`${change.stay}/${partition}`, change);
@@ -33,10 +34,10 @@ function checkZombie(given: Case, poll: Poll, since: OwnershipChange, report: Re
   const { by, group } = stay;
   const { memberId } = since.signature;
   const outUs = given.groups.find(group)?.putOutUs(memberId, since.atUs) ?? Infinity;
-  if (outUs >= atUs) return;
+  if (outUs >= atUs) return noCase;
   atRisk(noSilentZombie);
   const withinUs = 2 * stay.sessionTimeoutUs;
-  if (atUs <= Math.max(outUs, since.atUs) + withinUs) return;
+  if (atUs <= Math.max(outUs, since.atUs) + withinUs) return holds;
   const wasMisled = given.deposedResponses.has(group, { memberId }, atUs - withinUs, atUs);
   const [sinceMs, withinMs] = [microsToMs(atUs - outUs), microsToMs(withinUs)];
   report(noSilentZombie, {

@@ -15,7 +15,7 @@ export function unansweredCommits(
   for (const step of steps) {
     if (step.atUs > atUs) break;
     if (step.is === 'response' && step.body !== null) open.delete(step.request);
-    if (step.is !== 'request' || step.api !== 'OffsetCommit') continue;
+    if (step.is !== 'request' || step.api !== 'OffsetCommit') continue; // no case
     for (const { name, partitions } of (step.body as RequestOf<typeof offsetCommitApi>).topics)
       for (const { partitionIndex, committedOffset } of partitions)
         if (committedOffset === offset && `${name}-${partitionIndex}` === partition) open.add(step);

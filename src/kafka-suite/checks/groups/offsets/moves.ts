@@ -1,5 +1,6 @@
 /** How the position of each member moved in each partition that it read. */
 import type { Micros, Offset } from '../../../../base/ids.ts';
+import { noCase } from '../../../../harness/check/exit.ts';
 import type { Commit, Start, Stay } from '../../../history/groups.ts';
 import type { History } from '../../../history/history.ts';
 import { plainNameOf } from '../../../model/incarnations.ts';
@@ -54,16 +55,16 @@ export function movesOf({ groups, polls }: History): Move[] {
     while (nextStart < starts.length || nextPoll < polls.length) {
       const startUs = starts[nextStart]?.atUs ?? Infinity;
       const pollUs = polls[nextPoll]?.atUs ?? Infinity;
-      if (Math.min(startUs, pollUs) > untilUs) return;
+      if (Math.min(startUs, pollUs) > untilUs) return noCase;
       if (startUs <= pollUs) {
         const start = starts[nextStart++]!;
         cursors.set(`${start.stay}/${start.partition}`, { next: start.position, start });
         started.add(`${start.stay}/${plainNameOf(start.partition)}`);
-        continue;
+        continue; // no case
       }
       const { atUs, offsets, partition, stay } = polls[nextPoll++]!;
-      if (stay === null || offsets.length === 0) continue;
-      if (!started.has(`${stay}/${plainNameOf(partition)}`)) continue;
+      if (stay === null || offsets.length === 0) continue; // no case
+      if (!started.has(`${stay}/${plainNameOf(partition)}`)) continue; // no case
       add(stay, partition, { atUs, to: offsets[0]!, commit: null });
       // A member reads on in a recreated topic without a new start.
       cursors.set(`${stay}/${partition}`, { next: offsets.at(-1)! + 1, start: null });

@@ -5,6 +5,7 @@
 import type { Offset } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import type { Excuse } from '../../../../harness/check/excuse.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import type { Start } from '../../../history/groups.ts';
 import type { Case, Checker, Report } from '../../contract.ts';
 import { memberEvidence, readEvidence } from '../../evidence.ts';
@@ -15,9 +16,9 @@ import { whyAmbiguous } from '../unclear.ts';
 import type { Move } from './moves.ts';
 
 export const checkReading: Checker = (given, report) => {
-  if (given.history.groups.stays.length === 0) return;
+  if (given.history.groups.stays.length === 0) return noCase;
   for (const move of movedOffsetsOf(given).moves) {
-    if (move.from < 0) continue;
+    if (move.from < 0) continue; // no case
     if (move.commit?.outcome === 'ok') checkCommit(given, move, report);
     else if (move.commit === null && move.start !== null)
       checkStart(given, move, move.start, report);
@@ -29,7 +30,7 @@ function checkStart(given: Case, move: Move, start: Start, report: Report): void
   const { by, group } = stay;
   atRisk(noReprocessingPastCommit, { group, partition });
   const skipped = firstSkipped(given, move);
-  if (to >= from && skipped === null) return;
+  if (to >= from && skipped === null) return holds;
   const wasOutOfRange = to < from && from < given.deletedBelow(partition, atUs);
   report(noReprocessingPastCommit, {
     about: { group, partition, by, committed: from, began: to },
@@ -48,7 +49,7 @@ function checkCommit(given: Case, move: Move, report: Report): void {
   const { by, group } = stay;
   atRisk(noCommitPastRead, { group, partition });
   const skipped = firstSkipped(given, move);
-  if (skipped === null) return;
+  if (skipped === null) return holds;
   const seen = given.order.partitions.get(partition)!.byOffset.get(skipped.offset)!;
   report(noCommitPastRead, {
     about: { group, partition, by, offset, missed: skipped.offset },
@@ -71,7 +72,7 @@ function firstSkipped(given: Case, { atUs, from, partition, stay, to }: Move): S
   const known = given.order.partitions.get(partition)?.byOffset;
   let first: Skipped | null = null;
   for (let offset = from; known !== undefined && offset < to; offset++) {
-    if (!known.has(offset)) continue;
+    if (!known.has(offset)) continue; // no case
     const record = { group: stay.group, partition, offset };
     const excusedBy = movedOffsetsOf(given).whySkipped(record, atUs);
     if (excusedBy === null) return { offset, excusedBy };

@@ -60,7 +60,7 @@ export class Recreated {
     );
     for (const { completedUs, invokedUs, offsets, outcome, stay } of this.#history.groups.commits) {
       const own = offsets.find(({ partition }) => partition === this.#partition);
-      if (own === undefined || outcome !== 'ok' || invokedUs <= usedUs) continue;
+      if (own === undefined || outcome !== 'ok' || invokedUs <= usedUs) continue; // no case
       const isPolled = polls.some(
         (one) =>
           one.stay === stay &&
@@ -68,7 +68,7 @@ export class Recreated {
           one.atUs <= invokedUs &&
           one.offsets.at(-1) === own.offset - 1,
       );
-      if (!isPolled) continue;
+      if (!isPolled) continue; // no case
       const polled = polls.filter((one) => one.atUs <= completedUs);
       const offset = polled.reduce((end, one) => Math.max(end, (one.offsets.at(-1) ?? -1) + 1), 0);
       return { atUs: completedUs, offset };

@@ -4,6 +4,7 @@
  */
 import { atRisk, skipped } from '../../../../base/mark.ts';
 import { msToMicros } from '../../../../base/time.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import { keyOf } from '../../../../kafka/client/group/topic-partition.ts';
 import type {
   ConsumerGroupHeartbeatRequest as Request,
@@ -84,10 +85,11 @@ export class ConsumerConduct {
 
   /** The coordinator may give away any partition that the pending heartbeat does not report. */
   #checkTaken(step: ResponseStep): void {
-    if (step.owned === step.request.owned) return;
-    const reported = this.#named(this.#reported, memberReportsItsState);
-    const taken = reported === null ? undefined : step.owned.find((one) => !reported.includes(one));
-    if (taken === undefined) return;
+    if (step.owned === step.request.owned) return noCase;
+    const reported = this.#namesOf(this.#reported);
+    if (reported === null) return skipped(memberReportsItsState, topicNameUnknown);
+    const taken = step.owned.find((one) => !reported.includes(one));
+    if (taken === undefined) return holds;
     const what = `took ${taken} while a heartbeat without it was in flight`;
     this.#blame(memberReportsItsState, step, what);
   }
@@ -141,11 +143,14 @@ export class ConsumerConduct {
 
   /** Null, and `property` is skipped, if the member never knew the name of one of the topics. */
   #named(topics: Partitions, property: { readonly name: string }): string[] | null {
+    const names = this.#namesOf(topics);
+    if (names === null) skipped(property, topicNameUnknown);
+    return names;
+  }
+
+  #namesOf(topics: Partitions): string[] | null {
     const { topicNames } = this.#log;
-    if (!topics.every(({ topicId }) => topicNames.has(topicId))) {
-      skipped(property, topicNameUnknown);
-      return null;
-    }
+    if (!topics.every(({ topicId }) => topicNames.has(topicId))) return null;
     return topics.flatMap(({ partitions, topicId }) =>
       partitions.map((partition) => keyOf({ topic: topicNames.get(topicId)!, partition })),
     );

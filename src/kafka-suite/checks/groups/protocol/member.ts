@@ -76,7 +76,7 @@ const withInstanceId = new Set(['JoinGroup', 'SyncGroup', 'Heartbeat', 'OffsetCo
 /** Without it, the coordinator cannot fence a static member that was replaced (KIP-345). */
 function checkInstanceId({ stay, steps }: MemberSteps, blame: Blame): void {
   for (const step of steps) {
-    if (step.is !== 'request' || !withInstanceId.has(step.api)) continue;
+    if (step.is !== 'request' || !withInstanceId.has(step.api)) continue; // no case
     const { instanceId } = senderOf(step.body);
     if (instanceId !== stay.instanceId)
       blame(memberReportsItsState, step, `sent ${step.api} with instance id ${instanceId}`);
@@ -90,7 +90,7 @@ function checkLookUps({ steps }: MemberSteps, blame: Blame): void {
   /** By API, the consecutive attempts that reached the wrong broker since the last lookup. */
   const wrong = new Map<string, { count: number; atUs: number }>();
   for (const step of steps) {
-    if (step.is !== 'response') continue;
+    if (step.is !== 'response') continue; // no case
     const { api, atUs: sentUs } = step.request;
     if (api === 'FindCoordinator') wrong.clear();
     else if (codeIn(step) !== errorCode.notCoordinator) wrong.delete(api);
@@ -111,7 +111,9 @@ function checkLostCommits({ steps }: MemberSteps, blame: Blame): void {
       if (step.is === 'loss') lost.add(partition);
       else lost.delete(partition);
     }
-    if (step.is !== 'request' || step.api !== 'OffsetCommit' || lost.size === 0) continue;
+    if (step.is !== 'request' || step.api !== 'OffsetCommit' || lost.size === 0) {
+      continue; // no case
+    }
     const stale = (step.body as RequestOf<typeof offsetCommitApi>).topics
       .flatMap(({ name: topic, partitions }) =>
         partitions.map(({ partitionIndex: partition }) => keyOf({ topic, partition })),

@@ -5,6 +5,7 @@
 import type { Micros } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import { errorCode, isRetriable } from '../../../../kafka/protocol/errors.ts';
 import type { MemberStep, MemberSteps, ResponseStep } from '../../../history/member-steps.ts';
 import { senderOf } from '../../../model/groups/served/exchange.ts';
@@ -59,9 +60,9 @@ export class SessionConduct {
     if (isAccepted && (isJoin || request.api === 'SyncGroup' || isHeartbeat(request.api)))
       this.#latestUs = Math.max(this.#latestUs, isJoin && owned.length === 0 ? atUs : request.atUs);
     if (isJoin && this.#idleUs < atUs) this.#idleUs = atUs;
-    if (request !== this.#heartbeat) return;
+    if (request !== this.#heartbeat) return noCase;
     if (isAccepted || request.api === 'Heartbeat') this.#idleUs = atUs;
-    if (!isAccepted) return;
+    if (!isAccepted) return noCase;
     if (senderOf(request.body).memberId === signature.memberId) this.#earliestUs = request.atUs;
     const { heartbeatIntervalMs = 0 } = body as { heartbeatIntervalMs?: number };
     if (heartbeatIntervalMs > 0) this.#intervalUs = msToMicros(heartbeatIntervalMs);
@@ -86,9 +87,9 @@ export class SessionConduct {
     const { atUs, overdueUs } = step;
     const { instanceId, maxPollIntervalUs, protocol, sessionTimeoutUs } = this.#log.stay;
     const silentUs = atUs - this.#earliestUs;
-    if (this.#rejectedUs === atUs || silentUs >= sessionTimeoutUs - slackUs) return;
+    if (this.#rejectedUs === atUs || silentUs >= sessionTimeoutUs - slackUs) return holds;
     const hasLeft = this.#leftUs === atUs && (protocol === 'consumer' || instanceId === null);
-    if (overdueUs === atUs && hasLeft) return;
+    if (overdueUs === atUs && hasLeft) return holds;
     const what =
       overdueUs === atUs
         ? 'exceeded max.poll.interval.ms and did not leave as its kind of member must'
