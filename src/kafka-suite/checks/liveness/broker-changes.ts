@@ -4,6 +4,7 @@
  */
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
+import { reported } from '../../../harness/check/exit.ts';
 import type { ClusterSetting } from '../../run/setting.ts';
 import { brokerChangeCompletes } from './properties.ts';
 
@@ -14,7 +15,7 @@ export async function brokerChangesComplete(trial: ClusterSetting): Promise<void
   const pending = membership.changes.filter(({ isDone }) => !isDone);
   for (const change of pending) {
     await trial.runWhile(() => !change.isDone, world.now + msToMicros(withinMs));
-    if (change.isDone) continue;
+    if (change.isDone) continue; // holds
     const { kind, broker, step } = change;
     report(brokerChangeCompletes, {
       about: { kind, broker, step, withinMs },
@@ -22,7 +23,7 @@ export async function brokerChangesComplete(trial: ClusterSetting): Promise<void
       partition: null,
       evidence: model.standing.proof(null),
     });
-    return;
+    return reported;
   }
   if (pending.length > 0) await trial.awaitHealth('the last change of brokers');
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Micros } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { Send } from '../../history/history.ts';
 import type { Case, Checker, Report } from '../contract.ts';
@@ -16,6 +16,7 @@ import {
   topicGone,
   transactionalIdExpired,
   transactionOutlastedTimeout,
+  transactionWithoutRecords,
 } from './excuses.ts';
 import { servesWhenCalm } from './properties.ts';
 
@@ -70,14 +71,14 @@ export function calmSendsChecker(calm: Calm): Checker {
     const oldBatches = new Set<string>();
     for (const send of history.sends) {
       const { cause, invokedUs, outcome, producer, topic, transaction, value } = send;
-      if (transaction !== null) continue;
+      if (transaction !== null) continue; // no case
       const hasFailed = outcome === 'fail' || outcome === 'info';
       if (invokedUs < calmUs) {
         if (hasFailed) oldBatches.add(batchOf(send));
-        continue;
+        continue; // no case
       }
       atRisk(servesWhenCalm);
-      if (!hasFailed || ownFaults.has(cause ?? '')) continue;
+      if (!hasFailed || ownFaults.has(cause ?? '')) continue; // holds
       const joined = oldBatches.has(batchOf(send)) ? joinedEarlierBatch : null;
       report(servesWhenCalm, {
         excusedBy: calm.whyDisrupted(topic, send.completedUs) ?? joined,
@@ -103,12 +104,15 @@ function checkTransactions(
     const isFirst = !heardFrom.has(by);
     // One that is aborted before anything of it was sent ends at once, and asks nobody.
     if (endedUs >= calmUs && endedUs > endingUs) heardFrom.add(by);
-    if (beganUs < calmUs || endingUs < 0) continue;
+    if (beganUs < calmUs || endingUs < 0) continue; // no case
     const hasFailed = outcome === 'fail' || outcome === 'info';
-    if (!hasFailed || cause === asked || ownFaults.has(cause ?? '')) continue;
+    if (!hasFailed || cause === asked || ownFaults.has(cause ?? '')) continue; // holds
     const sends = values.map((value) => history.sends[value]!);
     const [first] = sends;
-    if (first === undefined) continue;
+    if (first === undefined) {
+      skipped(servesWhenCalm, transactionWithoutRecords);
+      continue;
+    }
     const { topic, value } = first;
     const topics = [...new Set(sends.map((send) => send.topic))];
     const [disrupted = null] = topics.flatMap((name) => calm.whyDisrupted(name, endedUs) ?? []);

@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from '../../../base/ids.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
 import type { DeleteRecordsRequest } from '../../../kafka/protocol/apis/21-delete-records.ts';
 import type { MomentOf } from '../../model/node-time.ts';
@@ -51,16 +52,17 @@ export class Deletions {
   }
 
   fetched({ node, atUs, request, answer }: Statement<typeof fetchApi>): void {
-    if (this.#waiting.size === 0 || answer.errorCode) return;
+    if (this.#waiting.size === 0 || answer.errorCode) return noCase;
     const told = answer.responses.flatMap(({ partitions }) => partitions);
-    if (told.some((one) => one.errorCode !== 0 || one.divergingEpoch !== undefined)) return;
+    if (told.some((one) => one.errorCode !== 0 || one.divergingEpoch !== undefined)) return noCase;
     for (const { topicId, topic, partitions } of request.topics) {
       for (const { partition: index, logStartOffset } of partitions) {
         const replica = this.#times.find(node, topicId, topic, index);
-        if (!replica || logStartOffset < (replica.logs.replicas.get(node)?.start ?? Infinity))
-          continue;
+        if (!replica || logStartOffset < (replica.logs.replicas.get(node)?.start ?? Infinity)) {
+          continue; // no case
+        }
         for (const one of this.#waiting.values()) {
-          if (!one.heard.get(replica)?.add(replicaOf(request))) continue;
+          if (!one.heard.get(replica)?.add(replicaOf(request))) continue; // no case
           if ([...one.heard].every(([of, heard]) => of?.assigned()?.every((id) => heard.has(id))))
             one.ready ??= { at: this.#momentOf(node, atUs), partition: replica.logs.partition };
         }

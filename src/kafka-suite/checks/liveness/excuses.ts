@@ -101,3 +101,19 @@ export const awaitsVerification: Excuse = {
   scope:
     'A transactional Produce request, until its leader appends a batch of it. If two requests of one producer overlap on a node, it covers both.',
 };
+
+export const transactionWithoutRecords: Excuse = {
+  name: 'transaction-without-records',
+  reason:
+    'The failed transaction has no record, so the check knows no topic whose state could ' +
+    'explain it.',
+  scope: 'That transaction.',
+};
+
+export const tooFewSends: Excuse = {
+  name: 'too-few-sends',
+  reason:
+    'The median of fewer than ten sends can be one that waited for its client to learn of a ' +
+    'change.',
+  scope: 'The undisturbed sends of that trial after healing.',
+};

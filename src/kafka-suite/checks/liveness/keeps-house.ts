@@ -5,6 +5,7 @@
 import type { NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros, secondsToMicros } from '../../../base/time.ts';
+import { holds } from '../../../harness/check/exit.ts';
 import { wallEpochMs } from '../../../sim/clock.ts';
 import type { ClusterSetting } from '../../run/setting.ts';
 import { type Chore, choresLeft, stillLeft } from './chores.ts';
@@ -25,7 +26,7 @@ export async function keepsHouse(experiment: ClusterSetting): Promise<void> {
     return choresLeft({ copies, logs, settingsOf, view, nowMs });
   };
   let chores = left();
-  if (chores.length === 0) return;
+  if (chores.length === 0) return holds;
   atRisk(choresDone);
   const overdue = ({ withinMs }: Chore): boolean =>
     world.now - restedUs > msToMicros(withinMs + spareMs);

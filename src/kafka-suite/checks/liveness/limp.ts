@@ -7,6 +7,7 @@ import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import { transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { sparesVoter } from '../../config/guarantees.ts';
 import { producerWorkload } from '../../config/workload.ts';
@@ -28,7 +29,7 @@ export async function limp(experiment: ClusterSetting, wanted: readonly string[]
   const down = wanted.filter(
     (machine) => arena.health.isInUse(machine) && isSpared(experiment, machine, wanted),
   );
-  if (down.length === 0) return;
+  if (down.length === 0) return noCase;
   atRisk(servesWithout);
   const beganUs = world.now;
   for (const name of down) {
@@ -91,7 +92,7 @@ function isSpared(
   if (!voters.includes(machine)) return true;
   const gone = new Set(wanted.filter((name) => voters.includes(name)));
   for (const { id, struck } of faultReports()) {
-    if (kindOf(plan.faults[id]!).harm !== 'replaces-disk') continue;
+    if (kindOf(plan.faults[id]!).harm !== 'replaces-disk') continue; // no case
     for (const { machine: name } of struck) if (voters.includes(name)) gone.add(name);
   }
   return sparesVoter(voters.length, gone.size);

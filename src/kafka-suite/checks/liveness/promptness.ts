@@ -3,11 +3,13 @@
  * requests, which `waiting.ts` does.
  */
 import type { Micros } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { Send } from '../../history/history.ts';
 import type { Checker } from '../contract.ts';
 import { sendEvidence } from '../evidence.ts';
+import { tooFewSends } from './excuses.ts';
 import { promptWhenCalm } from './properties.ts';
 
 /** Fewer say nothing: one may wait for what its client has yet to learn. */
@@ -19,14 +21,15 @@ const fewest = 10;
  */
 export function promptnessChecker(withinMs: number | null, calmUs: () => Micros): Checker {
   return ({ history }, report) => {
-    if (withinMs === null) return;
+    if (withinMs === null) return noCase;
     const calm = undisturbed(history.sends, calmUs());
-    if (calm.length < fewest) return;
+    if (calm.length === 0) return noCase;
+    if (calm.length < fewest) return skipped(promptWhenCalm, tooFewSends);
     atRisk(promptWhenCalm);
     const tookUs = ({ invokedUs, completedUs }: Send): Micros => completedUs - invokedUs;
     const sorted = calm.toSorted((a, b) => tookUs(a) - tookUs(b));
     const middle = sorted[Math.floor(sorted.length / 2)]!;
-    if (tookUs(middle) <= msToMicros(withinMs)) return;
+    if (tookUs(middle) <= msToMicros(withinMs)) return holds;
     report(promptWhenCalm, {
       about: { count: calm.length, tookMs: microsToMs(tookUs(middle)), withinMs },
       atUs: middle.completedUs,

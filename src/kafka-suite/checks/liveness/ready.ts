@@ -48,7 +48,7 @@ export function fetchReady(
       // Only the first batch may exceed the limits. An error or a redirect changes which one it is.
       const isWithheld = code !== errorCode.none || preferredReadReplica >= 0;
       if (minBytes > 1 && isWithheld) isSizeKnown = false;
-      if (records == null || records.length < batch.batchHeaderSize) continue;
+      if (records == null || records.length < batch.batchHeaderSize) continue; // no case
       const replica = times.find(node, topicId, topic, partitionIndex);
       if (replica === undefined) return null;
       // After a compaction, the response does not show how many bytes were there before it.
@@ -63,7 +63,7 @@ export function fetchReady(
         (isStable || minBytes > 1) && replica.changed.atUs > passed.atUs ? replica.changed : passed;
       if (isFollower && isThrottled(replica.logs.plainName, replicaOf(request))) {
         throttled ??= { at, partition: replica.logs.partition, excuse: followerThrottled };
-        continue;
+        continue; // no case
       }
       bytes += records.length;
       if (ready === null || at.atUs > ready.at.atUs === minBytes > 1)

@@ -8,6 +8,7 @@ import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { Check } from '../../../harness/check/check.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { ProduceRequest } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { FetchRequest } from '../../../kafka/protocol/apis/01-fetch.ts';
 import type { DeleteRecordsRequest } from '../../../kafka/protocol/apis/21-delete-records.ts';
@@ -52,7 +53,7 @@ export function waitingCheck(context: CheckContext): Pick<Check<KafkaEvents>, 'o
       'batch-appended': (seen) => {
         times.on['batch-appended']?.(seen);
         const { node, partition, topicId, inTransaction, leaderEpoch } = seen.observation;
-        if (inTransaction !== 'records') return;
+        if (inTransaction !== 'records') return noCase;
         if (context.logs.partition(partition, topicId).replica(node).leadsIn === leaderEpoch)
           verifications.appended(seen);
       },
@@ -123,7 +124,7 @@ class WaitingRequests {
     timeoutMs: number,
     producerId?: ProducerId,
   ): void {
-    if (node === undefined) return;
+    if (node === undefined) return noCase;
     if (!this.#nodes.has(node)) this.#nodes.set(node, new Map());
     const since = this.#context.momentOf(node, atUs);
     const timeoutUs = msToMicros(Math.max(0, timeoutMs));
@@ -142,9 +143,9 @@ class WaitingRequests {
     const { node = -1, peer, correlationId, atUs } = message;
     const ofNode = this.#nodes.get(node);
     const waiting = ofNode?.get(peer);
-    if (waiting === undefined || waiting.correlationId !== correlationId) return;
+    if (waiting === undefined || waiting.correlationId !== correlationId) return noCase;
     ofNode!.delete(peer);
-    if (atUs === waiting.since.atUs) return;
+    if (atUs === waiting.since.atUs) return noCase;
     const now = this.#context.momentOf(node, atUs);
     this.#checkTimeout(waiting, now, timedOut);
     const ready = readyOf(waiting.since.atUs);
@@ -155,7 +156,7 @@ class WaitingRequests {
   finish(): void {
     const { given, isLive } = this.#context.ending();
     for (const [node, ofNode] of this.#nodes) {
-      if (!isLive(node)) continue;
+      if (!isLive(node)) continue; // no case
       const now = this.#context.momentOf(node, given.endUs);
       for (const waiting of ofNode.values()) this.#checkTimeout(waiting, now, false);
     }
@@ -168,7 +169,7 @@ class WaitingRequests {
       atRisk(respondsAtTimeout);
     const byClockUs = now.clockUs - since.clockUs;
     const isEarly = timedOut && byClockUs < timeoutUs;
-    if (!isEarly && waitedUs <= timeoutUs + graceUs) return;
+    if (!isEarly && waitedUs <= timeoutUs + graceUs) return holds;
     const ms = microsToMs(isEarly ? byClockUs : waitedUs);
     this.#context.report(respondsAtTimeout, {
       about: { node, api, ms, timeoutMs: microsToMs(timeoutUs) },
@@ -187,7 +188,7 @@ class WaitingRequests {
     const { at, partition, isFlush, excuse = null } = ready;
     if (excuse === null && this.#verified(waiting) !== 'unknown') atRisk(wakesWaitingRequests);
     const from = at.atUs > since.atUs ? at : since;
-    if (now.atUs - from.atUs <= graceUs) return;
+    if (now.atUs - from.atUs <= graceUs) return holds;
     const ms = microsToMs(now.atUs - from.atUs);
     this.#context.report(wakesWaitingRequests, {
       about: { node, api, partition, ms },
