@@ -5,15 +5,16 @@
  */
 
 import { type NodeId, type Offset, zeroUuid } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import { type BatchFact, type ReplicaLog, sameBatch } from '../../model/replica-log.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
 import { ifDamaged } from '../storage/excuses.ts';
-import { leaderLogChanged, leaderMovedOn } from './excuses.ts';
+import { leaderBatchRemoved, leaderLogChanged, leaderMovedOn } from './excuses.ts';
 import { copiesItsLeader, cutsWhatDiffers } from './properties.ts';
 
 /**
@@ -75,11 +76,13 @@ const replicaOf = (logs: ClusterLogs, { observation }: OfLog): ReplicaLog =>
 function checkCopy(logs: ClusterLogs, seen: SeenOf<'batch-appended'>, report: Report): void {
   const replica = replicaOf(logs, seen);
   const followed = leaderOf(logs, seen, replica);
-  if (followed === null) return;
+  if (replica.leader < 0) return noCase;
+  if (followed === null) return skipped(copiesItsLeader, leaderLogChanged);
   const { leader, from, excusedBy } = followed;
   const { batches } = replica;
   const own = batches[batches.length - 1]!;
-  if (own.baseOffset < from || opensEpochAlone(logs, replica, own)) return;
+  if (opensEpochAlone(logs, replica, own)) return noCase;
+  if (own.baseOffset < from) return skipped(copiesItsLeader, leaderBatchRemoved);
   const at = leader.indexOf(own.baseOffset);
   const theirs = leader.batch(at);
   const before = batches[batches.length - 2];
@@ -118,14 +121,16 @@ function checkCut(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, report: Repo
   const snapshot = logs.metadata.newestSnapshots.get(replica.node)?.observation;
   // A fetched snapshot replaces the whole metadata log.
   if (replica.partition === metadataPartition && seen.observation.to < (snapshot?.endOffset ?? 0))
-    return;
+    return noCase;
   const followed = leaderOf(logs, seen, replica);
-  if (followed === null || cut === null) return;
+  if (replica.leader < 0 || cut === null) return noCase;
+  if (followed === null) return skipped(cutsWhatDiffers, leaderLogChanged);
   const { leader, from } = followed;
   const movedOn = leader.leadsIn === replica.copiesIn ? null : leaderMovedOn;
   const excusedBy = ifDamaged(replica) ?? followed.excusedBy ?? movedOn;
+  if (cut.baseOffset < from) return skipped(cutsWhatDiffers, leaderBatchRemoved);
   if (excusedBy === null) atRisk(cutsWhatDiffers);
-  if (cut.baseOffset < from || !leader.holds(cut)) return;
+  if (!leader.holds(cut)) return holds;
   const { partition, node } = replica;
   report(cutsWhatDiffers, {
     about: { partition, node, leader: leader.node, to: seen.observation.to },

@@ -3,12 +3,14 @@
  * elections. It does not verify what their logs hold, which `isr.ts` does.
  */
 import type { NodeId, Offset, Uuid } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { Lives } from '../../model/lives.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
+import { registrationUnseen } from './excuses.ts';
 import { inSyncLives, uncleanReturnNoticed } from './properties.ts';
 
 type Committed = SeenOf<'partition-committed'>;
@@ -29,19 +31,19 @@ export function eligibleInvariant(logs: ClusterLogs, lives: Lives, report: Repor
     on: {
       'partition-committed': (seen) => {
         const { partition, topicId, offset } = seen.observation;
-        if (offset <= partitionsUpTo) return;
+        if (offset <= partitionsUpTo) return noCase;
         partitionsUpTo = offset;
         const name = logs.partition(partition, topicId).partition;
         checkJoined(name, partitions.get(name), seen, lives, report);
         partitions.set(name, seen);
       },
       'broker-committed': (seen) => {
-        if (seen.observation.offset <= brokersUpTo) return;
+        if (seen.observation.offset <= brokersUpTo) return noCase;
         brokersUpTo = seen.observation.offset;
         const { broker, incarnationId, fenced } = seen.observation;
         const isNew = incarnations.get(broker) !== incarnationId;
         incarnations.set(broker, incarnationId);
-        if (!fenced) return;
+        if (!fenced) return noCase;
         for (const [name, state] of partitions) {
           if (logs.find(name)?.isDeleted === false)
             checkGone(name, state, seen, isNew, lives, report);
@@ -65,12 +67,15 @@ function checkJoined(
     former?.isr.includes(node) !== true ||
     (node === leader && (former.leader !== node || former.leaderEpoch !== leaderEpoch));
   for (const node of isr) {
-    if (!comes(node)) continue;
-    atRisk(inSyncLives);
+    if (!comes(node)) continue; // no case
     const registered = lives.registered(node);
-    if (registered === undefined) continue;
+    if (registered === undefined) {
+      skipped(inSyncLives, registrationUnseen);
+      continue;
+    }
+    atRisk(inSyncLives);
     const { fenced, inControlledShutdown } = registered.observation;
-    if (!fenced && !inControlledShutdown) continue;
+    if (!fenced && !inControlledShutdown) continue; // holds
     report(inSyncLives, {
       about: { partition, node, is: fenced ? 'fenced' : 'shutting down', leads: node === leader },
       atUs: seen.atUs,
@@ -97,7 +102,7 @@ function checkGone(
     const about = { partition, node, is: 'fenced', leads: leader === node };
     report(inSyncLives, { about, ...found });
   }
-  if (!isNew || !lives.isAfterUncleanStop(incarnationId)) return;
+  if (!isNew || !lives.isAfterUncleanStop(incarnationId)) return noCase;
   atRisk(uncleanReturnNoticed);
   if (isr.includes(node) || elr.includes(node))
     report(uncleanReturnNoticed, { about: { partition, node }, ...found });

@@ -46,3 +46,19 @@ export const leaderMovedOn: Excuse = {
   reason: 'The follower applies a late response of a leader that may have got those records since.',
   scope: "Truncations of a follower whose leader no longer leads in the follower's epoch.",
 };
+
+export const leaderBatchRemoved: Excuse = {
+  name: 'leader-batch-removed',
+  reason:
+    'The leader has deleted or compacted that offset, so it no longer has the batch as ' +
+    'written.',
+  scope: 'That append or truncation of a follower.',
+};
+
+export const registrationUnseen: Excuse = {
+  name: 'registration-unseen',
+  reason:
+    'The check has seen no registration of the broker, so it does not know whether it is ' +
+    'fenced.',
+  scope: 'That broker, in that change of an ISR or leader.',
+};

@@ -4,6 +4,7 @@
  * again.
  */
 import { type Offset, type Uuid, zeroUuid } from '../../../base/ids.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
 import type { Statement } from '../requests.ts';
 
@@ -79,10 +80,10 @@ export class FetchSessions {
         visit(topic, known?.asked, told);
       }
     }
-    if (!isWhole || !goesOn || errorCode !== 0) return;
+    if (!isWhole || !goesOn || errorCode !== 0) return noCase;
     for (const known of session.all) {
       const { asked, highWatermark, toldIn } = known;
-      if (highWatermark < 0 || toldIn === this.#answers) continue;
+      if (highWatermark < 0 || toldIn === this.#answers) continue; // no case
       const partitionIndex = asked.partition;
       visit(known, asked, { errorCode: 0, records: null, partitionIndex, highWatermark });
     }
@@ -101,7 +102,7 @@ export class FetchSessions {
         const before = partitions.get(asked.partition);
         if (before !== undefined) {
           before.asked = asked;
-          continue;
+          continue; // no case
         }
         const added = { topic: name, topicId: name, asked, highWatermark: -1, toldIn: 0 };
         partitions.set(asked.partition, added);

@@ -4,6 +4,7 @@
  * that the controller accepts the proposal.
  */
 import type { NodeId } from '../../../base/ids.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
 import type { Moment } from '../../model/node-time.ts';
 import type { SeenOf } from '../../model/seen.ts';
@@ -70,9 +71,9 @@ export function isrTimingInvariant(context: CheckContext): Invariant {
     receipts: {
       Fetch: ({ node, request, atUs }) => {
         const follower = replicaOf(request);
-        if (follower < 0 || isOfMetadata(request)) return;
+        if (follower < 0 || isOfMetadata(request)) return noCase;
         const leader = leaders.get(node);
-        if (leader === undefined) return;
+        if (leader === undefined) return noCase;
         const broker = brokers.get(node)?.get(follower);
         const mayJoin =
           broker?.brokerEpoch === request.replicaState.replicaEpoch &&
@@ -86,7 +87,7 @@ export function isrTimingInvariant(context: CheckContext): Invariant {
     demands: {
       // A broker sends heartbeats whatever its followers do, so they serve as a timer.
       BrokerHeartbeat: ({ request, atUs }) => {
-        if (request.wantShutDown) return;
+        if (request.wantShutDown) return noCase;
         for (const byIndex of leaders.get(request.brokerId)?.led.values() ?? [])
           for (const one of byIndex.values()) one.checkLag(atUs);
       },
@@ -109,13 +110,13 @@ function fetched(
   { request, answer, isClosed }: Statement<typeof fetchApi>,
 ): void {
   const follower = replicaOf(request);
-  if (follower < 0 || isOfMetadata(request)) return;
+  if (follower < 0 || isOfMetadata(request)) return noCase;
   const receipt = leader?.received.get(request);
   leader?.received.delete(request);
   const isHeard = receipt !== undefined && !isClosed && (answer.errorCode ?? 0) === 0;
   sessions.told(request, answer, true, ({ topicId = '' }, asked, told) => {
-    if (!isHeard || asked === undefined) return;
-    if (told.errorCode !== 0 || told.divergingEpoch !== undefined) return;
+    if (!isHeard || asked === undefined) return noCase;
+    if (told.errorCode !== 0 || told.divergingEpoch !== undefined) return noCase;
     const leadership = leader?.led.get(topicId)?.get(told.partitionIndex);
     if (leadership !== undefined && receipt.atEnd.has(leadership))
       leadership.caughtUp(follower, receipt.at, receipt.mayJoin);

@@ -6,6 +6,7 @@
 
 import type { NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { Lives } from '../../model/lives.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
@@ -34,7 +35,7 @@ export function isrInvariant(logs: ClusterLogs, lives: Lives, report: Report): I
         const name = nameOf(seen);
         const newest = leaders.get(name)?.observation.leaderEpoch ?? -1;
         // One that was deposed goes on until it hears of it.
-        if (seen.observation.leaderEpoch < newest) return;
+        if (seen.observation.leaderEpoch < newest) return noCase;
         leaders.set(name, seen);
         checkSuperset(name, seen, committed.get(name), seen.atUs, report);
       },
@@ -48,7 +49,7 @@ export function isrInvariant(logs: ClusterLogs, lives: Lives, report: Report): I
         const { offset } = seen.observation;
         const name = nameOf(seen);
         const known = committed.get(name);
-        if (known !== undefined && known.observation.offset >= offset) return;
+        if (known !== undefined && known.observation.offset >= offset) return noCase;
         committed.set(name, seen);
         checkSuperset(name, leaders.get(name), seen, seen.atUs, report);
         checkCandidates(logs, lives, seen, seen, report);
@@ -65,13 +66,13 @@ function checkSuperset(
   atUs: number,
   report: Report,
 ): void {
-  if (leaderSeen === undefined || stateSeen === undefined) return;
+  if (leaderSeen === undefined || stateSeen === undefined) return noCase;
   const { observation: leader } = leaderSeen;
   const { observation: state } = stateSeen;
-  if (leader.leaderEpoch !== state.leaderEpoch || leader.node !== state.leader) return;
+  if (leader.leaderEpoch !== state.leaderEpoch || leader.node !== state.leader) return noCase;
   if (leader.maximalIsr.length !== state.isr.length) atRisk(isrSuperset);
   const missing = state.isr.filter((node) => !leader.maximalIsr.includes(node));
-  if (missing.length === 0) return;
+  if (missing.length === 0) return holds;
   const { isr } = state;
   report(isrSuperset, {
     about: { partition, leader: leader.node, counted: leader.maximalIsr, isr, missing },
@@ -91,7 +92,7 @@ function checkCandidates(
   const { topicId, isr, elr, replicas } = state.observation;
   const partition = logs.partition(state.observation.partition, topicId);
   const name = partition.partition;
-  if (partition.isDeleted) return;
+  if (partition.isDeleted) return noCase;
   const isBehind = (node: NodeId): boolean => partition.replica(node).end < partition.committed.end;
   if (replicas.some(isBehind)) atRisk(candidateCompleteness, partition);
   const lacks = (node: NodeId): boolean => {
@@ -102,7 +103,7 @@ function checkCandidates(
     );
   };
   for (const node of seen === state ? [...isr, ...elr] : elr) {
-    if (!lacks(node)) continue;
+    if (!lacks(node)) continue; // holds
     const { end, recovering } = partition.replica(node);
     report(candidateCompleteness, {
       excusedBy: recovering && !lives.isCurrent(node) ? lossNotYetRegistered : null,
@@ -119,10 +120,10 @@ function checkMove(partition: string, before: Committed, seen: Committed, report
   const { isr, replicas } = seen.observation;
   const { adding, isr: former } = before.observation;
   const gone = former.filter((node) => !replicas.includes(node) && !adding.includes(node));
-  if (gone.length === 0) return;
+  if (gone.length === 0) return noCase;
   atRisk(moveKeepsCopies);
   const behind = replicas.filter((node) => !isr.includes(node));
-  if (behind.length === 0 || isr.length >= former.length) return;
+  if (behind.length === 0 || isr.length >= former.length) return holds;
   report(moveKeepsCopies, {
     about: { partition, gone, behind },
     atUs: seen.atUs,

@@ -7,6 +7,7 @@
 import type { LeaderEpoch } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { listOffsetsApi } from '../../../kafka/protocol/apis/02-list-offsets.ts';
 import type { offsetForLeaderEpochApi } from '../../../kafka/protocol/apis/23-offset-for-leader-epoch.ts';
 import { errorCode, errorName } from '../../../kafka/protocol/errors.ts';
@@ -29,11 +30,12 @@ export function checkFencing(
   report: Report,
 ): void {
   if (epoch < 0 || (code !== none && code !== fencedLeaderEpoch && code !== unknownLeaderEpoch))
-    return;
+    return noCase;
   if (asked >= 0) atRisk(fencedByLeaderEpoch);
   const due =
     asked === -1 || asked === epoch ? none : asked < epoch ? fencedLeaderEpoch : unknownLeaderEpoch;
-  if (code === due || (code === fencedLeaderEpoch && asked >= 0 && asked < metadataEpoch)) return;
+  if (code === due || (code === fencedLeaderEpoch && asked >= 0 && asked < metadataEpoch))
+    return holds;
   const says = { partition, asked, error: errorName(code) };
   report(fencedByLeaderEpoch, {
     about: { ...says, node, api, epoch },
@@ -70,11 +72,11 @@ export function leaderEpochs({ logs, report }: CheckContext): EventHandlers<Kafk
         ] of partitions.entries()) {
           const log = opened.get(`${node} ${topic}-${index}`);
           const asked = request.topics[at]?.partitions[nth];
-          if (log === undefined || asked?.partition !== index) continue;
+          if (log === undefined || asked?.partition !== index) continue; // no case
           checkFencing(log, message, asked.currentLeaderEpoch, code, report);
-          if (code !== none || endOffset < 0) continue;
+          if (code !== none || endOffset < 0) continue; // no case
           if (!log.isDamaged) atRisk(epochEndAsWritten);
-          if (endsAt(log, asked.leaderEpoch, endOffset)) continue;
+          if (endsAt(log, asked.leaderEpoch, endOffset)) continue; // holds
           const says = { partition: log.partition, epoch: asked.leaderEpoch, offset: endOffset };
           report(epochEndAsWritten, {
             about: { ...says, node },

@@ -5,6 +5,7 @@
 import { getOrCreate } from '../../../base/collections.ts';
 import type { LeaderEpoch, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { Seen, SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
@@ -82,7 +83,7 @@ class Quorum {
     }
     if (before !== undefined && epoch > before.observation.epoch) atRisk(monotonicEpoch);
     this.#newest.set(node, seen);
-    if (role !== 'leader') return;
+    if (role !== 'leader') return noCase;
     const first = this.#leaders.get(epoch);
     if (first === undefined) this.#leaders.set(epoch, seen);
     else if (first.observation.node !== node)
@@ -94,7 +95,7 @@ class Quorum {
     const ofNode = getOrCreate(this.#votes, node, () => new Map());
     const first = ofNode.get(epoch);
     ofNode.set(epoch, seen);
-    if (first === undefined || first.observation.candidate === candidate) return;
+    if (first === undefined || first.observation.candidate === candidate) return holds;
     this.#report(singleVote, {
       about: { node, epoch, first: first.observation.candidate, second: candidate },
       atUs: seen.atUs,
@@ -113,9 +114,9 @@ class Quorum {
 function checkState(states: Map<string, Committed>, seen: Committed, report: Report): void {
   const { partition, offset, topicId, leaderEpoch, partitionEpoch } = seen.observation;
   const known = states.get(partition);
-  if (known !== undefined && offset <= known.observation.offset) return;
+  if (known !== undefined && offset <= known.observation.offset) return noCase;
   states.set(partition, seen);
-  if (known === undefined || known.observation.topicId !== topicId) return;
+  if (known === undefined || known.observation.topicId !== topicId) return noCase;
   const before = known.observation;
   const both = [known, seen] as const;
   if (leaderEpoch > before.leaderEpoch) atRisk(monotonicEpoch);

@@ -5,6 +5,7 @@
 import type { Micros, NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { Moment } from '../../model/node-time.ts';
 import type { PartitionLogs } from '../../model/partition-logs.ts';
 import type { ReplicaLog } from '../../model/replica-log.ts';
@@ -56,7 +57,7 @@ export class Leadership {
     this.#isProposing = proposedIsr !== undefined;
     this.#lagging.clear();
     this.#joinable.clear();
-    if (proposedIsr === undefined) return;
+    if (proposedIsr === undefined) return noCase;
     if (proposedIsr.length > committedIsr.length) atRisk(caughtUpRejoins);
     const now = this.#context.momentOf(this.#log.node, seen.atUs);
     for (const follower of committedIsr.filter((node) => !proposedIsr.includes(node))) {
@@ -74,11 +75,11 @@ export class Leadership {
     const isSettled = !this.#isProposing && at.atUs > this.#changed.atUs;
     if (!mayJoin || !isSettled || this.#isr.includes(follower)) {
       this.#joinable.delete(follower);
-      return;
+      return noCase;
     }
     const sinceUs = this.#joinable.get(follower) ?? at.atUs;
     this.#joinable.set(follower, sinceUs);
-    if (at.atUs - sinceUs <= rejoinWithinUs) return;
+    if (at.atUs - sinceUs <= rejoinWithinUs) return holds;
     const { partition, node } = this.#log;
     this.#context.report(caughtUpRejoins, {
       about: { partition, node, follower, ms: microsToMs(at.atUs - sinceUs) },
@@ -90,7 +91,7 @@ export class Leadership {
 
   /** A leader looks for lagging followers twice per lag time, and has one proposal at a time. */
   checkLag(atUs: Micros): void {
-    if (this.#isProposing || this.#logs.isDeleted) return;
+    if (this.#isProposing || this.#logs.isDeleted) return noCase;
     const { node, end } = this.#log;
     const now = this.#context.momentOf(node, atUs);
     const limitUs = 1.5 * this.#lagUs + graceUs;
@@ -101,10 +102,10 @@ export class Leadership {
       if (lagging === undefined || reached >= lagging.end) {
         if (reached < end) this.#lagging.set(follower, { end, at: now });
         else this.#lagging.delete(follower);
-        continue;
+        continue; // holds
       }
       atRisk(isrShrinksInTime);
-      if (atUs - lagging.at.atUs <= limitUs) continue;
+      if (atUs - lagging.at.atUs <= limitUs) continue; // holds
       this.#log.noteDamage(this.#context.logs.storage);
       this.#context.report(isrShrinksInTime, {
         ...this.#finding(follower, false, atUs - lagging.at.atUs, now),

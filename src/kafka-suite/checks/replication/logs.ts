@@ -6,6 +6,7 @@
 
 import { type LeaderEpoch, type NodeId, type Offset, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { topicGuarantees } from '../../config/guarantees.ts';
 import { topicOf } from '../../model/incarnations.ts';
 import {
@@ -74,7 +75,7 @@ function highWatermarkMoved(
   seen: SeenOf<'high-watermark'>,
   context: CheckContext,
 ): void {
-  if (partition.isDeleted) return;
+  if (partition.isDeleted) return noCase;
   const { report } = context;
   const moved = seen.observation;
   const replica = partition.replica(moved.node);
@@ -127,7 +128,7 @@ function checkNoFall(
   seen: Seen,
   report: Report,
 ): void {
-  if (now >= before) return;
+  if (now >= before) return holds;
   report(monotonicHighWatermark, {
     about: { partition, node, before, now },
     atUs: seen.atUs,
@@ -151,7 +152,7 @@ function checkReplicated(
     offset: highWatermark,
     leaderEpoch: epoch,
   });
-  if (short === null) return;
+  if (short === null) return holds;
   const { lacking, excusedBy } = short;
   const ends = lacking.map((node) => partition.replica(node).end);
   const name = partition.partition;
@@ -191,10 +192,10 @@ function checkMinimum(
   if (maximalIsr !== undefined && maximalIsr.length <= minimum) atRisk(ackedByMinIsr, partition);
   let count = 0;
   for (const { end } of partition.replicas.values()) if (end >= offset) count++;
-  if (count >= minimum) return;
+  if (count >= minimum) return holds;
   const nodes = [...new Set([...partition.replicas.keys(), ...partition.formerNodes])];
   const short = shortfall(partition, 'end', { nodes, needed: minimum, offset, leaderEpoch });
-  if (short === null) return;
+  if (short === null) return holds;
   const holding = nodes.filter((each) => !short.lacking.includes(each));
   context.report(ackedByMinIsr, {
     about: { partition: name, node, highWatermark: offset, holding, minimum },
@@ -213,7 +214,7 @@ function checkMatching(
   report: Report,
 ): void {
   const difference = partition.firstDifference(replica, Math.min(upTo, replica.end));
-  if (difference === null) return;
+  if (difference === null) return holds;
   // Said once: what lies below is taken as compared.
   replica.matchedEnd = Math.max(replica.matchedEnd, difference.committed.lastOffset + 1);
   const { committed, own } = difference;
@@ -234,12 +235,12 @@ function leaderStarted(
   seen: Seen,
   report: Report,
 ): void {
-  if (partition.isDeleted) return;
+  if (partition.isDeleted) return noCase;
   const replica = partition.replica(node);
   const owed = partition.committedBefore(epoch);
   if (endsBelow(partition, owed)) atRisk(leaderCompleteness, partition);
   const difference = partition.firstDifference(replica, owed);
-  if (difference === null && replica.end >= owed) return;
+  if (difference === null && replica.end >= owed) return holds;
   const missing = difference?.committed ?? partition.committed.batchAt(Math.max(0, owed - 1));
   const name = partition.partition;
   report(leaderCompleteness, {
@@ -259,7 +260,7 @@ function checkTruncation(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, repor
   const { partition, deletedBelow } = known;
   atRisk(topicId === zeroUuid ? metadataLogMatching : logMatching, known);
   if (highWatermark > 0) atRisk(noTruncationBelowHighWatermark, known);
-  if (to >= highWatermark) return;
+  if (to >= highWatermark) return holds;
   report(noTruncationBelowHighWatermark, {
     excusedBy:
       deletedBelow >= highWatermark ? recordsAlreadyDeleted : ifDamaged(known.replica(node)),

@@ -4,6 +4,7 @@
  * they may be about to join, which is over when they have said nothing for twice the lag time.
  */
 import type { Micros, NodeId, Offset } from '../../../base/ids.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { TopicSettings } from '../../../kafka/config.ts';
 import type { Statement } from '../requests.ts';
 
@@ -47,7 +48,7 @@ export class Progress {
   }
 
   isrChanged(node: NodeId, committed: Isr, maximal: Isr): void {
-    if (node !== this.#leader) return;
+    if (node !== this.#leader) return noCase;
     this.#committedIsr = committed;
     this.#maximalIsr = maximal;
   }
@@ -73,7 +74,7 @@ export class Progress {
     const known = this.#followers.get(follower);
     if (known === undefined) {
       this.#followers.set(follower, { offset: -1, atUs, isSetBack: false });
-      return;
+      return noCase;
     }
     known.atUs = atUs;
     known.isSetBack = false;
@@ -92,11 +93,11 @@ export class Progress {
     offset: Offset,
     { atUs, isClosed = false }: Pick<Statement, 'atUs' | 'isClosed'>,
   ): void {
-    if (leader !== this.#leader) return;
+    if (leader !== this.#leader) return noCase;
     const known = this.#followers.get(follower);
     if (known === undefined) {
       this.#followers.set(follower, { offset, atUs, isSetBack: false });
-      return;
+      return noCase;
     }
     known.isSetBack ||= isClosed || offset < known.offset;
     known.offset = known.isSetBack ? Math.min(known.offset, offset) : offset;

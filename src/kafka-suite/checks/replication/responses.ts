@@ -12,6 +12,7 @@ import {
 } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
 import type { listOffsetsApi } from '../../../kafka/protocol/apis/02-list-offsets.ts';
@@ -72,7 +73,7 @@ export function partitionStatements(
     visit: (progress: Progress, follower: NodeId) => void,
   ): void => {
     const by = replicaOf(request);
-    if (by < 0 || isOfMetadata(request)) return;
+    if (by < 0 || isOfMetadata(request)) return noCase;
     for (const { topic, asked } of sessions.asked(request)) {
       const partition = served.ofTopic(by, topic, topic)?.[asked.partition];
       if (partition !== undefined) visit(partition.progress, by);
@@ -104,7 +105,7 @@ export function partitionStatements(
     statements: {
       Fetch: (statement) => {
         const { request, answer, node } = statement;
-        if (isOfMetadata(request)) return;
+        if (isOfMetadata(request)) return noCase;
         const by = replicaOf(request);
         let lagUs: Micros | undefined;
         let bytes = 0;
@@ -129,7 +130,8 @@ export function partitionStatements(
               told.errorCode,
               report,
             );
-          if (partition === undefined || told.errorCode !== 0 || partition.logs.isDeleted) return;
+          if (partition === undefined || told.errorCode !== 0 || partition.logs.isDeleted)
+            return noCase;
           const fetched = { asked, by, told };
           checkFetched(partition, statement, fetched, report);
           lagUs ??= msToMicros(replicaLagMs(node));
@@ -162,7 +164,7 @@ function checkAcknowledged(
     const partitions = served.ofTopic(statement.node, topicId, name);
     for (const { index, errorCode, baseOffset } of partitionResponses) {
       const logs = partitions?.[index]?.logs;
-      if (logs === undefined || errorCode !== 0) continue;
+      if (logs === undefined || errorCode !== 0) continue; // no case
       // A delayed response without a topic id may be about an earlier topic of that name.
       const isClear = !name || logs.partition === logs.plainName;
       if (isClear) checkProduced(logs, statement, baseOffset, report);
@@ -193,7 +195,7 @@ function checkFetched(
   if (offset >= 0) atRisk(showsCommitted, logs);
   const given = statement.request.isolationLevel === readCommitted ? offset + 1 : 0;
   checkDecided(logs, 'Fetch', statement, Math.max(told.lastStableOffset ?? -1, given), report);
-  if (told.highWatermark <= committed.end && offset < committed.end) return;
+  if (told.highWatermark <= committed.end && offset < committed.end) return holds;
   const { highWatermark } = told;
   report(showsCommitted, {
     about: { partition, node, highWatermark, offset, committed: committed.end },
@@ -213,11 +215,11 @@ function checkDecided(
   upTo: Offset,
   report: Report,
 ): void {
-  if (upTo <= 0) return;
+  if (upTo <= 0) return noCase;
   const { firstOpen, partition } = logs;
-  if (firstOpen === null) return;
+  if (firstOpen === null) return noCase;
   atRisk(showsWhatIsDecided, { partition });
-  if (upTo <= firstOpen) return;
+  if (upTo <= firstOpen) return holds;
   report(showsWhatIsDecided, {
     about: { partition, node: statement.node, upTo, firstOpen },
     atUs: statement.atUs,
@@ -240,7 +242,7 @@ function checkProgress(
   const { end } = logs.replica(node);
   if (end > highWatermark) atRisk(highWatermarkMoves);
   const behind = progress.heldBack(node, highWatermark, end, { atUs, lagUs });
-  if (behind === null) return;
+  if (behind === null) return holds;
   const { partition } = logs;
   const { held, sinceUs } = behind;
   report(highWatermarkMoves, {
@@ -277,7 +279,7 @@ function checkListed(
   report: Report,
 ): void {
   const { atUs, node, request } = statement;
-  if (request.replicaId !== -1 || logs.isDeleted) return;
+  if (request.replicaId !== -1 || logs.isDeleted) return noCase;
   const asked = request.topics
     .find((topic) => topic.name === name)
     ?.partitions.find((one) => one.partitionIndex === partitionIndex);
@@ -289,7 +291,7 @@ function checkListed(
   // An open transaction holds the last stable offset back, but a stale high watermark must not.
   const isOfStable = request.isolationLevel === readCommitted;
   const isRecent = offset >= least || (isOfStable && logs.replica(node).highWatermark >= least);
-  if (isRecent && offset <= committed.end) return;
+  if (isRecent && offset <= committed.end) return holds;
   report(listsWhatIsCommitted, {
     about: { partition, node, offset, committed: offset < least ? least : committed.end },
     atUs,
@@ -304,9 +306,9 @@ function checkProduced(
   offset: Offset,
   report: Report,
 ): void {
-  if (isDeleted) return;
+  if (isDeleted) return noCase;
   atRisk(ackedWhenCommitted, { partition });
-  if (offset < committed.end) return;
+  if (offset < committed.end) return holds;
   const { node, atUs } = statement;
   report(ackedWhenCommitted, {
     about: { partition, node, offset, committed: committed.end },

@@ -6,6 +6,7 @@
 import type { Micros, NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsPerSecond, microsToMs, secondsToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
 import { baseOffset, batchHeaderSize } from '../../../kafka/records/batch.ts';
 import type { SeenOf } from '../../model/seen.ts';
@@ -83,8 +84,9 @@ class ThrottleCheck {
 
   noteRates(node: NodeId, atUs: Micros): void {
     for (const side of ['leader', 'follower'] as const) {
-      if (this.#traffic[side].has(node) || this.#context.throttles.rate(node, side) === null)
-        continue;
+      if (this.#traffic[side].has(node) || this.#context.throttles.rate(node, side) === null) {
+        continue; // no case
+      }
       this.#traffic[side].set(node, { sinceUs: this.#clockUs(node, atUs), amounts: [] });
     }
   }
@@ -103,17 +105,17 @@ class ThrottleCheck {
     const { node, atUs, request, answer } = statement;
     const { throttles } = this.#context;
     const follower = replicaOf(request);
-    if (follower < 0) return;
+    if (follower < 0) return noCase;
     let bytes = 0;
     for (const { topicId, partitions } of answer.responses) {
       for (const { partitionIndex, records, highWatermark } of partitions) {
-        if (records == null || records.length < batchHeaderSize) continue;
+        if (records == null || records.length < batchHeaderSize) continue; // no case
         const partition = throttles.partitionName(topicId, partitionIndex);
         const sent = { from: baseOffset(records, 0), bytes: records.length, highWatermark };
         this.#sent.set(`${follower} ${partition}`, { isAppended: false, ...sent });
-        if (!throttles.isListed(node, 'leader', partition)) continue;
+        if (!throttles.isListed(node, 'leader', partition)) continue; // no case
         bytes += records.length;
-        if (throttles.isInSync(node, partition, follower)) continue;
+        if (throttles.isInSync(node, partition, follower)) continue; // no case
         const evidence = statementEvidence('Fetch', statement, { partition, follower });
         this.#check(node, 'leader', partition, evidence, atUs);
       }
@@ -125,7 +127,8 @@ class ThrottleCheck {
   appended({ atUs, observation }: SeenOf<'batch-appended'>): void {
     const { node, partition } = observation;
     const sent = this.#sent.get(`${node} ${partition}`);
-    if (sent === undefined || sent.isAppended || sent.from !== observation.baseOffset) return;
+    if (sent === undefined || sent.isAppended || sent.from !== observation.baseOffset)
+      return noCase;
     sent.isAppended = true;
     if (this.#context.throttles.isListed(node, 'follower', partition))
       this.#count(node, 'follower', sent.bytes, atUs);
@@ -134,14 +137,14 @@ class ThrottleCheck {
   requested(demand: Demand<typeof fetchApi>): void {
     const { throttles } = this.#context;
     const node = replicaOf(demand.request);
-    if (!this.#traffic.follower.has(node)) return;
+    if (!this.#traffic.follower.has(node)) return noCase;
     for (const { topicId, partitions } of demand.request.topics) {
       for (const { partition: index, fetchOffset } of partitions) {
         const partition = throttles.partitionName(topicId, index);
         const sent = this.#sent.get(`${node} ${partition}`);
         const isBehind = sent?.isAppended === true && fetchOffset < sent.highWatermark;
-        if (!isBehind || this.#wereInSync.get(partition)?.has(node) !== false) continue;
-        if (!throttles.isListed(node, 'follower', partition)) continue;
+        if (!isBehind || this.#wereInSync.get(partition)?.has(node) !== false) continue; // no case
+        if (!throttles.isListed(node, 'follower', partition)) continue; // no case
         const evidence = demandEvidence('Fetch', demand, { partition, fetchOffset });
         this.#check(node, 'follower', partition, evidence, demand.atUs);
       }
@@ -149,19 +152,19 @@ class ThrottleCheck {
   }
 
   #count(node: NodeId, side: Side, bytes: number, atUs: Micros): void {
-    if (bytes === 0 || this.#context.throttles.rate(node, side) === null) return;
+    if (bytes === 0 || this.#context.throttles.rate(node, side) === null) return noCase;
     this.#recent(node, side, atUs)?.amounts.push({ atUs: this.#clockUs(node, atUs), bytes });
   }
 
   #check(node: NodeId, side: Side, partition: string, evidence: Evidence, atUs: Micros): void {
     const rate = this.#context.throttles.rate(node, side);
     const traffic = this.#recent(node, side, atUs);
-    if (rate === null || traffic === undefined) return;
+    if (rate === null || traffic === undefined) return noCase;
     atRisk(throttleRespected);
     const bytes = traffic.amounts.reduce((sum, amount) => sum + amount.bytes, 0);
     const elapsedUs = this.#clockUs(node, atUs) - traffic.sinceUs;
     const windowUs = Math.min(longestUs, Math.max(shortestUs, elapsedUs));
-    if (bytes * microsPerSecond <= rate * windowUs) return;
+    if (bytes * microsPerSecond <= rate * windowUs) return holds;
     const about = { node, side, partition, bytes, ms: microsToMs(windowUs), rate };
     this.#context.report(throttleRespected, { about, atUs, partition, evidence: [evidence] });
   }
