@@ -5,6 +5,7 @@
  */
 import type { Micros, ProducerId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { ReplicaLog } from '../../model/replica-log.ts';
 import type { Handlers, SeenOf } from '../../model/seen.ts';
@@ -37,16 +38,16 @@ export function transactionalAppends(
     'follower-started': (seen) => void leaders.delete(replicaOf(seen)),
     'batch-appended'(seen) {
       const { producerId, producerEpoch, node, baseOffset: offset } = seen.observation;
-      if (producerId === undefined || producerEpoch === undefined) return;
+      if (producerId === undefined || producerEpoch === undefined) return noCase;
       const replica = replicaOf(seen);
       const ofReplica = lastBatches.get(replica) ?? new Map<ProducerId, Appended>();
       const last = ofReplica.get(producerId);
       lastBatches.set(replica, ofReplica.set(producerId, seen));
-      if (!leaders.has(replica)) return;
+      if (!leaders.has(replica)) return noCase;
       const { partition } = replica;
       atRisk(writesInTransaction, { partition });
       const problem = problemOf(seen, last, decisions);
-      if (problem === null) return;
+      if (problem === null) return holds;
       report(writesInTransaction, {
         about: { node, partition, offset, producerId, producerEpoch, problem },
         ...{ atUs: seen.atUs, partition },

@@ -1,6 +1,7 @@
 /** Whether a coordinator could take a topic for deleted during a transaction. */
 import { getOrCreate } from '../../../base/collections.ts';
 import type { Micros, NodeId } from '../../../base/ids.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import { topicOf } from '../../model/incarnations.ts';
 import type { SeenOf } from '../../model/seen.ts';
 
@@ -20,7 +21,7 @@ export class DeletedTopics {
     { node, topicId, partition }: SeenOf<'partition-committed'>['observation'],
     atUs: Micros,
   ): void {
-    if (!this.#everDeleted.has(topicOf(partition))) return;
+    if (!this.#everDeleted.has(topicOf(partition))) return noCase;
     const nodes = getOrCreate(this.#partitions, `${topicId} ${partition}`, () => new Map());
     if (!nodes.has(node)) nodes.set(node, atUs);
   }

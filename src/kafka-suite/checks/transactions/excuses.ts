@@ -37,3 +37,15 @@ export const directoryFailed: Excuse = {
   scope:
     'The partitions of the transaction log that it led at that moment, in those leader epochs.',
 };
+
+export const stagedOffsetCompacted: Excuse = {
+  name: 'staged-offset-compacted',
+  reason: 'Compaction has passed the record of the offset, so its marker may be gone.',
+  scope: 'That offset of a transaction.',
+};
+
+export const loadedAtMarker: Excuse = {
+  name: 'loaded-at-marker',
+  reason: 'The previous offset was loaded at its marker, which does not show where it was written.',
+  scope: 'The order of that offset and the transactional one that replaces it.',
+};

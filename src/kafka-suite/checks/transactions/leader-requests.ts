@@ -3,6 +3,7 @@
  * a transactional write for a cause that exists. It does not verify sequence errors.
  */
 import { atRisk } from '../../../base/mark.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { WriteTxnMarkersRequest } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
 import type { txnOffsetCommitApi } from '../../../kafka/protocol/apis/28-txn-offset-commit.ts';
@@ -19,15 +20,16 @@ import { errorHasCause, markerAsDecided } from './properties.ts';
 export function checkMarkers(message: RpcMessage, decisions: Decisions, report: Report): void {
   const { node, atUs, machine, api } = message;
   // An administrator may abort a hanging transaction (KIP-664).
-  if (node === undefined) return;
+  if (node === undefined) return noCase;
   for (const marker of (message.request as WriteTxnMarkersRequest).markers) {
     const { producerId, producerEpoch, coordinatorEpoch, transactionVersion } = marker;
     const state = decisions.prepared(marker, coordinatorEpoch);
     const outcome = marker.transactionResult ? 'Commit' : 'Abort';
     const protocol = transactionVersion >= 2 ? 2 : 1;
     atRisk(markerAsDecided);
-    if (state?.status === `Prepare${outcome}` && (state.protocol ?? protocol) === protocol)
-      continue;
+    if (state?.status === `Prepare${outcome}` && (state.protocol ?? protocol) === protocol) {
+      continue; // holds
+    }
     const says = { outcome, producerId, producerEpoch, coordinatorEpoch, protocol };
     report(markerAsDecided, {
       ...{ about: { ...says, node, state: formatState(state ?? null) }, atUs, partition: null },
@@ -52,9 +54,10 @@ const ofCoordinators: readonly number[] = [
 
 export function checkProduce(message: RpcMessage, decisions: Decisions, report: Report): void {
   const { request, answer } = message as unknown as Statement<typeof produceApi>;
-  if (!request.transactionalId) return;
+  if (!request.transactionalId) return noCase;
   const records = request.topicData[0]?.partitionData[0]?.records;
-  if (!records || records.length < batch.batchHeaderSize || !batch.isTransactional(records)) return;
+  if (!records || records.length < batch.batchHeaderSize || !batch.isTransactional(records))
+    return noCase;
   const producer = {
     producerId: batch.producerId(records),
     producerEpoch: batch.producerEpoch(records),
@@ -77,7 +80,7 @@ export function checkOffsetCommit(message: RpcMessage, decisions: Decisions, rep
   const { request, answer } = message as unknown as Statement<typeof txnOffsetCommitApi>;
   const codes = answer.topics.flatMap(({ partitions }) => partitions.map((one) => one.errorCode));
   const code = codes.find((one) => rejections.includes(one));
-  if (code === undefined) return;
+  if (code === undefined) return noCase;
   atRisk(errorHasCause);
   if (!decisions.mayBeRejected(request)) reportError(message, request, code, report);
 }

@@ -52,13 +52,13 @@ export function markerEpochs(report: Report): EventHandlers<KafkaEvents> {
           for (const { partitionIndex, errorCode } of partitions) {
             const partition = `${name}-${partitionIndex}`;
             const arrival = arrivals.get(request)?.get(`${producerId} ${node} ${partition}`);
-            if (arrival === undefined) continue;
+            if (arrival === undefined) continue; // no case
             const { epochs, highest } = arrival;
             const { coordinatorEpoch } = request.markers[at]!;
             if (coordinatorEpoch < highest) atRisk(oldCoordinatorFenced);
-            if (errorCode) continue;
+            if (errorCode) continue; // holds
             epochs.set(producerId, Math.max(coordinatorEpoch, epochs.get(producerId) ?? -1));
-            if (coordinatorEpoch >= highest) continue;
+            if (coordinatorEpoch >= highest) continue; // holds
             const about = { node, partition, producerId, coordinatorEpoch, highest };
             const evidence = [statementEvidence('WriteTxnMarkers', said, about)] as const;
             report(oldCoordinatorFenced, { about, atUs, partition, evidence });

@@ -5,6 +5,7 @@
  */
 import { atRisk } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { endTxnApi } from '../../../kafka/protocol/apis/26-end-txn.ts';
 import type { txnOffsetCommitApi } from '../../../kafka/protocol/apis/28-txn-offset-commit.ts';
@@ -52,14 +53,14 @@ export function producerRequests(report: Report): EventHandlers<KafkaEvents> {
     'request Produce'(message) {
       const { transactionalId, topicData } = message.request as RequestOf<typeof produceApi>;
       const records = topicData[0]?.partitionData[0]?.records;
-      if (!transactionalId || !records || !isOfWorkload(message)) return;
+      if (!transactionalId || !records || !isOfWorkload(message)) return noCase;
       const [producerId, producerEpoch] = [batch.producerId(records), batch.producerEpoch(records)];
       checkEpoch(message, { transactionalId, producerId, producerEpoch });
     },
     'request AddPartitionsToTxn': (message) => checkEpoch(message, message.request as Signed),
     'request TxnOffsetCommit'(message) {
       const body = message.request as RequestOf<typeof txnOffsetCommitApi>;
-      if (!isOfWorkload(message)) return;
+      if (!isOfWorkload(message)) return noCase;
       const names = body.topics.flatMap(({ name, partitions }) =>
         partitions.map(({ partitionIndex }) => `${name}-${partitionIndex}`),
       );
@@ -74,9 +75,12 @@ export function producerRequests(report: Report): EventHandlers<KafkaEvents> {
     },
     'request EndTxn'(message) {
       const body = message.request as RequestOf<typeof endTxnApi>;
-      if (!isOfWorkload(message)) return;
+      if (!isOfWorkload(message)) return noCase;
       atRisk(endsCleanly);
-      if (!body.committed) return void aborted.add(keyOf(body));
+      if (!body.committed) {
+        aborted.add(keyOf(body));
+        return holds;
+      }
       checkEpoch(message, body);
       const [missing] = unacknowledged.get(keyOf(body)) ?? [];
       unacknowledged.delete(keyOf(body));
@@ -89,7 +93,7 @@ export function producerRequests(report: Report): EventHandlers<KafkaEvents> {
 export const checkCommittedSends: Checker = ({ history }, report) => {
   for (const { outcome, values, places, transactionalId, endedUs } of history.transactions.all) {
     const value = outcome === 'ok' ? values.find((one) => !places.has(one)) : undefined;
-    if (value === undefined) continue;
+    if (value === undefined) continue; // holds
     const problem = `committed although value ${value} was not acknowledged`;
     report(endsCleanly, {
       ...{ about: { transactionalId, problem }, atUs: endedUs, partition: null },

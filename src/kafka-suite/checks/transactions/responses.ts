@@ -5,6 +5,7 @@
 
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';
 import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
@@ -65,7 +66,7 @@ function markers(logs: ClusterLogs, report: Report): Invariant {
         const before = prepared.get(transactionalId);
         if (status.startsWith('Prepare')) prepared.set(transactionalId, seen);
         else prepared.delete(transactionalId);
-        if (before === undefined || !status.startsWith('Complete')) return;
+        if (before === undefined || !status.startsWith('Complete')) return noCase;
         const sinceUs = openedUs.get(transactionalId) ?? 0;
         if (seen.observation.leaderEpoch >= before.observation.leaderEpoch)
           openedUs.delete(transactionalId);
@@ -78,7 +79,7 @@ function markers(logs: ClusterLogs, report: Report): Invariant {
       WriteTxnMarkers(said) {
         for (const { partition, producer } of acknowledged(said)) {
           atRisk(answersWhatIsKept, { partition });
-          if (isMarked(partition, producer)) continue;
+          if (isMarked(partition, producer)) continue; // holds
           const what = `the marker of producer ${producer} in ${partition}`;
           report(answersWhatIsKept, {
             about: { node: said.node, api: 'WriteTxnMarkers', what },
@@ -108,11 +109,11 @@ function checkComplete(
   const { coordinator, leaderEpoch, partitions, producerEpoch, producerId, transactionalId } =
     prepared.observation;
   // What one tells that was deposed may be of the transaction before.
-  if (seen.observation.leaderEpoch < leaderEpoch) return;
+  if (seen.observation.leaderEpoch < leaderEpoch) return noCase;
   const producer = `${producerId}/${producerEpoch}`;
   for (const partition of partitions) {
     atRisk(completeWhenMarked, { partition: coordinator });
-    if (isMarked(partition, producer)) continue;
+    if (isMarked(partition, producer)) continue; // holds
     report(completeWhenMarked, {
       about: { transactionalId, partition, producer },
       atUs: seen.atUs,
@@ -166,12 +167,12 @@ function stagedOffsets(report: Report): Invariant {
       },
       'offset-committed'(seen) {
         const { group, leaderEpoch, node, offset, partition, stagedAt } = seen.observation;
-        if (stagedAt === undefined) return;
+        if (stagedAt === undefined) return noCase;
         const key = `${node} ${partition} ${group}`;
         const staged = all.get(key);
-        if (staged?.seen.observation.at !== stagedAt) return;
+        if (staged?.seen.observation.at !== stagedAt) return noCase;
         all.delete(key);
-        if (staged.told === null || staged.leaderEpoch !== leaderEpoch) return;
+        if (staged.told === null || staged.leaderEpoch !== leaderEpoch) return holds;
         report(stableOffsets, {
           about: { group, partition, told: staged.told.offset, offset },
           atUs: seen.atUs,
@@ -182,12 +183,12 @@ function stagedOffsets(report: Report): Invariant {
     },
     statements: {
       OffsetFetch(said) {
-        if (!said.request.requireStable || all.size === 0) return;
+        if (!said.request.requireStable || all.size === 0) return noCase;
         for (const { code, ...says } of offsetsIn(said)) {
           const staged = all.get(`${said.node} ${says.partition} ${says.group}`);
-          if (staged === undefined) continue;
+          if (staged === undefined) continue; // no case
           atRisk(stableOffsets);
-          if (code !== errorCode.none) continue;
+          if (code !== errorCode.none) continue; // no case
           staged.told ??= { offset: says.offset, by: statementEvidence('OffsetFetch', said, says) };
         }
       },

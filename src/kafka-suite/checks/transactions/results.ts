@@ -5,6 +5,7 @@
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { memberEvidence, placeEvidence, readEvidence } from '../evidence.ts';
 import { resetByPolicy } from '../groups/excuses.ts';
@@ -31,7 +32,7 @@ interface Line {
 
 export const checkResults: Checker = (given, report) => {
   const { groups, transactions } = given.history;
-  if (groups.results.length === 0) return;
+  if (groups.results.length === 0) return noCase;
   const hasFailed = transactions.all.some(({ outcome }) => outcome !== 'ok');
   for (const line of linesOf(given).values()) {
     const { group, partition } = line;
@@ -55,7 +56,7 @@ function linesOf({ history }: Case): ReadonlyMap<string, Line> {
     line.results.set(offset, [...(line.results.get(offset) ?? []), value]);
   }
   for (const { invokedUs, completedUs: atUs, offsets, outcome, stay } of commits) {
-    if (outcome !== 'ok') continue;
+    if (outcome !== 'ok') continue; // no case
     const { by, group } = stays[stay]!;
     for (const { offset, partition } of offsets) {
       const rises = lines.get(`${group}/${partition}`)?.rises;
@@ -92,13 +93,15 @@ function checkSkipped(line: Line, given: Case, report: Report): void {
   const { group, partition, results, rises } = line;
   const { order, guarantees } = given;
   const inputs = order.partitions.get(partition)?.byOffset;
-  if (inputs === undefined) return;
+  if (inputs === undefined) return noCase;
   let offset = guarantees.groups.get(group)?.reset === 'earliest' ? 0 : (rises[0]?.offset ?? 0);
   for (const [index, { offset: committed, atUs, by }] of rises.entries()) {
     for (; offset < committed; offset++) {
       const input = inputs.get(offset);
       const sent = results.get(offset) ?? [];
-      if (input === undefined || sent.some((value) => order.placeOf[value] !== undefined)) continue;
+      if (input === undefined || sent.some((value) => order.placeOf[value] !== undefined)) {
+        continue; // holds
+      }
       report(exactlyOnce, {
         ...{ about: { group, partition, offset, results: 0 }, atUs, partition, group },
         evidence: [

@@ -3,6 +3,7 @@
  * ends on time.
  */
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { TransactionObservation } from '../../../kafka/observation.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
@@ -22,11 +23,11 @@ export function transactionSteps(report: Report): Invariant {
         const { coordinator: partition, leaderEpoch, transactionalId } = seen.observation;
         const before = newest.get(transactionalId);
         // One that was deposed goes on until it hears of it.
-        if (leaderEpoch < (before?.observation.leaderEpoch ?? -1)) return;
+        if (leaderEpoch < (before?.observation.leaderEpoch ?? -1)) return noCase;
         newest.set(transactionalId, seen);
-        if (before === undefined) return;
+        if (before === undefined) return noCase;
         if (before.observation.leaderEpoch < leaderEpoch) atRisk(transactionGoesOn, { partition });
-        if (follows(before.observation, seen.observation)) return;
+        if (follows(before.observation, seen.observation)) return holds;
         report(transactionGoesOn, {
           about: {
             transactionalId,

@@ -6,6 +6,7 @@
 import { atRisk, type RiskPlace } from '../../../base/mark.ts';
 import { microsToMs } from '../../../base/time.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import { holds, noCase, reported } from '../../../harness/check/exit.ts';
 import type { Transaction } from '../../history/transactions.ts';
 import type { Place } from '../../model/version-order.ts';
 import type { Case, Checker, Report } from '../contract.ts';
@@ -23,7 +24,7 @@ import {
 
 export const checkTransactions: Checker = (given, report) => {
   const { all } = given.history.transactions;
-  if (all.length === 0) return;
+  if (all.length === 0) return noCase;
   const left = all.find(({ endingUs, outcome }) => outcome === 'info' || endingUs < 0);
   if (left !== undefined) atRisk(lastStableOffsetProgresses, placeOf(left));
   for (const transaction of all) {
@@ -49,7 +50,7 @@ function checkReads(transaction: Transaction, { history, order }: Case, report: 
   for (const value of values) {
     const place = order.placeOf[value];
     const isEarly = place !== undefined && (endingUs < 0 || place.atUs < endingUs);
-    if (place === undefined || (outcome !== 'fail' && !isEarly)) continue;
+    if (place === undefined || (outcome !== 'fail' && !isEarly)) continue; // holds
     const { atUs, offset, partition } = place;
     report(outcome === 'fail' ? abortedRead : precommittedRead, {
       about: { value, partition, offset, transaction: nameOf(transaction) },
@@ -64,10 +65,10 @@ function checkWhole(transaction: Transaction, given: Case, report: Report): void
   const { history, order } = given;
   const { outcome, values } = transaction;
   // `aborted-read` covers a transaction that certainly failed.
-  if (outcome === 'fail') return;
+  if (outcome === 'fail') return noCase;
   if (values.length > 1) atRisk(tornTransaction, placeOf(transaction));
   const read = values.find((value) => order.placeOf[value] !== undefined);
-  if (read === undefined) return;
+  if (read === undefined) return holds;
   const place = order.placeOf[read] as Place;
   for (const missing of values.filter((value) => order.placeOf[value] === undefined)) {
     const excusedBy = whyMissing(given, missing);
@@ -76,7 +77,7 @@ function checkWhole(transaction: Transaction, given: Case, report: Report): void
       ...{ atUs: place.atUs, partition: place.partition, excusedBy },
       evidence: [placeEvidence(read, place), sendEvidence(history.sends[missing]!)],
     });
-    if (excusedBy === null) return;
+    if (excusedBy === null) return reported;
   }
 }
 
@@ -100,10 +101,10 @@ const retriable: readonly (string | null)[] = [
 
 function checkRetries(transaction: Transaction, { history }: Case, report: Report): void {
   const { beganUs, endedUs: atUs, error, retriesForUs, values } = transaction;
-  if (retriesForUs === undefined || error === null || values.length === 0) return;
+  if (retriesForUs === undefined || error === null || values.length === 0) return noCase;
   atRisk(retriesErrors);
   // A fast clock and the last backoff can each take a part of the time.
-  if (!retriable.includes(error) || atUs - beganUs > retriesForUs / 3) return;
+  if (!retriable.includes(error) || atUs - beganUs > retriesForUs / 3) return holds;
   const ms = Math.round(microsToMs(atUs - beganUs));
   report(retriesErrors, {
     ...{ about: { transaction: nameOf(transaction), error, ms }, atUs, partition: null },
@@ -125,7 +126,7 @@ function checkWrites({ history, order }: Case, report: Report): void {
     for (const offset of offsets) {
       const { value } = byOffset.get(offset)!;
       const transaction = all[history.sends[value]?.transaction ?? -1];
-      if (transaction === undefined) continue;
+      if (transaction === undefined) continue; // no case
       if (earliest !== null) atRisk(writeCycle, { partition });
       if (earliest !== null && earliest.endedUs < transaction.beganUs) {
         const about = { partition, first: earliest.value, second: value };
@@ -138,7 +139,7 @@ function checkWrites({ history, order }: Case, report: Report): void {
             sendEvidence(history.sends[value]!),
           ],
         });
-        return;
+        return reported;
       }
       const { endedUs, outcome } = transaction;
       const isSooner = earliest === null || endedUs < earliest.endedUs;

@@ -5,6 +5,7 @@
  */
 import type { NodeId, Offset, Uuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
 import type { BatchFact, ReplicaLog } from '../../model/replica-log.ts';
 import type { Invariant, Report } from '../contract.ts';
@@ -27,16 +28,17 @@ export function lastStableOffsets(logs: ClusterLogs, report: Report): Invariant 
     },
     onResponse: {
       Fetch(response) {
-        if (marked.size === 0) return;
+        if (marked.size === 0) return noCase;
         for (const { topicId = '', partitions } of response.answer.responses) {
           for (const { partitionIndex, highWatermark, lastStableOffset = -1 } of partitions) {
             const known = marked.get(topicId)?.[partitionIndex];
-            if (known === undefined || lastStableOffset < 0) continue;
+            if (known === undefined || lastStableOffset < 0) continue; // no case
             const { partition, transactions, committed } = known;
-            if (lastStableOffset >= highWatermark || highWatermark > committed.end) continue;
+            if (highWatermark > committed.end) continue; // no case
+            if (lastStableOffset >= highWatermark) continue; // holds
             atRisk(lsoAdvances, { partition });
             const expected = transactions.stableAt(highWatermark);
-            if (lastStableOffset >= expected) continue;
+            if (lastStableOffset >= expected) continue; // holds
             const says = { partition, lastStableOffset, highWatermark };
             report(lsoAdvances, {
               ...{ about: { ...says, node: response.node, expected }, partition },
@@ -60,10 +62,10 @@ export function transactionalOffsets(logs: ClusterLogs, report: Report): Invaria
         const { coordinator, at, stagedAt = at, group, partition, offset } = seen.observation;
         const log = logs.find(coordinator)?.committed;
         // A loaded offset is shown at the marker by which it took effect.
-        if (!log?.batchAt(stagedAt)?.inTransaction) return;
+        if (!log?.batchAt(stagedAt)?.inTransaction) return noCase;
         atRisk(offsetsWithCommit, { partition: coordinator });
         const marker = markerAfter(log, stagedAt);
-        if (marker?.inTransaction === 'commit') return;
+        if (marker?.inTransaction === 'commit') return holds;
         const outcome = marker === null ? 'open' : 'aborted';
         report(offsetsWithCommit, {
           ...{ about: { group, partition, offset, outcome }, atUs: seen.atUs },

@@ -4,6 +4,7 @@
  * which `deadlines.ts` does.
  */
 import { atRisk } from '../../../../base/mark.ts';
+import { holds, reported } from '../../../../harness/check/exit.ts';
 import { lastEpoch } from '../../../../kafka/transaction/transaction.ts';
 import type { Proof, Report } from '../../contract.ts';
 import { seenEvidence } from '../../evidence.ts';
@@ -26,12 +27,12 @@ export function checkChange(change: Change, report: Report): void {
     if (!mayHaveTimedOut(before, now.updatedMs)) {
       const ms = before.startedMs.min + before.timeoutMs.min - now.updatedMs.max;
       report(timesOutOnTime, { ...place, about: { transactionalId, is: 'early', ms } });
-      return;
+      return reported;
     }
   }
   atRisk(changeHasCause, { partition });
   const problem = problemOf(change);
-  if (problem === null) return;
+  if (problem === null) return holds;
   const about = { transactionalId, before: formatState(before), now: formatState(now), problem };
   report(changeHasCause, { ...place, about });
 }

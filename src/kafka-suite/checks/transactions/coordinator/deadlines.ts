@@ -6,6 +6,7 @@
 import type { Micros, NodeId } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import type { Moment } from '../../../model/node-time.ts';
 import type { CheckContext } from '../../definition.ts';
 import { seenEvidence } from '../../evidence.ts';
@@ -47,10 +48,10 @@ export class Deadlines {
 
   /** Call it when the node shows that its broker is running. */
   sample(node: NodeId, atUs: Micros): void {
-    if (atUs - (this.#sampledUs.get(node) ?? 0) < stepUs) return;
+    if (atUs - (this.#sampledUs.get(node) ?? 0) < stepUs) return noCase;
     this.#sampledUs.set(node, atUs);
     for (const leadership of this.#leaderships.of(node).values()) {
-      if (leadership.states.size === 0) continue;
+      if (leadership.states.size === 0) continue; // no case
       const overdue = this.#overdue.get(leadership) ?? new Map<string, Overdue>();
       this.#overdue.set(leadership, overdue);
       for (const [id, state] of leadership.states) {
@@ -87,7 +88,7 @@ export class Deadlines {
     const fromUs = Math.max(sinceUs, isrSinceUs + this.#leaderships.heldUs);
     overdue.isLate = atUs - fromUs > msToMicros(intervalMs) + stepUs;
     // An append that is not applied yet may be the one that is due.
-    if (!wasLate || !overdue.isLate || unapplied > 0) return;
+    if (!wasLate || !overdue.isLate || unapplied > 0) return holds;
     overdue.since = momentOf(node, atUs);
     const topic = this.#context.logs.find(partition)?.replicas.get(node)?.settings;
     const isImpaired =

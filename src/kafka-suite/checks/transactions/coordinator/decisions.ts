@@ -1,5 +1,6 @@
 /** What the coordinators have decided and told partition leaders, by producer id and epoch. */
 import type { Micros } from '../../../../base/ids.ts';
+import { noCase } from '../../../../harness/check/exit.ts';
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
 import type { SeenOf } from '../../../model/seen.ts';
 import type { Exchange } from './model.ts';
@@ -33,7 +34,7 @@ export class Decisions {
     const { producerId, producerEpoch, status } = state;
     const highest = this.#highestEpochs.get(producerId) ?? -1;
     this.#highestEpochs.set(producerId, Math.max(highest, producerEpoch));
-    if (!isPrepared(state)) return;
+    if (!isPrepared(state)) return noCase;
     this.#prepared.set(`${keyOf(state)}/${observation.leaderEpoch}`, state);
     if (status === 'PrepareCommit' && state.protocol === 2)
       this.#secondProtocolCommits.add(keyOf(state));
@@ -43,7 +44,7 @@ export class Decisions {
 
   responded({ request, results }: Exchange, atUs: Micros): void {
     const { action, protocol, partitions } = request;
-    if (action !== 'verify' && (action !== 'add' || protocol !== 2)) return;
+    if (action !== 'verify' && (action !== 'add' || protocol !== 2)) return noCase;
     for (const [index, { code }] of results!.entries()) {
       if (refusals.includes(code)) this.#refused.add(keyOf(request));
       else if (code === errorCode.none)

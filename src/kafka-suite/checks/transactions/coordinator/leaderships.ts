@@ -2,6 +2,7 @@
 import { getOrCreate } from '../../../../base/collections.ts';
 import type { LeaderEpoch, Micros, NodeId, WallMs } from '../../../../base/ids.ts';
 import { msToMicros } from '../../../../base/time.ts';
+import { noCase } from '../../../../harness/check/exit.ts';
 import { transactionsTopic } from '../../../../kafka/metadata/internal-topics.ts';
 import type { Handlers } from '../../../model/seen.ts';
 import type { CheckContext, NodeProbe } from '../../definition.ts';
@@ -43,14 +44,14 @@ export class Leaderships {
 
   readonly on = {
     'leader-started': ({ atUs, observation: { node, partition, leaderEpoch, isr } }) => {
-      if (!partition.startsWith(prefix)) return;
-      if (this.of(node).get(partition)?.leaderEpoch === leaderEpoch) return;
+      if (!partition.startsWith(prefix)) return noCase;
+      if (this.of(node).get(partition)?.leaderEpoch === leaderEpoch) return noCase;
       const start = { states: new Map(), unapplied: 0, isrSize: isr.length, isrSinceUs: atUs };
       this.of(node).set(partition, { node, partition, leaderEpoch, ...start });
     },
     'isr-changed': ({ atUs, observation: { node, partition, committedIsr } }) => {
       const leadership = this.of(node).get(partition);
-      if (leadership === undefined) return;
+      if (leadership === undefined) return noCase;
       leadership.isrSize = committedIsr.length;
       leadership.isrSinceUs = atUs;
     },
@@ -58,7 +59,7 @@ export class Leaderships {
     'log-deleted': ({ observation }) => this.#end(observation),
     'batch-appended': ({ atUs, observation: { node, partition } }) => {
       const leadership = this.#current.get(node)?.get(partition);
-      if (leadership === undefined) return;
+      if (leadership === undefined) return noCase;
       leadership.unapplied++;
       this.#lastAppendUs.set(node, atUs);
       const appends = getOrCreate(this.#appends, partition, () => []);

@@ -20,7 +20,7 @@ export function checkResponse(exchange: Exchange, atUs: Micros, report: Report):
     const { code } = result;
     const isSuccess = code === errorCode.none;
     const explains = causeOf.get(code);
-    if (!isSuccess && explains === undefined) continue;
+    if (!isSuccess && explains === undefined) continue; // no case
     const last = states.at(-1)!;
     const partition = last?.seen.observation.coordinator ?? null;
     const property = isSuccess ? successIsTrue : errorHasCause;
@@ -30,7 +30,7 @@ export function checkResponse(exchange: Exchange, atUs: Micros, report: Report):
       if (!isSuccess) return explains!(request, state);
       return state !== null && isGranted(request, state, result, at > 0);
     };
-    if (states.some(fits)) continue;
+    if (states.some(fits)) continue; // holds
     const { api, node, transactionalId, producerId, producerEpoch, action } = request;
     const says = { transactionalId, action, producerId, producerEpoch, error: errorName(code) };
     const isBusy = code === errorCode.concurrentTransactions && exchange.wasWriting;

@@ -6,6 +6,7 @@
 import type { NodeId } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
+import { holds, noCase } from '../../../../harness/check/exit.ts';
 import type { TransactionObservation } from '../../../../kafka/observation.ts';
 import type { describeTransactionsApi } from '../../../../kafka/protocol/apis/65-describe-transactions.ts';
 import type { KafkaEvents } from '../../../model/events.ts';
@@ -62,12 +63,12 @@ export function checkStored(
   change: Change | null,
   report: Report,
 ): void {
-  if (change === null && state.seen === seen) return;
+  if (change === null && state.seen === seen) return noCase;
   const { transactionalId, node, coordinator: partition } = seen.observation;
   const before = change?.before.seen ?? state.seen;
   atRisk(stateIsKept, { partition });
   const wrong = change ? wrongAfter(change) : wrongLoad(before.observation, seen.observation);
-  if (wrong === null) return;
+  if (wrong === null) return holds;
   report(stateIsKept, {
     ...{ about: { transactionalId, node, ...wrong }, atUs: seen.atUs, partition },
     evidence: [seenEvidence(before), seenEvidence(seen)],
@@ -88,7 +89,7 @@ export function describedTransactions(report: Report): EventHandlers<KafkaEvents
       for (const one of answer.transactionStates) {
         const { transactionalId, topics } = one;
         const seen = newest.get(keyOf(node, transactionalId));
-        if (one.errorCode || seen?.observation.stored === undefined) continue;
+        if (one.errorCode || seen?.observation.stored === undefined) continue; // no case
         const { coordinator: partition, stored, ...state } = seen.observation;
         atRisk(stateIsKept, { partition });
         const names = topics.flatMap((each) => each.partitions.map((at) => `${each.topic}-${at}`));
@@ -100,7 +101,7 @@ export function describedTransactions(report: Report): EventHandlers<KafkaEvents
             ...{ transactionTimeoutMs: stored.timeoutMs, transactionStartTimeMs: stored.startMs },
           },
         );
-        if (wrong === null) continue;
+        if (wrong === null) continue; // holds
         const about = { transactionalId, node, ...wrong };
         report(stateIsKept, { about, atUs, partition, evidence: [seenEvidence(seen)] });
       }
