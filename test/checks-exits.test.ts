@@ -5,27 +5,14 @@ import { describe, expect, it } from 'vitest';
 
 const root = resolve(import.meta.dirname, '..');
 
-const folders = ['src/kafka-suite/checks', 'src/kafka-services/checks', 'src/services/checks'];
-
-/** A temporary exception: the exits of these files have no labels yet. */
-const unlabelled = [
-  /^src\/(kafka-services|services)\/checks\//,
-  /\/properties\.ts$/,
-  /\/checks\/(all|contract|definition|guaranteed|property)\.ts$/,
-  /\/checks\/(admin\/look-around|delivery\/read-finally|transactions\/progress)\.ts$/,
-  /\/checks\/groups\/(groups-rest|members\/catch-up)\.ts$/,
-  /\/checks\/liveness\/(answers|calm|promises|recovery)\.ts$/,
-];
+/** The folders of checks, and the checks that live beside their subject. */
+const isCheck = /\/checks\/.*\.ts$|\/(flow|results)\/check\.ts$|\/sql\/invariant\.ts$/;
 
 describe('the exits of checks', () => {
   it('say whether the case holds, was reported, was skipped or is no case', () => {
-    const files = folders
-      .flatMap((folder) =>
-        readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map(
-          (name) => `${folder}/${name}`,
-        ),
-      )
-      .filter((file) => file.endsWith('.ts') && !unlabelled.some((one) => one.test(file)));
+    const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+      .map((name) => `src/${name}`)
+      .filter((file) => isCheck.test(file));
     expect(files.length).toBeGreaterThan(100);
     const found = files.flatMap((file) =>
       silentExits(readFileSync(join(root, file), 'utf8')).map((line) => `${file}:${line}`),

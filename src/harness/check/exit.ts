@@ -8,7 +8,7 @@
 /** The case was examined, and nothing is wrong with it that has not been reported. */
 export const holds: undefined = undefined;
 
-/** The anomaly of this case has just been reported. */
+/** This case is in the result: as a violation, a warning, or a reason against a pass. */
 export const reported: undefined = undefined;
 
 /** This is not a case of the property, or the function only keeps the check's model. */

@@ -30,9 +30,9 @@ export function checkCommits(context: KafkaContext): void {
   const reported = new Set<string>();
   let nextStart = 0;
   for (const event of history.observed.events) {
-    if (event.is !== 'delivery' && event.is !== 'commit') continue;
+    if (event.is !== 'delivery' && event.is !== 'commit') continue; // no case
     const service = processes.of(event)?.service;
-    if (service === undefined) continue;
+    if (service === undefined) continue; // no case
     for (; (startOffsets[nextStart]?.atUs ?? Infinity) <= event.atUs; nextStart++) {
       const start = startOffsets[nextStart]!;
       raise(keyOf(start.service, start.partition), start.offset);
@@ -41,16 +41,16 @@ export function checkCommits(context: KafkaContext): void {
     if (event.is === 'delivery') {
       raise(key, event.to);
       lastDeliveries.set(key, event);
-      continue;
+      continue; // no case
     }
-    if (!isStored(event) || reported.has(service)) continue;
+    if (!isStored(event) || reported.has(service)) continue; // no case
     if (fetched.has(key)) atRisk(serviceCommitsDelivered);
     const end = limits.get(key) ?? 0;
-    if (event.offset <= end) continue;
+    if (event.offset <= end) continue; // holds
     if (!fetched.has(key)) {
       const message = `${event.machine} set offset ${event.offset} of ${event.partition}, which it does not read`;
       context.findings.warnings.add(offsetSetByTool, service, message);
-      continue;
+      continue; // reported
     }
     reported.add(service);
     report(context, { service, end, commit: event, delivery: lastDeliveries.get(key) });

@@ -7,6 +7,7 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../base/time.ts';
+import { noCase } from '../../harness/check/exit.ts';
 import type { Narrated } from '../../services/checks/findings.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
@@ -60,7 +61,7 @@ export function checkLag(
   loadEndUs: Micros,
 ): void {
   const { group, service } = reader;
-  if (group === null) return;
+  if (group === null) return noCase;
   const { observed } = context.history;
   const rebalances = observed.of('assignment').filter((one) => one.group === group);
   // A writer that catches up after a fault of its own raises the rate for a while.
@@ -115,7 +116,7 @@ function samplesOf(
     const before = next;
     while (next < log.records.length && log.records[next]!.offset < commit.offset) next++;
     const isLastBatch = next === log.records.length && commit.atUs > loadEndUs;
-    if (next === before || isLastBatch) continue;
+    if (next === before || isLastBatch) continue; // no case
     const record = log.records[next - 1]!;
     samples.push({ atUs: commit.atUs, lagUs: commit.atUs - record.write.atUs, commit, record });
   }

@@ -57,7 +57,7 @@ export function noteReplacedGroups(
   targets: Targets,
 ): void {
   for (const reader of readers) {
-    if (!reader.isReplaced || behindOf(context, reader, targets).length === 0) continue;
+    if (!reader.isReplaced || behindOf(context, reader, targets).length === 0) continue; // no case
     const message = `${nameOfReader(reader)} stopped reading when a later process joined a new group`;
     context.findings.warnings.add(groupReplaced, reader.service, message);
   }
@@ -90,7 +90,7 @@ export function isFinished(context: KafkaContext, reader: Reader, targets: Targe
     let caughtUpUs = beganUs;
     for (const partition of partitions) {
       const needed = targets(partition).records.findLast(({ write }) => write.atUs < beganUs);
-      if (needed === undefined) continue;
+      if (needed === undefined) continue; // no case
       const got = deliveries.find((of) => of.partition === partition && of.to > needed.offset);
       if (got === undefined) return false;
       caughtUpUs = Math.max(caughtUpUs, got.atUs);

@@ -32,10 +32,10 @@ export function readersOf(context: KafkaContext, completed: ReadonlySet<string>)
   const members = new Map<string, KafkaProcess[]>();
   const alone = new Map<string, { processes: KafkaProcess[]; partitions: Set<string> }>();
   for (const one of processes.all) {
-    if (completed.has(one.machine)) continue;
+    if (completed.has(one.machine)) continue; // no case
     for (const group of one.groups.keys()) members.set(group, [...(members.get(group) ?? []), one]);
     const own = partitionsWithoutGroup(one);
-    if (own.length === 0) continue;
+    if (own.length === 0) continue; // no case
     // The newest process that reads decides which partitions the machine reads.
     const before = alone.get(one.machine)?.processes ?? [];
     alone.set(one.machine, { processes: [...before, one], partitions: new Set(own) });

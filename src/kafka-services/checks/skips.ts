@@ -11,6 +11,7 @@ import { appendTo } from '../../base/collections.ts';
 import type { Micros, Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import type { Excuse } from '../../harness/check/excuse.ts';
+import { reported } from '../../harness/check/exit.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { Narrated } from '../../services/checks/findings.ts';
 import type { WarningRule } from '../../services/checks/warnings.ts';
@@ -66,7 +67,7 @@ export function checkSkips(context: KafkaContext, options: SkipOptions): boolean
     }
     for (const record of records) {
       const { offset, write } = record;
-      if (delivered.has(offset)) continue;
+      if (delivered.has(offset)) continue; // holds
       const span = spans[spans.findLastIndex(({ from }) => from <= offset) + 1];
       // After an unclean election, a record can get an offset that the group has already passed.
       const skip = span && write.atUs <= span.atUs ? { ...reading, record, span } : undefined;
@@ -122,7 +123,7 @@ function offsetsOf(
     for (let offset = range.from; offset < range.to; offset++) to.add(offset);
   };
   for (const span of observer.spans.all.get(partition)!) {
-    if (!span.client.groups.has(group)) continue;
+    if (!span.client.groups.has(group)) continue; // no case
     let from = span.from;
     for (const hole of span.holes) {
       add(delivered, { from, to: hole.from });
@@ -182,7 +183,7 @@ function report(context: KafkaContext, options: SkipOptions, skips: readonly Ski
   const first = skips.reduce((a, b) => (b.span.atUs < a.span.atUs ? b : a));
   const { group, partition, record, span, spans } = first;
   const { service, machine, startedUs } = span.client;
-  if (options.hasFailed(service)) return;
+  if (options.hasFailed(service)) return reported;
   const before = spans[spans.indexOf(span) - 1];
   const about = {
     service,
@@ -199,7 +200,7 @@ function report(context: KafkaContext, options: SkipOptions, skips: readonly Ski
   if (options.expected !== undefined) {
     const message = `${serviceReceivesRecords.say(about)}. The scenario lets ${options.expected} break`;
     context.findings.warnings.add('skipped-beside-expected', service, message, skips.length);
-    return;
+    return reported;
   }
   const tell = (): Narrated => {
     const story = new Story(context);

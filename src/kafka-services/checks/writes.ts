@@ -25,15 +25,15 @@ export function checkWrites(
   for (const write of history.observed.of('produce')) {
     const { machine, partition, acks, count } = write;
     const service = serviceOf(machine);
-    if (service === undefined || history.incarnations.isDeleted(partition)) continue;
-    if (acks !== 0 && (write.outcome !== 'acknowledged' || write.offset < 0)) continue;
+    if (service === undefined || history.incarnations.isDeleted(partition)) continue; // no case
+    if (acks !== 0 && (write.outcome !== 'acknowledged' || write.offset < 0)) continue; // no case
     atRisk(serviceWritesSurvive);
     const fate = logs(partition).fateOf(write);
-    if (fate !== 'lost' && fate !== 'not-stored') continue;
+    if (fate !== 'lost' && fate !== 'not-stored') continue; // holds
     const setting = acks === 'all' ? context.whyMayBeLost(partition) : `acks=${acks}`;
     if (setting === null) {
       lost.set(service, [...(lost.get(service) ?? []), write]);
-      continue;
+      continue; // reported
     }
     const how = acks === 0 ? 'sent' : 'had acknowledged';
     const message = `a record that ${machine} ${how} for ${partition} is lost, which ${setting} allows`;

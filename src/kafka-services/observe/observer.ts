@@ -88,7 +88,7 @@ export class Observer {
     const all: RequestHandlers[] = [
       observeProduces(this.recorder, keepsRecords ? this.topics : null, () => this.codec),
       observeFetches(this.recorder, this.spans, keepsRecords),
-      observeGroups(this.recorder, options.groupConsumerSessionTimeoutMs),
+      observeGroups(this.recorder, this.#options.groupConsumerSessionTimeoutMs),
       observeCommits(this.recorder, this.startOffsets),
       this.transactions,
       ...(keepsRecords

@@ -2,6 +2,7 @@
 
 import { sameItems } from '../../base/collections.ts';
 import { atRisk } from '../../base/mark.ts';
+import { holds, reported } from '../../harness/check/exit.ts';
 import type { Property } from '../../kafka-suite/checks/property.ts';
 import { inputAfterCutoff, spoiledInput } from '../../services/checks/excuses.ts';
 import type { End, EndSource, Item } from '../../services/flow/end.ts';
@@ -76,7 +77,7 @@ export class ResultCheck {
     const found = this.#compare();
     if (typeof found === 'string') {
       giveUp(found);
-      return;
+      return reported;
     }
     const { checked, mismatches, accepted, undecided } = found;
     const [property] = this.properties;
@@ -88,11 +89,11 @@ export class ResultCheck {
       );
     if (checked + mismatches.length > 0) atRisk(property);
     else giveUp('the inputs require no result, so nothing was checked');
-    if (mismatches.length === 0) return;
+    if (mismatches.length === 0) return holds;
     const [mismatch] = mismatches as [Mismatch];
     const [inputs, outputs] = [this.#items.at(this.#from), this.#items.at([this.#to])];
     const about = wrongResultOf(this.#context, mismatch, outputs);
-    if (isBlocked(about.service, 'unread')) return;
+    if (isBlocked(about.service, 'unread')) return reported;
     findings.violation(property, { ...about, to, count: mismatches.length }, () => ({
       story: resultStory(this.#context, mismatch, inputs, outputs),
     }));

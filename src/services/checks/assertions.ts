@@ -4,6 +4,7 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
+import { holds, noCase, reported } from '../../harness/check/exit.ts';
 import { siteOfCaller } from '../../node-runtime/source/stacks.ts';
 import type { ServiceContext } from '../context.ts';
 import { faultsReaching } from '../faults/reach.ts';
@@ -17,13 +18,13 @@ const mostCharacters = 1_000;
 
 export function assertionsOf(context: ServiceContext, current: () => ServiceProcess): Assertions {
   const failed = new Set<string>();
-  const check = (call: string, name: string, holds: unknown, given?: Told): void => {
+  const check = (call: string, name: string, isTrue: unknown, given?: Told): void => {
     const { service, machine, end, startedUs } = current();
-    if (end !== null) return;
+    if (end !== null) return noCase;
     atRisk(serviceAssertions);
-    if (holds) return;
+    if (isTrue) return holds;
     const cause = `${call}(${textOf(name)})`;
-    if (failed.has(cause)) return;
+    if (failed.has(cause)) return reported;
     failed.add(cause);
     const where = { machine, atUs: context.now(), site: siteOfCaller() };
     const tell = (): Narrated => {

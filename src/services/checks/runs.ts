@@ -98,7 +98,7 @@ export class RunsCheck {
       const failed = this.#unexplained.filter((one) => one.machine === idle);
       if (failed.length > 0) this.#report(failed);
       const { mayIdle, setUp } = this.#context.machines[service]!;
-      if (mayIdle || setUp || findings.isRelaxed(serviceRuns, service)) continue;
+      if (mayIdle || setUp || findings.isRelaxed(serviceRuns, service)) continue; // no case
       const remedy = `If that is expected, set machines.${service}.mayIdle`;
       if (idle !== undefined) {
         const why = `${this.#hint(processes.on(idle).at(-1))}${lastWords(all, idle)}`;
@@ -113,7 +113,7 @@ export class RunsCheck {
       }
     }
     for (const { service, machine, error } of this.#unexplained) {
-      if (this.#reported.has(service)) continue;
+      if (this.#reported.has(service)) continue; // reported
       findings.warnings.add(
         'unexplained-exit',
         service,

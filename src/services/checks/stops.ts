@@ -4,6 +4,7 @@
  */
 
 import { secondsToMicros } from '../../base/time.ts';
+import { reported } from '../../harness/check/exit.ts';
 import type { ServiceContext } from '../context.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
 import { faultsReaching } from '../faults/reach.ts';
@@ -36,7 +37,7 @@ export function reportNotStopped(
     const cause = `${other.kind} of ${other.machines.join(', ')}`;
     const message = `${machine} did not exit after SIGTERM, during or after ${cause}`;
     context.findings.warnings.add(killedDuringFault, service, message);
-    return;
+    return reported;
   }
   const tell = captured<object>(() => {
     const story = new Story(context);

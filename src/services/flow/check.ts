@@ -5,6 +5,7 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
+import { holds, reported } from '../../harness/check/exit.ts';
 import type { About, BaseProperty } from '../../harness/check/property.ts';
 import { inputAfterCutoff, spoiledInput, unidentifiedRequest } from '../checks/excuses.ts';
 import { keyOfFlow, type Tell } from '../checks/findings.ts';
@@ -143,10 +144,10 @@ export class FlowCheck {
       const message = `${dead[0]!.ids.join(', ') || 'a record without an id'} went to ${nameOfEnds(ends.deadLetter)}`;
       warnings.add('dead-lettered', ends.name, message, dead.length);
     }
-    if (intact(inputs).length > 0) return;
+    if (intact(inputs).length > 0) return holds;
     if (spoiled.length > 0) {
       this.#problem = 'every input was a bad record, so nothing was checked';
-      return;
+      return reported;
     }
     const why = all.length === 0 ? 'had no input' : 'had no input that passes `filter` and `id`';
     this.#problem = `${nameOfEnds(ends.from)} ${why}, so nothing was checked`;
@@ -169,11 +170,11 @@ export class FlowCheck {
     else if (this.#flow.delivery !== 'at-most-once' && late > 0)
       this.#problem ??=
         'every input came while the services were stopping, so loss was not checked';
-    if (missing.length === 0) return;
+    if (missing.length === 0) return holds;
     if (this.#flow.delivery === 'at-most-once') {
       const message = `${missing[0]} never reached ${to}`;
       findings.warnings.add('lost-at-most-once', name, message, missing.length);
-      return;
+      return reported;
     }
     const stride = Math.ceil(missing.length / mostSampled);
     const losses = missing
@@ -188,7 +189,7 @@ export class FlowCheck {
     const rank = (one: Whereabouts): number =>
       (lacks.has(one.service) ? 0 : 2) + Number(one.isFinal);
     const firmest = losses.filter((one) => losses.every((other) => rank(other) <= rank(one)));
-    if (firmest[0] === undefined) return;
+    if (firmest[0] === undefined) return reported;
     const about = { id: firmest[0].id, to, count: missing.length };
     this.#report(flowAtLeastOnce, given, firmest[0].item, about, missing, (view) =>
       bestLossStory(view, firmest),
@@ -202,13 +203,13 @@ export class FlowCheck {
     if (!isAllowed && given.outputs.size > 0) atRisk(flowAtMostOnce);
     const repeated = repeatedIds(this.#flow, given.inputs, given.outputs);
     const [id] = repeated;
-    if (id === undefined) return;
+    if (id === undefined) return holds;
     const outputs = given.outputs.get(id)!;
     const to = nameOfEnds([...new Set(outputs.map(({ end }) => end))]).replaceAll(' or ', ' and ');
     if (isAllowed) {
       const message = `${id} reached ${to} ${outputs.length} times`;
       findings.warnings.add('duplicate-at-least-once', name, message, repeated.length);
-      return;
+      return reported;
     }
     const about = { id, to, count: repeated.length, outputs: outputs.length };
     this.#report(flowAtMostOnce, given, outputs.at(-1)!, about, repeated, (view) =>
@@ -230,7 +231,7 @@ export class FlowCheck {
       const message = `the outputs of ${scattered[0]} are in several partitions of ${to}, so a consumer can read them in any order`;
       findings.warnings.add('key-in-several-partitions', name, message, scattered.length);
     }
-    if (inversions.length === 0) return;
+    if (inversions.length === 0) return holds;
     // One that needs no fault is the simplest.
     const inversion =
       inversions.find(
@@ -252,7 +253,7 @@ export class FlowCheck {
     if (compared > 0) atRisk(flowContent);
     else if (this.#flow.value !== undefined && given.outputs.size > 0)
       this.#problem ??= 'no output is of an intact input, so `value` was not checked';
-    if (wrong[0] === undefined) return;
+    if (wrong[0] === undefined) return holds;
     const { id, output: item, expected, actual } = wrong[0];
     const to = nameOfEnds(given.destination);
     const about = {
@@ -278,7 +279,7 @@ export class FlowCheck {
       (id) => unfiltered.has(id) || writeOf(id)?.fate !== 'lost',
     );
     const [id] = unexpected;
-    if (id === undefined) return;
+    if (id === undefined) return holds;
     const about = { id, to: nameOfEnds(given.destination), count: unexpected.length };
     this.#report(flowOutputHasInput, given, given.outputs.get(id)![0]!, about, unexpected, (view) =>
       unexpectedStory(view, id, unfiltered.get(id)?.[0], writeOf(id)),
@@ -328,7 +329,7 @@ export class FlowCheck {
   }
 
   #unlessBroken(act: () => void): void {
-    if (this.#problem !== null) return;
+    if (this.#problem !== null) return reported;
     try {
       act();
     } catch (error) {

@@ -1,5 +1,6 @@
 /** Evaluates an invariant after the commits that changed its tables. */
 
+import { noCase } from '../../../harness/check/exit.ts';
 import type { DependencyTrial } from '../../../services/dependency.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
 import { Invariant, type SqlInvariant } from '../../sql/invariant.ts';
@@ -35,7 +36,8 @@ export class InvariantCheck {
   /** `changed` is null if anything may have changed. */
   update(reader: OwnConnection, origin: EventOrigin, changed: ChangedPages | null): void {
     if (changed === null || changesCatalog(changed)) this.#reads = null;
-    if (this.#state.isDone || (this.#reads !== null && !affects(changed!, this.#reads))) return;
+    if (this.#state.isDone || (this.#reads !== null && !affects(changed!, this.#reads)))
+      return noCase;
     const isDue = this.#unchecked.push(origin) * pagesPerCommit >= this.#pages;
     if (isDue || this.#reads === null || this.#invariant.when === 'each-commit')
       this.#evaluate(reader, this.#unchecked.splice(0));

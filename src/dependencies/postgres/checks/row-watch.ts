@@ -3,7 +3,9 @@
  * rebuilt from its plan, so that it reads only the pages that a commit has changed. Any other one
  * runs again when one of its tables has changed.
  */
+
 import { appendTo } from '../../../base/collections.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
 import type { WatchedQuery } from '../../../services/flow/watched-query.ts';
 import type { OwnConnection } from '../engine/connection.ts';
@@ -37,7 +39,7 @@ export class RowWatch {
       const reads = this.#reads;
       if (changed === null || reads === null || changesCatalog(changed))
         return this.#replace(null, this.#plan(reader), origin, changed === null);
-      if (!affects(changed, reads)) return;
+      if (!affects(changed, reads)) return noCase;
       if (this.#ofPages === null) return this.#replace(null, this.#all(reader), origin, false);
       const pages = [...changed.get(reads.tables[0]!.file)!].sort((a, b) => a - b);
       this.#replace(pages, rowsOf(reader, this.#ofPages(`array[${pages}]`)), origin, false);

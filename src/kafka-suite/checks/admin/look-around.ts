@@ -2,8 +2,10 @@
  * Verifies in the final audit that the admin APIs describe the cluster as it is. It does not verify
  * responses during faults.
  */
+
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
+import { reported } from '../../../harness/check/exit.ts';
 import { brokersOf } from '../../run/clients.ts';
 import type { ClusterSetting } from '../../run/setting.ts';
 import type { Proof } from '../contract.ts';
@@ -55,7 +57,7 @@ function reportDifference({ report, world }: ClusterSetting, difference: Differe
   const found = { atUs: world.now, partition: null, evidence };
   if (group === undefined) {
     report(tellsWhatIs, { ...found, about: { broker, what, told: saying, is: being } });
-    return;
+    return reported;
   }
   const withinMs = microsToMs(settleWithinUs);
   const about = { group, obstacle: `it keeps rebalancing (${told})`, withinMs };

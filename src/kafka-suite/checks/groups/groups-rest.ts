@@ -2,9 +2,11 @@
  * Verifies that groups finish rebalancing once the cluster is healthy. It does not verify that they
  * then consume, which `catch-up.ts` does.
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { TopicPattern } from '../../../kafka/client/group/topic-pattern.ts';
 import { groupsOf } from '../../config/group.ts';
 import type { Stay } from '../../history/groups.ts';
@@ -19,7 +21,7 @@ const stepUs = secondsToMicros(0.5);
 
 export async function groupsRest(experiment: ClusterSetting): Promise<void> {
   const { history, incarnations, model, report, view, world } = experiment;
-  if (history.groups.stays.length === 0) return;
+  if (history.groups.stays.length === 0) return noCase;
   const beliefs = new Beliefs(history.groups);
   const partitionsOf = (topic: string): string[] =>
     [...view.partitions.values()].flatMap(({ partition, topicId }) => {
@@ -46,7 +48,7 @@ export async function groupsRest(experiment: ClusterSetting): Promise<void> {
     await experiment.runUntil(Math.min(deadlineUs, world.now + stepUs));
     left = obstacleNow();
   }
-  if (left === null) return;
+  if (left === null) return holds;
   const finding = {
     about: { ...left, withinMs: microsToMs(withinUs) },
     atUs: world.now,

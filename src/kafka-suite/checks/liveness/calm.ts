@@ -2,6 +2,7 @@
 
 import type { Micros } from '../../../base/ids.ts';
 import { msToMicros } from '../../../base/time.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import { latencyOf } from '../../../harness/scenario/scenario.ts';
 import type { InitProducerIdRequest } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
 import { longestTailUs } from '../../../sim/latency.ts';
@@ -99,7 +100,7 @@ export class Calm {
     const isOfLeader = cluster.nodes.some(
       ({ config }) => peer === `${config.advertisedHost}:${config.brokerPort}`,
     );
-    if (follower === undefined || !isOfLeader) return;
+    if (follower === undefined || !isOfLeader) return noCase;
     const { replicaFetchBackoffMs, replicaSocketTimeoutMs } = follower.config.settings;
     const askedUs = world.now - msToMicros(replicaSocketTimeoutMs);
     if (askedUs < times.healingUs) this.putOff(world.now + msToMicros(replicaFetchBackoffMs));

@@ -2,9 +2,11 @@
  * Verifies the latency and availability bounds in a scenario's `promises`. It does not verify any
  * bound that the scenario does not state.
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { TimePromise } from '../../config/promises.ts';
 import type { History } from '../../history/history.ts';
 import type { Checker, Report } from '../contract.ts';
@@ -78,7 +80,7 @@ function checkLatency(
   atRisk(latencyPromised);
   const sorted = calm.toSorted((a, b) => tookUs(a) - tookUs(b));
   const last = sorted[Math.ceil((percentile * sorted.length) / 100) - 1]!;
-  if (tookUs(last) <= msToMicros(withinMs)) return;
+  if (tookUs(last) <= msToMicros(withinMs)) return holds;
   const tookMs = microsToMs(tookUs(last));
   report(latencyPromised, {
     about: { of, percentile, withinMs, tookMs, count: sorted.length },
@@ -104,9 +106,9 @@ function checkAvailability(
 ): void {
   atRisk(availabilityPromised);
   const longest = new Silences(timed, endUs, msToMicros(withinMs)).longest();
-  if (longest === null) return;
+  if (longest === null) return holds;
   const silentUs = longest.untilUs - longest.fromUs;
-  if (silentUs <= msToMicros(withinMs)) return;
+  if (silentUs <= msToMicros(withinMs)) return holds;
   report(availabilityPromised, {
     about: { of, withinMs, silentMs: microsToMs(silentUs) },
     atUs: longest.untilUs,
@@ -169,7 +171,7 @@ class Silences {
   #ends(untilUs: Micros): void {
     const [present, longest] = [this.#present, this.#longest];
     this.#present = null;
-    if (present === null) return;
+    if (present === null) return noCase;
     const isLonger =
       longest === null || untilUs - present.fromUs > longest.untilUs - longest.fromUs;
     if (isLonger) this.#longest = { ...present, untilUs };

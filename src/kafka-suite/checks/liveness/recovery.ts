@@ -6,6 +6,7 @@
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
+import { holds, noCase } from '../../../harness/check/exit.ts';
 import { converges } from '../../../harness/check/properties.ts';
 import type { ClusterSetting } from '../../run/setting.ts';
 import { property } from '../property.ts';
@@ -45,10 +46,10 @@ export function watchFailOver(trial: ClusterSetting): () => void {
   let isDue = boundMs < scenario.phases.healWithinMs;
   if (headlessPartition(cluster, view, world) !== null) atRisk(failsOverInTime);
   return () => {
-    if (!isDue || world.now < dueUs) return;
+    if (!isDue || world.now < dueUs) return noCase;
     isDue = false;
     const headless = headlessPartition(cluster, view, world);
-    if (headless === null) return;
+    if (headless === null) return holds;
     const partition = incarnations.nameOfPartition(headless.partition, headless.topicId);
     const about = { partition, leader: headless.leader, boundMs };
     const evidence = model.standing.proof(partition);

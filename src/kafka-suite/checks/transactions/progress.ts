@@ -3,8 +3,10 @@
  * transactional producer of the built-in workload gets ready for its next transaction. It does not
  * verify how soon that happens during faults.
  */
+
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros, secondsToMicros } from '../../../base/time.ts';
+import { noCase } from '../../../harness/check/exit.ts';
 import type { ClusterSetting } from '../../run/setting.ts';
 import { isPrepared } from './coordinator/state.ts';
 import { preparedCompletes, producerProgresses } from './properties.ts';
@@ -15,7 +17,7 @@ const withinUs = secondsToMicros(120);
 /** Call it last in a trial. It takes no time unless something is unfinished. */
 export async function transactionsFinish(experiment: ClusterSetting): Promise<void> {
   const { view, history, world, plan, model, report } = experiment;
-  if (view.transactions.size === 0 && history.transactions.waiting.size === 0) return;
+  if (view.transactions.size === 0 && history.transactions.waiting.size === 0) return noCase;
   const prepared = () => [...view.transactions.values()].filter(isPrepared);
   const waiting = () =>
     [...history.transactions.waiting].filter(([by]) => world.machine(by).state === 'running');

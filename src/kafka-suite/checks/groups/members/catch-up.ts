@@ -47,7 +47,7 @@ export async function groupsCatchUp(experiment: ClusterSetting): Promise<() => v
   return () => {
     for (const { excusedBy, partition, reached, stay, target } of left) {
       // An acknowledged record that the log has lost is another property's concern.
-      if (excusedBy === null && !wasRead(experiment, target)) continue;
+      if (excusedBy === null && !wasRead(experiment, target)) continue; // no case
       const { by, group } = stay;
       const offset = Math.max(reached, 0);
       report(groupKeepsConsuming, {
@@ -75,8 +75,8 @@ function factsOf({
   const targets = new Map<string, Send>();
   for (const send of history.sends) {
     const { completedUs, offset, outcome, partition } = send;
-    if (outcome !== 'ok' || partition === null || completedUs > times.calmUs) continue;
-    if (offset <= (targets.get(partition)?.offset ?? -1)) continue;
+    if (outcome !== 'ok' || partition === null || completedUs > times.calmUs) continue; // no case
+    if (offset <= (targets.get(partition)?.offset ?? -1)) continue; // no case
     const log = logs.find(partition);
     if (log !== undefined && offset < (log.firstOpen ?? log.committed.end))
       targets.set(partition, send);
