@@ -1,65 +1,21 @@
+import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { buildSources } from './bin/build-sources.js';
 
-/** What is nothing but simulation leaves nothing behind for the file after it. */
-const simulated = [
-  'base',
-  'kafka',
-  'report',
-  'sim',
-  'harness',
-  'kafka-suite',
-  'confluent',
-  'dependencies',
-  'services/explore',
-];
-const filesOf = (folders: string): string => `test/${folders}/**/*.test.ts`;
+const [long, isolated] = ['test/**/*.long.test.ts', 'test/**/*.isolated.test.ts'];
+const setupFiles = ['test/quick-limits.ts'];
 
-const testFiles = (...names: string[]): string[] => names.map((name) => `test/${name}.test.ts`);
-
-/** `npm run test:long`: tests that start processes or run many trials. */
-const long = testFiles(
-  'cli/{audit,codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
-  'cli/{bare-run,credentials,memory,read-files,serve-settings,transactions,usage}',
-  'cli/{bugs/shadow,bugs/shrunk,queue/*,sweep/false-pass,sweep/replays}',
-  'processes/{trials,commands,isolation,turns}',
-  'init/trials/**/*',
-  'services/{flow,flow-ends/*,hops,no-cluster/scenario,reach,runs,stories}',
-  'releases/surface',
-  'browser/{custom-system,play,trace-viewer}',
-  'live/{cluster,security,serve-stored,service,streams}',
-  'node-runtime/{debugger,clients/clients,clients/judged}',
-  '{docs/samples,nest-billing,releases/stored-results,tools/corpus,tools/fuzz,vitest/vitest}',
-);
-
-/** Also `npm run test:long`: files of the `simulated` folders that run many trials. */
-const trials = testFiles(
-  'kafka-suite/services/{content,http-load,kafkajs,less-work,mix,progress,security,skips,works,writes}',
-  'kafka-suite/{activities,faults}/kinds',
-  'kafka-suite/{checks/transactions,services/results}/trials',
-  'kafka-suite/{checks/quorum-changes,coverage/reach,run/wrong-rules,scenario/any-scenario}',
-  'dependencies/{lock-step/*,postgres/postgres,postgres/prisma/client,schema-registry/trial}',
-  '{kafka/streams/driver/trials,services/explore/points}',
-);
-
-/** `npm run test:slowest`: files that take minutes. CI runs them too. */
-const slowest = testFiles(
-  'node-runtime/spinning',
-  'services/no-cluster/commands',
-  '{third-party,kafkats-group-by,stream-bugs}',
-  'cli/{explore,kills,replay,search,shrink,signals,sweep/left-running}',
-  '{deno-and-bun,stand-in-examples}',
-  '{docs/commands,golden/digests,node-runtime/clients/bugs,order-service,regressions/regressions}',
-);
-
-/** Starts the slowest files first, so that no run ends with one of them on one core. */
+/** Starts the files that begin with `// @slowest` first, so that none ends a run on one core. */
 class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ project }: TestSpecification): number => (project.name === 'slowest' ? 0 : 1);
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+    const sorted = await super.sort(files);
+    const first = sorted.filter((one) =>
+      readFileSync(one.moduleId, 'utf8').startsWith('// @slowest'),
+    );
+    return [...first, ...sorted.filter((one) => !first.includes(one))];
   }
 }
 
@@ -93,6 +49,8 @@ export default defineConfig({
   },
   test: {
     pool: 'forks',
+    // The broker itself is under test, so a suspicion is a failure.
+    env: { ORDEAL_STRICT: '1' },
     setupFiles: ['test/seed-properties.ts'],
     server: { deps: { external: [/\/dist\/(src|scenarios)\//] } },
     // One more than CI has cores: clusters on real sockets wait for their time-outs a third of the time.
@@ -106,25 +64,16 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: 'simulated',
-          include: [filesOf(`{${simulated.join()}}`)],
-          exclude: trials,
-          // One process for many files: they share what was loaded and compiled, four tenths of
-          // the work.
+          name: 'quick',
+          include: ['test/**/*.test.ts'],
+          exclude: [long, isolated],
+          setupFiles,
+          // The files share what was loaded and compiled, which is four tenths of the work.
           isolate: false,
         },
       },
-      {
-        extends: true,
-        test: {
-          name: 'apart',
-          include: ['test/**/*.test.ts'],
-          exclude: [filesOf(`{${simulated.join()}}`), ...long, ...slowest],
-        },
-      },
-      { extends: true, test: { name: 'long', include: long } },
-      { extends: true, test: { name: 'trials', include: trials, isolate: false } },
-      { extends: true, test: { name: 'slowest', include: slowest } },
+      { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
+      { extends: true, test: { name: 'long', include: [long] } },
     ],
   },
 });

@@ -1,5 +1,5 @@
 /** Vitest runs this before each test file, so every fast-check call has a seed. */
 import { configureGlobal } from 'fast-check';
-import { testSeed } from './seed.ts';
+import { cases, testSeed } from './seed.ts';
 
-configureGlobal({ seed: testSeed });
+configureGlobal({ seed: testSeed, numRuns: cases(100) });

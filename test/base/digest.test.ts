@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Digest } from '../../src/base/digest.ts';
+import { cases } from '../seed.ts';
 
 function digestOf(...actions: ((digest: Digest) => void)[]): string {
   const digest = new Digest();
@@ -63,7 +64,7 @@ describe('a digest', () => {
           expect(of(changed)).not.toBe(of(whole));
         },
       ),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../src/host/host.ts';
+import { cases } from '../seed.ts';
 import { boot, dial, elapse, listen, plainWorld } from './support.ts';
 
 /** The digest of a world in which this process did something, and a second has gone by. */
@@ -102,7 +103,7 @@ describe('the digest of a world', () => {
           expect(await exchange(changed)).not.toBe(await exchange(whole));
         },
       ),
-      { numRuns: 50 },
+      { numRuns: cases(50) },
     );
   });
 });

@@ -4,6 +4,7 @@ import { DiskError, type DiskFile } from '../../src/host/disk.ts';
 import { instantDisk } from '../../src/sim/disk.ts';
 import { Directory, type TreeNode } from '../../src/sim/disk-journal.ts';
 import { DiskTree } from '../../src/sim/disk-tree.ts';
+import { cases } from '../seed.ts';
 import { boot, elapse, plainWorld } from './support.ts';
 
 /** A tree to which some was done, and what is owed to it by now. */
@@ -110,7 +111,7 @@ describe('directories', () => {
           }
         }
       }),
-      { numRuns: 1500 },
+      { numRuns: cases(1500) },
     );
   });
 });
@@ -259,7 +260,7 @@ describe('a disk', () => {
           expect(bytes).toEqual(expected);
         }
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

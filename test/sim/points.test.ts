@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { passInChain } from '../../src/host/points.ts';
+import { cases } from '../seed.ts';
 import { boot, elapse, plainWorld } from './support.ts';
 
 const always = { name: 'here', perMille: 1000, minUs: 1000, maxUs: 1000 };
@@ -49,7 +50,7 @@ describe('a delay point that is active', () => {
           expect(passed).toEqual(pauses.map((_, index) => index));
         },
       ),
-      { numRuns: 100 },
+      { numRuns: cases(100) },
     );
   });
 

@@ -38,10 +38,10 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
   const most = parseCount(flags.pages, '--pages');
   const kept = keptTrial(directory);
   if (kept !== null) {
-    const { scenario, seed, plan } = kept;
+    const { scenario, seed, plan, strict = false } = kept;
     const outputDir = join(directory, '..', '..');
     const flags = outputDir === 'reports' ? { seed, plan } : { seed, plan, outputDir };
-    const code = await replay(scenario, flags);
+    const code = await replay(scenario, { ...flags, strict });
     return code === exitCode.violated ? exitCode.ok : code;
   }
   const sweep = readSweep(directory);

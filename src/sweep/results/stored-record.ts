@@ -3,7 +3,7 @@
  * evidence of violations only as text, which the record then carries unchanged.
  */
 import * as z from 'zod';
-import { propertyOf } from '../../trial/checks/registry.ts';
+import { needsStrict, propertyOf } from '../../trial/checks/registry.ts';
 import type { FaultReport } from '../../trial/run/result.ts';
 import { type RunRecord, strikesOf, type ViolationReport } from '../../trial/run/result.ts';
 
@@ -45,7 +45,18 @@ export function storedRecordOf(json: unknown): RunRecord {
     'struck' in one ? (one as unknown as FaultReport) : faultOf(one, id),
   );
   const violations = run.violations.map((one) => ('about' in one ? one : violationOf(one)));
-  return { strikes: strikesOf(faults), ...run, faults, violations } as unknown as RunRecord;
+  // Every trial of a release without `notChecked` was strict.
+  const wasStrict =
+    !('notChecked' in run) &&
+    run.verdict === 'fail' &&
+    violations.some(({ property }) => needsStrict(property));
+  return {
+    strikes: strikesOf(faults),
+    ...(wasStrict && { strict: true }),
+    ...run,
+    faults,
+    violations,
+  } as unknown as RunRecord;
 }
 
 /** The target of format 1 is `b1` or `controller (b1)`. */

@@ -6,6 +6,7 @@ import type { LogKnowledge, Observation } from '../../../src/kafka/observation.t
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import type { Machine } from '../../../src/sim/machine.ts';
 import { batchOf, replicated, startMs } from '../../kafka/log/logs.ts';
+import { cases } from '../../seed.ts';
 import { type Distort, LogLab, newestSegment, segmentFiles } from './log-lab.ts';
 import { leaderMark, ordersLog } from './scenes.ts';
 
@@ -79,7 +80,7 @@ describe('a log that keeps its word', () => {
         // Nobody commits here what is deleted.
         expect(lab.broken().filter((name) => name !== 'retention-safe')).toEqual([]);
       }),
-      { numRuns: 300, examples: [[['replace', 'power', 'replace'], 395490683]] },
+      { numRuns: cases(300), examples: [[['replace', 'power', 'replace'], 395490683]] },
     );
   });
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { TopicSettings } from '../../../src/kafka/config.ts';
 import type { Pace } from '../../../src/kafka/log/compaction/pass.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
+import { cases } from '../../seed.ts';
 import { openLog } from './logs.ts';
 import { MemoryDisk, pickFrom } from './memory-disk.ts';
 import { LogModel, read, told } from './model.ts';
@@ -204,7 +205,7 @@ describe('a log', () => {
           }
         },
       ),
-      { numRuns: 1000 },
+      { numRuns: cases(1000) },
     );
   });
 });

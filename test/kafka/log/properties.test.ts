@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Log } from '../../../src/kafka/log/log.ts';
+import { cases } from '../../seed.ts';
 import { batchOf, contents, openLog } from './logs.ts';
 import { MemoryDisk, pickFrom } from './memory-disk.ts';
 
@@ -115,7 +116,7 @@ describe('a power loss', () => {
           disk = disk.crash();
         }
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 
@@ -151,7 +152,7 @@ describe('a power loss', () => {
         const epochs = left.map((record) => Number(record.split(':')[1]));
         expect(epochs).toEqual([...epochs].sort((a, b) => a - b));
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

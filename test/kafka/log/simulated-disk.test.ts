@@ -4,6 +4,7 @@ import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import { Log } from '../../../src/kafka/log/log.ts';
 import { observeNothing } from '../../../src/kafka/observation.ts';
 import { instantDisk } from '../../../src/sim/disk.ts';
+import { cases } from '../../seed.ts';
 import { boot, plainWorld } from '../../sim/support.ts';
 import { batchOf, contents, startMs } from './logs.ts';
 
@@ -73,7 +74,7 @@ describe('on the simulated disk', () => {
         const text = left.join(' ');
         expect(states.some((state) => state.slice(0, left.length).join(' ') === text)).toBe(true);
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 });

@@ -8,6 +8,7 @@ import * as batch from '../../../src/kafka/records/batch.ts';
 import { buildBatch, type NewRecord } from '../../../src/kafka/records/builder.ts';
 import { compress } from '../../../src/kafka/records/compression.ts';
 import { readRecords, type StoredRecord } from '../../../src/kafka/records/reader.ts';
+import { cases } from '../../seed.ts';
 import { type OddRecord, oddBatch, oddRecords, varint } from '../records/odd-batches.ts';
 import { batchOf, joined, ofTimes, openLog, startMs } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
@@ -307,7 +308,7 @@ describe('whatever a producer sends', () => {
           offset += records.length;
         }
       }),
-      { numRuns: 150 },
+      { numRuns: cases(150) },
     );
   });
 
@@ -329,7 +330,7 @@ describe('whatever a producer sends', () => {
           stored(log).map(({ timestamp, key, headers }) => [timestamp, key?.[0], headers]),
         ).toEqual(records.map((_, at) => [startMs + at * 3, at, [{ key: 'h', value: null }]]));
       }),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 
@@ -382,7 +383,7 @@ describe('whatever a producer sends', () => {
           log.maxTimestampOffset(log.logEndOffset);
         },
       ),
-      { numRuns: 1500 },
+      { numRuns: cases(1500) },
     );
     expect(appended).toBeGreaterThan(100);
   });

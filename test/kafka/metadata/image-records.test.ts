@@ -8,6 +8,7 @@ import {
   encodeRecord,
   type MetadataRecord,
 } from '../../../src/kafka/metadata/records.ts';
+import { cases } from '../../seed.ts';
 import { metadataLog } from './arbitrary-log.ts';
 
 function imageOf(log: readonly MetadataRecord[]): MetadataImage {
@@ -43,7 +44,7 @@ function contents(value: unknown): unknown {
 
 describe('the records of an image', () => {
   it('are tested with logs that contain every type of record', () => {
-    const logs = fc.sample(metadataLog, { seed: 1, numRuns: 200 });
+    const logs = fc.sample(metadataLog, { seed: 1, numRuns: cases(200) });
     expect(new Set(logs.flat().map(({ type }) => type))).toEqual(new Set(recordTypes));
   });
 

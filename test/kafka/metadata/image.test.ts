@@ -11,6 +11,7 @@ import {
   encodeRecord,
   type MetadataRecord,
 } from '../../../src/kafka/metadata/records.ts';
+import { cases } from '../../seed.ts';
 import { metadataLog } from './arbitrary-log.ts';
 
 const applyAll = (image: MetadataImage, records: readonly MetadataRecord[]): MetadataImage => {
@@ -189,6 +190,6 @@ it('never changes a topic state that a reader has got', () => {
       applyAll(image, log.slice(cut));
       expect(held).toEqual(before);
     }),
-    { numRuns: 50, seed: 1 },
+    { numRuns: cases(50), seed: 1 },
   );
 });

@@ -13,6 +13,7 @@ import {
   encodeRequest,
 } from '../../../src/kafka/protocol/message.ts';
 import { mostRequestElements } from '../../../src/kafka/protocol/message-reader.ts';
+import { cases } from '../../seed.ts';
 import { fieldsArbitrary, messageVersions } from './arbitraries.ts';
 
 /** Decodes; whatever the bytes are, only a MalformedError may come of them. */
@@ -35,7 +36,7 @@ describe('a decoder', () => {
           else survives(() => decodeResponse(api, version, frame));
         }
       }),
-      { numRuns: 25 },
+      { numRuns: cases(25) },
     );
   });
 
@@ -62,7 +63,7 @@ describe('a decoder', () => {
         bytes[position] = byte;
         survives(() => decodeMessage(message, version, bytes));
       }),
-      { numRuns: 250 },
+      { numRuns: cases(250) },
     );
   });
 

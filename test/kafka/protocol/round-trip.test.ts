@@ -7,9 +7,10 @@ import {
   encodeRequest,
   encodeResponse,
 } from '../../../src/kafka/protocol/message.ts';
+import { cases } from '../../seed.ts';
 import { fieldsArbitrary, messageVersions } from './arbitraries.ts';
 
-const runs = { numRuns: 8 };
+const runs = { numRuns: cases(8) };
 const withoutLength = (frame: Uint8Array): Uint8Array => {
   expect(new DataView(frame.buffer, frame.byteOffset).getInt32(0)).toBe(frame.length - 4);
   return frame.subarray(4);

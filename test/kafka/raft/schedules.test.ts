@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RaftRules } from '../../../src/kafka/raft/rules.ts';
+import { cases } from '../../seed.ts';
 import { drawSchedule, runSchedule } from './schedule.ts';
 
 /** The first of these seeds under which a wrong rule shows, with what it breaks. */
@@ -31,7 +32,7 @@ describe('any schedule of messages, losses, crashes and slow disks', () => {
         fc.property(steps, (schedule) => {
           expect(runSchedule(voters, schedule).broken).toBeNull();
         }),
-        { numRuns: 60 },
+        { numRuns: cases(60) },
       );
     },
   );

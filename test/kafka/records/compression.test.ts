@@ -11,6 +11,7 @@ import { readRecords } from '../../../src/kafka/records/reader.ts';
 import { maxUnpackedBytes, TooLargeError } from '../../../src/kafka/records/unpacked-bytes.ts';
 import { RecordsError } from '../../../src/kafka/records/varint.ts';
 import { decompressZstd } from '../../../src/kafka/records/zstd.ts';
+import { cases } from '../../seed.ts';
 
 const require = createRequire(import.meta.url);
 const codecs = compressions.filter((codec) => codec !== 'none');
@@ -53,7 +54,7 @@ describe.each(codecs)('%s', (codec: Compression) => {
       fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => {
         expect(decompress(codec, compress(codec, bytes))).toEqual(bytes);
       }),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 
@@ -160,7 +161,7 @@ describe('streams of several pieces', () => {
         const expected = joined(...stream.map(([, content]) => content));
         expect(crc32c(decompress(codec, joined(...packed)))).toBe(crc32c(expected));
       }),
-      { numRuns: 40 },
+      { numRuns: cases(40) },
     );
   });
 

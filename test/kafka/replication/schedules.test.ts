@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReplicationRules } from '../../../src/kafka/replication/rules.ts';
+import { cases } from '../../seed.ts';
 import { Lab } from './lab.ts';
 import { Broken, settle } from './lab-promises.ts';
 
@@ -82,7 +83,7 @@ describe('replication under random schedules', () => {
   it.each([1, 2])('loses nothing that is committed, with min ISR %i', (minInsyncReplicas) => {
     fc.assert(
       fc.property(schedule, (steps) => run(steps, minInsyncReplicas, {})),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 
@@ -93,7 +94,7 @@ describe('replication under random schedules', () => {
       lastFetchedEpoch: (latest, truncated) => (truncated ? -1 : latest),
     };
     const property = fc.property(schedule, (steps) => run(steps, 1, rules));
-    const result = fc.check(property, { seed: 7, numRuns: 1500, endOnFailure: true });
+    const result = fc.check(property, { seed: 7, numRuns: cases(1500), endOnFailure: true });
     expect(result.failed).toBe(true);
     expect(result.errorInstance).toBeInstanceOf(Broken);
   });

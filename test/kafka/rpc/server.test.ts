@@ -8,6 +8,7 @@ import { initProducerIdApi } from '../../../src/kafka/protocol/apis/22-init-prod
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { decodeResponse, encodeRequest } from '../../../src/kafka/protocol/message.ts';
 import type { Request } from '../../../src/kafka/rpc/contract.ts';
+import { cases } from '../../seed.ts';
 import { echo, Fixture, second, served } from './fixture.ts';
 import { RawPeer } from './raw-peer.ts';
 
@@ -175,7 +176,7 @@ describe('a server', () => {
         new RawPeer(fixture).write(payload).write(bytes);
         expect(new RawPeer(fixture).write(ask(1)).closed).toBe(null);
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 

@@ -1,5 +1,5 @@
 /**
- * Records the public surface of a release, for `test/releases/surface.test.ts`:
+ * Records the public surface of a release, for `test/releases/surface.long.test.ts`:
  *
  *     npx tsx test/releases/surface/record.ts <checkout with node_modules> <commit>
  *

@@ -5,6 +5,7 @@ import type { Consumer } from '../../../../src/kafka/client/consume/consumer.ts'
 import { BadBatchError } from '../../../../src/kafka/client/errors.ts';
 import { compressions, setCrc } from '../../../../src/kafka/records/batch.ts';
 import { buildBatch } from '../../../../src/kafka/records/builder.ts';
+import { cases } from '../../../seed.ts';
 import { oddBatch } from '../../records/odd-batches.ts';
 import { FakeCluster } from '../fake-cluster.ts';
 
@@ -113,7 +114,7 @@ describe('a batch that cannot be read', () => {
         });
         expect(await readThrough(batches, polls)).toEqual(expected);
       }),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 });

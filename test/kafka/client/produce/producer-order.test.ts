@@ -4,6 +4,7 @@
  * not, and what is unknown at most once. A leader that does its work again gets new records at
  * once.
  */
+
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ClientRules, clientRules } from '../../../../src/kafka/client/rules.ts';
@@ -12,6 +13,7 @@ import { initProducerIdApi } from '../../../../src/kafka/protocol/apis/22-init-p
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import type { Request } from '../../../../src/kafka/rpc/contract.ts';
 import { isRequestOf } from '../../../../src/kafka/rpc/request.ts';
+import { cases } from '../../../seed.ts';
 import type { FakeCluster } from '../fake-cluster.ts';
 import { ProducerLab } from './producer-lab.ts';
 
@@ -131,7 +133,7 @@ const keepsItsPromise = (rules: ClientRules) =>
 
 describe('an idempotent producer, whatever its leader does,', () => {
   it('writes once and in order what is acknowledged, and not what failed', async () => {
-    await fc.assert(keepsItsPromise(clientRules), { numRuns: 150 });
+    await fc.assert(keepsItsPromise(clientRules), { numRuns: cases(150) });
   });
 
   it.each<[string, Partial<ClientRules>]>([
@@ -145,7 +147,7 @@ describe('an idempotent producer, whatever its leader does,', () => {
     ['takes no answer for a refusal', { outcomeWithoutAnswer: () => 'not-written' }],
   ])('does not where it %s', async (_what, wrong) => {
     const details = await fc.check(keepsItsPromise({ ...clientRules, ...wrong }), {
-      numRuns: 1000,
+      numRuns: cases(1000),
       endOnFailure: true,
       seed: 1,
     });

@@ -5,7 +5,7 @@ import type { JoinAnswer, JoinRequest } from '../../../../src/kafka/group/classi
 import { Members } from '../../../../src/kafka/group/classic/members.ts';
 import type { ClassicRules } from '../../../../src/kafka/group/classic/rules.ts';
 import { marks } from '../../../../src/kafka/marks.ts';
-import { testSeed } from '../../../seed.ts';
+import { cases, testSeed } from '../../../seed.ts';
 import { play } from './dialogue.ts';
 import { Lab } from './lab.ts';
 
@@ -13,7 +13,7 @@ describe('a classic group, whatever comes', () => {
   it('keeps what it promises', { timeout: 60_000 }, () => {
     const reached = new Set<string>();
     const stop = countReached((_, name) => reached.add(name));
-    const found = play({}, { seed: testSeed, numRuns: 1500 });
+    const found = play({}, { seed: testSeed, numRuns: cases(1500) });
     stop();
     if (found.failed) {
       throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
@@ -45,7 +45,7 @@ describe('a classic group, whatever comes', () => {
     ],
   ];
   it.each(wrong)('does not where %s', { timeout: 60_000 }, (_, rules, message) => {
-    const found = play(rules, { numRuns: 2000, endOnFailure: true });
+    const found = play(rules, { numRuns: cases(2000), endOnFailure: true });
     expect(String(found.errorInstance)).toMatch(message);
   });
 });

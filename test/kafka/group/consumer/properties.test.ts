@@ -6,19 +6,19 @@ import {
   kafkaConsumerRules,
 } from '../../../../src/kafka/group/consumer/rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
-import { testSeed } from '../../../seed.ts';
+import { cases, testSeed } from '../../../seed.ts';
 import { play } from './dialogue.ts';
 
 describe('a consumer group, whatever comes', () => {
   it('keeps what it promises', { timeout: 120_000 }, () => {
-    const found = play({}, { seed: testSeed, numRuns: 250 });
+    const found = play({}, { seed: testSeed, numRuns: cases(250) });
     if (found.failed) {
       throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
     }
   });
 
   it('keeps it with members of the classic protocol too', { timeout: 120_000 }, () => {
-    const found = play({}, { seed: testSeed, numRuns: 250 }, true);
+    const found = play({}, { seed: testSeed, numRuns: cases(250) }, true);
     if (found.failed) {
       throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
     }
@@ -71,7 +71,7 @@ describe('a consumer group, whatever comes', () => {
     ['commits are not judged', { judgeCommit: () => errorCode.none }, /late commit/],
   ];
   it.each(wrong)('does not where %s', { timeout: 120_000 }, (_, rules, message) => {
-    const found = play(rules, { numRuns: 600, endOnFailure: true });
+    const found = play(rules, { numRuns: cases(600), endOnFailure: true });
     expect(String(found.errorInstance)).toMatch(message);
   });
 });

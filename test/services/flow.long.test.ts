@@ -16,6 +16,7 @@ import {
   script,
   topics,
 } from '../kafka-services/kit.ts';
+import { cases } from '../seed.ts';
 
 const commitFirst = billing(async (record, { commit, send, sleep }) => {
   await commit();
@@ -149,7 +150,7 @@ describe('order', () => {
       const byKey = [0, 1, 2].every((key) => rises(firsts.filter((n) => n % 3 === key)));
       expect(inversions('per-key', all).length === 0).toBe(byKey);
     });
-    fc.assert(holds, { numRuns: 500 });
+    fc.assert(holds, { numRuns: cases(500) });
   });
 
   it('is inconclusive if no two inputs share a key', async () => {

@@ -1,7 +1,7 @@
 /**
  * Whatever the schema takes ends with a verdict, whatever it does not take is refused: scenarios,
  * settings and plans drawn over and beyond their bounds. `ANY_SCENARIOS=500 npx vitest run
- * test/trial/scenario/any-scenario.test.ts` is the long form.
+ * test/trial/scenario/any-scenario.long.test.ts` is the long form.
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

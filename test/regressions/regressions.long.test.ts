@@ -1,3 +1,4 @@
+// @slowest
 /**
  * Plans that once broke a promise, why, and what must recur in each: a plan in which the old
  * situation does not come about any more has proved nothing, and fails. They are kept as plans, not

@@ -254,7 +254,7 @@ const check = (faults: NonNullable<ScenarioInput['faults']>) => (): void =>
 
 describe('a fault affects the machine that it names', () => {
   it('the table has every kind', () => {
-    // These need a service that authenticates: see test/kafka-services/security.test.ts.
+    // These need a service that authenticates: see test/kafka-services/security.long.test.ts.
     const onCredentials = ['expired-sessions', 'revoked-credentials'];
     expect([...Object.keys(table), ...onCredentials]).toEqual(faultKinds.map(({ name }) => name));
   });

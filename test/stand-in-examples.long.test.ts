@@ -1,3 +1,4 @@
+// @slowest
 /** The examples with stand-ins pass, and fail with their planted bugs. */
 import { expect, it } from 'vitest';
 import shipments from '../examples/avro-shipments/shipments.ts';

@@ -1,3 +1,4 @@
+// @slowest
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ScenarioFolder } from '../../cli/scenario-folder.ts';

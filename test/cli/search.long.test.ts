@@ -1,3 +1,4 @@
+// @slowest
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';

@@ -1,3 +1,4 @@
+// @slowest
 /** The Deno and Bun examples, on the seeds that expose their planted bugs. */
 import { expect, it } from 'vitest';
 import orders from '../examples/bun-orders/orders.ts';

@@ -100,7 +100,7 @@ function damage(kind: FaultKindName, parameters: object = {}): FaultInput {
 
 describe('faults', () => {
   it('all kinds are covered here', () => {
-    // These need a service that authenticates: see test/kafka-services/security.test.ts.
+    // These need a service that authenticates: see test/kafka-services/security.long.test.ts.
     const onCredentials = ['expired-sessions', 'revoked-credentials'];
     expect([...Object.keys(cases), ...onCredentials].sort()).toEqual([...faultKindNames].sort());
   });

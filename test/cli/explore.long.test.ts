@@ -1,3 +1,4 @@
+// @slowest
 import { afterAll, expect, it } from 'vitest';
 import { writeCounter } from './explored-service.ts';
 import { ScenarioFolder } from './scenario-folder.ts';

@@ -1,3 +1,4 @@
+// @slowest
 import { afterAll, describe, expect, it } from 'vitest';
 import { traceRecordSchema } from '../../src/harness/trace/record.ts';
 import { captured } from './captured.ts';

@@ -1,3 +1,4 @@
+// @slowest
 /** A service that never gives its event loop back is named in the verdict. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @slowest
 /** Each line of docs/clients.md breaks the property that it names. */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

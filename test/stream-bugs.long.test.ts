@@ -1,3 +1,4 @@
+// @slowest
 import { expect, it } from 'vitest';
 import count from '../scenarios/stream-count.ts';
 import joins from '../scenarios/stream-joins.ts';

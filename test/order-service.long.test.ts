@@ -1,3 +1,4 @@
+// @slowest
 /** The order service of the examples: one plan, and payments that are transactions or not. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

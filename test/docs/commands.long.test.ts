@@ -1,3 +1,4 @@
+// @slowest
 /**
  * Runs every `npx ordeal` command of the README, the guides and the templates. To keep that cheap,
  * `scenarios/orders.ts` is replaced by a tiny scenario that fails, budgets are cut to the minimum,

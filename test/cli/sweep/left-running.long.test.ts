@@ -1,3 +1,4 @@
+// @slowest
 import { afterAll, describe, expect, it } from 'vitest';
 import { sendSignal } from '../../../src/sweep/workers/send-signal.ts';
 import { captured } from '../captured.ts';

@@ -1,3 +1,4 @@
+// @slowest
 /** `groupBy` of @kafkats/flow 0.12 does not repartition, so each instance counts its own share. */
 import { expect, it } from 'vitest';
 import { aggregate, trial } from '../src/index.ts';

@@ -1,3 +1,4 @@
+// @slowest
 /** Signals to a run and to its workers, in ordinary trials and in one that never ends. */
 import { type ChildProcess, execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @slowest
 /** Each finding in examples/third-party replays from its plan, and needs the plan's fault. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

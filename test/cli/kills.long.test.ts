@@ -1,3 +1,4 @@
+// @slowest
 /**
  * Brokers are killed at random moments while a producer writes; `KILLS=50 npm run test:kills` is the
  * long form of what CI runs.

@@ -5,6 +5,7 @@ import type { Program } from '../../src/host/host.ts';
 import type { Connection } from '../../src/host/network.ts';
 import { DigestRecording } from '../../src/sim/trace.ts';
 import { World, type WorldOptions } from '../../src/sim/world.ts';
+import { cases } from '../seed.ts';
 
 const names = ['a', 'b', 'c'];
 
@@ -199,7 +200,7 @@ describe('under random faults', () => {
           expect(ended).toBe(true);
         },
       ),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 });
