@@ -1,0 +1,61 @@
+import { KafkaClient } from '@kafkats/client';
+import {
+  brokers,
+  exit,
+  groupId,
+  ifShort,
+  isTransactional,
+  machine,
+  service,
+} from '../settings.mjs';
+
+// After a fetch loses its connection, the consumer only logs the error and never reads again.
+// See examples/third-party.
+const logger = {
+  error: (text) => (text === 'background fetch failed' ? exit(text) : console.error(text)),
+  warn() {},
+  info() {},
+  debug() {},
+  child: () => logger,
+};
+const client = new KafkaClient({ clientId: machine, brokers, logger });
+await client.connect();
+
+export function createTopics() {
+  const layout = { numPartitions: service.partitions, replicationFactor: service.brokers };
+  return client.createTopics(service.ownTopics.map((name) => ({ name, ...layout })));
+}
+
+export async function openProducer() {
+  const producer = client.producer({
+    acks: 'all',
+    ...(isTransactional && { transactionalId: machine }),
+  });
+  return {
+    send: ({ topic, key, value }) => producer.send(topic, { key, value: Buffer.from(value) }),
+    transact: ({ topic, key, value }, { context }) =>
+      producer.transaction(async (transaction) => {
+        await transaction.send(topic, { key, value: Buffer.from(value) });
+        await transaction.sendOffsets(context);
+      }),
+    close: () => producer.disconnect(),
+  };
+}
+
+export async function consume(handle) {
+  const consumer = client.consumer({
+    groupId,
+    autoOffsetReset: 'earliest',
+    ...(service.isStatic && { groupInstanceId: machine }),
+    ...ifShort({ sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 12_000 }),
+  });
+  consumer.on('error', exit);
+  const options = isTransactional ? { autoCommit: false, commitOffsets: false } : {};
+  const running = consumer
+    .runEach('orders', ({ value }, context) => handle({ value, context }), options)
+    .catch(exit);
+  return () => {
+    consumer.stop();
+    return running;
+  };
+}

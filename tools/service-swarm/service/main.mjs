@@ -1,0 +1,64 @@
+/**
+ * Writes a payment for every order. It acknowledges an order only when its output is durable.
+ *
+ * A module in `clients` exports `createTopics()`, `openProducer()` and `consume(handle)`. The last
+ * awaits `handle` for one message at a time, and returns a function that stops the consumer.
+ * A module in `outputs` exports `write(order)`, which is safe to repeat.
+ */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { attempt, isTransactional, log, onSigterm, service } from './settings.mjs';
+
+const sharedModules = {
+  'confluent-rdkafka': 'rdkafka',
+  'node-rdkafka': 'rdkafka',
+  endpoint: 'http',
+  stub: 'http',
+  service: 'http',
+};
+const load = (folder, name) => import(`./${folder}/${sharedModules[name] ?? name}.mjs`);
+
+let producer;
+let stopInput;
+onSigterm(async () => {
+  await stopInput?.();
+  await producer?.close();
+});
+await sleep(service.startMs);
+
+const writesTopic = isTransactional || service.output === 'topic';
+const client = service.client && (await load('clients', service.client));
+const output = writesTopic ? null : await load('outputs', service.output);
+const { decode } = service.hasRegistry ? await import('./registry.mjs') : { decode: JSON.parse };
+if (service.ownTopics.length > 0) await attempt(client.createTopics);
+if (writesTopic || service.hasDeadLetter) producer = await client.openProducer();
+
+function pay(order, message) {
+  const isValid = order.cents >= 0;
+  if (isValid && output) return output.write(order);
+  const topic = isValid ? 'payments' : 'rejected';
+  const record = { topic, key: order.account, value: JSON.stringify(order) };
+  return isTransactional ? producer.transact(record, message) : producer.send(record);
+}
+
+async function respond(request, response) {
+  try {
+    const order = await json(request);
+    await attempt(() => pay(order));
+    response.writeHead(201).end();
+  } catch (error) {
+    log(error);
+    response.writeHead(503).end();
+  }
+}
+
+if (service.input === 'http') {
+  const server = createServer(respond).listen(3000);
+  stopInput = () => once(server.close(), 'close');
+} else {
+  stopInput = await client.consume((message) =>
+    attempt(async () => pay(await decode(message.value), message)),
+  );
+}

@@ -1,0 +1,3 @@
+import { report } from 'ordeal/process';
+
+export const write = ({ id }) => report('paid', { id });
