@@ -92,10 +92,11 @@ function loadOf(service: Description, http: string): NonNullable<ScenarioInput['
   ];
 }
 
-function isExactlyOnce({ output, client }: Description): boolean {
+function isExactlyOnce({ output, client, hasDeadLetter }: Description): boolean {
   // @platformatic/kafka returns prefetched records again after a rebalance (docs/clients.md).
   if (output === 'transaction') return client !== 'platformatic';
-  return output === 'postgres' || output === 'mysql' || output === 'mongodb';
+  // A primary key removes duplicates from a database, but not from the dead-letter topic.
+  return !hasDeadLetter && ['postgres', 'mysql', 'mongodb'].includes(output);
 }
 
 export function scenarioOf(service: Description): Scenario {
