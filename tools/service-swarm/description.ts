@@ -91,12 +91,15 @@ export function describeService(seed: number): Description {
   if (!isTransactional && client !== 'streams') styles.push('retry');
   if (!isTransactional && (!consumes || has('redelivery'))) styles.push('throw');
 
+  // With KIP-848, @platformatic/kafka sends a transaction's offsets without its member epoch.
+  const hasKip848 = has('kip-848') && !(isTransactional && client === 'platformatic');
+
   return {
     seed,
     input,
     output,
     client,
-    protocol: has('kip-848') && chance(0.5) ? 'consumer' : 'classic',
+    protocol: hasKip848 && chance(0.5) ? 'consumer' : 'classic',
     isStatic: has('static') && chance(0.4),
     timeouts: pick('default', 'short'),
     // kafkajs sends offsets without the group's generation, so nothing would fence a zombie.

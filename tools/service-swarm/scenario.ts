@@ -1,5 +1,12 @@
 /** Builds the scenario of a described service. It has the default faults and relaxes no check. */
-import { type FlowEnd, flow, type Scenario, type ScenarioInput, scenario } from 'ordeal';
+import {
+  type FlowEnd,
+  flow,
+  type LoadRecord,
+  type Scenario,
+  type ScenarioInput,
+  scenario,
+} from 'ordeal';
 import { mongodb } from 'ordeal/mongodb';
 import { mysql } from 'ordeal/mysql';
 import { postgres } from 'ordeal/postgres';
@@ -81,7 +88,7 @@ function loadOf(service: Description, http: string): NonNullable<ScenarioInput['
     cents: service.hasDeadLetter && n % 4 === 3 ? -1 : n,
   });
   if (service.input === 'http') return [{ http, perSecond, request: (n) => ({ body: order(n) }) }];
-  const record = (n: number): object => ({ key: key(n), value: order(n) });
+  const record = (n: number): LoadRecord => ({ key: key(n), value: order(n) });
   return [
     {
       topic: 'orders',

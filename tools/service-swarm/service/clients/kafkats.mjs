@@ -31,6 +31,8 @@ export async function openProducer() {
     acks: 'all',
     ...(isTransactional && { transactionalId: machine }),
   });
+  // This aborts the open transaction of the previous process, even if no record comes.
+  if (isTransactional) await producer.transaction(async () => {});
   return {
     send: ({ topic, key, value }) => producer.send(topic, { key, value: Buffer.from(value) }),
     transact: ({ topic, key, value }, { context }) =>

@@ -33,10 +33,14 @@ export async function openProducer() {
     serializers: stringSerializers,
     ...(isTransactional && { idempotent: true, transactionalId: machine }),
   });
+  // By default it claims producer id 0, and the coordinator fences every process after the first.
+  const begin = () => producer.beginTransaction({ producerId: -1n, producerEpoch: -1 });
+  // This aborts the open transaction of the previous process, even if no record comes.
+  if (isTransactional) await (await begin()).cancel();
   return {
     send: (record) => producer.send({ messages: [record], acks: -1 }),
     async transact(record, message) {
-      const transaction = await producer.beginTransaction();
+      const transaction = await begin();
       await transaction.send({ messages: [record], acks: -1 });
       await transaction.addConsumer(consumer);
       await transaction.addOffset(message);
