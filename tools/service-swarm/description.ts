@@ -29,7 +29,8 @@ export interface Description {
   readonly partitions: number;
 }
 
-type Feature = 'kip-848' | 'static' | 'redelivery';
+type Feature = 'kip-848' | 'static-classic' | 'static-consumer' | 'redelivery';
+const librdkafka: Feature[] = ['kip-848', 'static-classic', 'static-consumer'];
 
 /**
  * The weight of each library, and what it supports beyond classic groups and transactions. Two are
@@ -38,11 +39,13 @@ type Feature = 'kip-848' | 'static' | 'redelivery';
  */
 export const clients = {
   kafkajs: { weight: 6, features: ['redelivery'] },
-  'confluent-kafkajs': { weight: 6, features: ['kip-848', 'static', 'redelivery'] },
-  'confluent-rdkafka': { weight: 4, features: ['kip-848', 'static'] },
-  'node-rdkafka': { weight: 4, features: ['kip-848', 'static'] },
-  platformatic: { weight: 1, features: ['kip-848', 'static'] },
-  kafkats: { weight: 1, features: ['static'] },
+  'confluent-kafkajs': { weight: 6, features: [...librdkafka, 'redelivery'] },
+  'confluent-rdkafka': { weight: 4, features: librdkafka },
+  'node-rdkafka': { weight: 4, features: librdkafka },
+  // These two notice added partitions only in a rebalance. A static classic member restarts without
+  // one, and would never read them.
+  platformatic: { weight: 1, features: ['kip-848', 'static-consumer'] },
+  kafkats: { weight: 1, features: [] },
   streams: { weight: 3, features: [] },
 } satisfies Record<string, { weight: number; features: Feature[] }>;
 
@@ -93,14 +96,15 @@ export function describeService(seed: number): Description {
 
   // With KIP-848, @platformatic/kafka sends a transaction's offsets without its member epoch.
   const hasKip848 = has('kip-848') && !(isTransactional && client === 'platformatic');
+  const protocol = hasKip848 && chance(0.5) ? 'consumer' : 'classic';
 
   return {
     seed,
     input,
     output,
     client,
-    protocol: hasKip848 && chance(0.5) ? 'consumer' : 'classic',
-    isStatic: has('static') && chance(0.4),
+    protocol,
+    isStatic: has(`static-${protocol}`) && chance(0.4),
     timeouts: pick('default', 'short'),
     // kafkajs sends offsets without the group's generation, so nothing would fence a zombie.
     instances: isTransactional && client === 'kafkajs' ? 1 : pick(1, 1, 1, 2, 2, 3),

@@ -48,7 +48,6 @@ export async function consume(handle) {
   const consumer = client.consumer({
     groupId,
     autoOffsetReset: 'earliest',
-    ...(service.isStatic && { groupInstanceId: machine }),
     ...ifShort({ sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 12_000 }),
   });
   consumer.on('error', exit);
