@@ -48,7 +48,7 @@ describe('allowed and excused anomalies', () => {
 
   it('take one line in the terminal, and none for the cluster of a service', () => {
     expect(terminal.end(ended([run(1)]))).toContain(
-      '\nanomalies: 7 excused (--coverage lists them)\n',
+      '\nanomalies: 7 excused (process-held-up); --coverage lists them\n',
     );
     expect(terminal.end(ended([{ ...run(1), processes: [] }]))).not.toContain('anomalies');
   });

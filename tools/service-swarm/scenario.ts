@@ -64,19 +64,13 @@ function topicsOf(service: Description): NonNullable<ScenarioInput['topics']> {
 }
 
 function clusterOf({ brokers, protocol, timeouts }: Description): ScenarioInput['cluster'] {
-  // As in Kafka, the internal topics need three brokers by default.
-  const single = {
-    'offsets.topic.replication.factor': 1,
-    'transaction.state.log.replication.factor': 1,
-    'transaction.state.log.min.isr': 1,
-  };
   // With KIP-848, the session timeout is a setting of the brokers.
   const short = {
     'group.consumer.min.session.timeout.ms': 10_000,
     'group.consumer.session.timeout.ms': 10_000,
   };
   const isShort = protocol === 'consumer' && timeouts === 'short';
-  return { brokers, settings: { ...(brokers === 1 && single), ...(isShort && short) } };
+  return { brokers, settings: isShort ? short : {} };
 }
 
 function loadOf(service: Description, http: string): NonNullable<ScenarioInput['load']> {

@@ -28,7 +28,7 @@ export interface FlowFailure {
 export const keyOfFlow = (property: string, { flow, to }: About): string =>
   JSON.stringify([property, flow, to]);
 
-/** Builds the story of a violation, and the details of it that only the story knows. It may throw. */
+/** Builds the story of a violation, with the details that only the story knows. It may throw. */
 export type Tell<Case = About> = () => Narrated & { readonly about?: Partial<Case> };
 
 export interface Narrated {

@@ -1,7 +1,7 @@
 /**
  * Where a record of a flow has been, by the observed history alone. A verdict needs these facts: a
- * slow host can delay only a record that was not given up, and a missing dependency excuses only the
- * service that had the record.
+ * slow host can delay only a record that was not given up, and a missing dependency excuses only
+ * the service that had the record.
  */
 
 import type { FlowFailure } from '../checks/findings.ts';

@@ -23,8 +23,8 @@ import type { TrialResult } from './result.ts';
 export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly coverage?: Coverage | null;
   /**
-   * If false, diagnostics are suspicions, unless the broker itself is under test: with swapped rules
-   * or with the scenario's `brokerChecks`.
+   * If false, diagnostics are suspicions, unless the broker itself is under test: with swapped
+   * rules or with the scenario's `brokerChecks`.
    */
   readonly strict?: boolean;
   /** Instruments the services' code, so that violations name its lines. The digest is the same. */

@@ -27,12 +27,25 @@ export function isForServices({ load, expect, workload }: Scenario): boolean {
 export const testsBrokers = (scenario: Scenario): boolean =>
   scenario.brokerChecks ?? !isForServices(scenario);
 
-/** Every replica fetch visits each partition, and Kafka's default is 50 for each internal topic. */
+/**
+ * Every replica fetch visits each partition, and Kafka's default is 50 for each internal topic. It
+ * also wants three brokers for them: with fewer, no group of a service would get a coordinator.
+ */
 export function withSmallInternalTopics(scenario: Scenario): Scenario {
-  if (!isForServices(scenario)) return scenario;
   const { cluster } = scenario;
+  const { brokers } = cluster;
   const sizes = { offsetsTopicNumPartitions: 3, transactionStateLogNumPartitions: 3 };
-  return { ...scenario, cluster: { ...cluster, settings: { ...sizes, ...cluster.settings } } };
+  const replicas = {
+    offsetsTopicReplicationFactor: brokers,
+    transactionStateLogReplicationFactor: brokers,
+    transactionStateLogMinIsr: 1,
+  };
+  const settings = {
+    ...(isForServices(scenario) && sizes),
+    ...(hasServices(scenario) && brokers < 3 && replicas),
+    ...cluster.settings,
+  };
+  return { ...scenario, cluster: { ...cluster, settings } };
 }
 
 /**

@@ -385,7 +385,7 @@ describe('whatever a producer sends', () => {
       ),
       { numRuns: cases(1500) },
     );
-    expect(appended).toBeGreaterThan(100);
+    expect(appended).toBeGreaterThan(cases(100));
   });
 });
 

@@ -45,7 +45,7 @@ describe('a classic group, whatever comes', () => {
     ],
   ];
   it.each(wrong)('does not where %s', { timeout: 60_000 }, (_, rules, message) => {
-    const found = play(rules, { numRuns: cases(2000), endOnFailure: true });
+    const found = play(rules, { numRuns: 2000, endOnFailure: true });
     expect(String(found.errorInstance)).toMatch(message);
   });
 });
