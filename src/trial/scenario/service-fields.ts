@@ -38,11 +38,11 @@ export function withSmallInternalTopics(scenario: Scenario): Scenario {
   const replicas = {
     offsetsTopicReplicationFactor: brokers,
     transactionStateLogReplicationFactor: brokers,
-    transactionStateLogMinIsr: 1,
+    transactionStateLogMinIsr: brokers,
   };
   const settings = {
     ...(isForServices(scenario) && sizes),
-    ...(hasServices(scenario) && brokers < 3 && replicas),
+    ...(hasServices(scenario) && [1, 2].includes(brokers) && replicas),
     ...cluster.settings,
   };
   return { ...scenario, cluster: { ...cluster, settings } };

@@ -94,7 +94,7 @@ describe('replication under random schedules', () => {
       lastFetchedEpoch: (latest, truncated) => (truncated ? -1 : latest),
     };
     const property = fc.property(schedule, (steps) => run(steps, 1, rules));
-    const result = fc.check(property, { seed: 7, numRuns: cases(1500), endOnFailure: true });
+    const result = fc.check(property, { seed: 7, numRuns: 1500, endOnFailure: true });
     expect(result.failed).toBe(true);
     expect(result.errorInstance).toBeInstanceOf(Broken);
   });

@@ -42,7 +42,7 @@ describe('properties at risk', () => {
     const variables = new Map(
       [
         ...code.matchAll(
-          /export const (\w+) = (?:(?:property|serviceProperty)\()?\{\s*name: '([^']+)'/g,
+          /export const (\w+) = (?:(?:guarantee|diagnostic|property|serviceProperty)\()?\{\s*name: '([^']+)'/g,
         ),
       ].map(([, variable, name]) => [name, variable]),
     );

@@ -147,7 +147,7 @@ describe('an idempotent producer, whatever its leader does,', () => {
     ['takes no answer for a refusal', { outcomeWithoutAnswer: () => 'not-written' }],
   ])('does not where it %s', async (_what, wrong) => {
     const details = await fc.check(keepsItsPromise({ ...clientRules, ...wrong }), {
-      numRuns: cases(1000),
+      numRuns: 1000,
       endOnFailure: true,
       seed: 1,
     });

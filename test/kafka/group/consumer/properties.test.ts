@@ -71,7 +71,7 @@ describe('a consumer group, whatever comes', () => {
     ['commits are not judged', { judgeCommit: () => errorCode.none }, /late commit/],
   ];
   it.each(wrong)('does not where %s', { timeout: 120_000 }, (_, rules, message) => {
-    const found = play(rules, { numRuns: cases(600), endOnFailure: true });
+    const found = play(rules, { numRuns: 600, endOnFailure: true });
     expect(String(found.errorInstance)).toMatch(message);
   });
 });
