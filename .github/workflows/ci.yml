@@ -35,7 +35,7 @@ jobs:
         with: { node-version: 24, cache: npm }
       - run: npm ci
       - run: >-
-          npx ordeal run --runs 40 --shard ${{ matrix.shard }}/4
+          npx ordeal run --strict --runs 40 --shard ${{ matrix.shard }}/4
           --reporter default --reporter blob=blobs/${{ matrix.shard }}.json
       - uses: actions/upload-artifact@v7
         if: always()

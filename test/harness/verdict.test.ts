@@ -46,6 +46,35 @@ describe('exemptions', () => {
   });
 });
 
+describe('a trial that is not strict', () => {
+  const judged = (violations, more = {}) => {
+    const { suspicions, ...rest } = verdictOf({ violations }, { isStrict: false, ...more });
+    return [short(rest), ...suspicions.map(({ property }) => property)];
+  };
+
+  it('passes with a violated diagnostic as a suspicion', () => {
+    expect(judged([found('log-matching')])).toEqual(['pass', 'log-matching']);
+  });
+
+  it('fails on a guarantee that follows from a diagnostic', () => {
+    const violations = [found('acked-not-lost'), found('lost-write')];
+    expect(judged(violations)).toEqual(['fail lost-write', 'acked-not-lost']);
+  });
+
+  it('fails on what never happened, and not on what was late', () => {
+    expect(judged([found('sends-complete')])).toEqual(['fail sends-complete']);
+    expect(judged([found('sends-complete', { isLate: true })])).toEqual(['pass', 'sends-complete']);
+  });
+
+  it('still expects the diagnostic that breaks names', () => {
+    const breaks = 'log-matching';
+    expect(judged([found(breaks)], { breaks })).toEqual(['pass log-matching']);
+    expect(judged([], { breaks })).toEqual(['fail']);
+    const failedChecks = [{ check: 'logs', properties: [breaks], error: '', isDiagnostic: true }];
+    expect(verdictOf({ failedChecks }, { breaks, isStrict: false }).verdict).toBe('inconclusive');
+  });
+});
+
 describe.each(['busy', 'behind'])('a host that is %s', (level) => {
   const on = (...violations) => verdictOf({ violations, strain: { level, reason: 'late' } });
 

@@ -41,58 +41,64 @@ afterEach(() => {
   if (project !== home) rmSync(project, { recursive: true, force: true });
 });
 
-describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca'])('the results of %s', (commit) => {
-  it('give a report with every recorded failure, and stay unchanged', async () => {
-    enterProject(commit);
-    const before = text('reports/latest/results.json');
-    const { code, stdout, stderr } = await captured('report', 'reports');
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    const { runs } = JSON.parse(before);
-    for (const { scenario } of runs) expect(text('reports/latest/index.html')).toContain(scenario);
-    if (commit === '2ca8315d') {
-      for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
-      expect(stdout).toContain(runs[2].violations[0].message);
-      expect(stdout).toContain(runs[2].faults[0].effect);
-    } else if (commit !== '2ca0dccc') {
-      for (const { scenario, violations } of runs.filter((one) => one.violations.length > 0))
-        expect(text(`reports/${scenario}/1/replay/report.html`)).toContain(violations[0].property);
-    } else {
-      // Brokers list more APIs since then, so no seed has the same digest.
-      expect(stdout).toContain('offset 1 of orders-0 was acknowledged (acks=1) for value 1');
-      expect(stdout).toContain(`digest ${runs[0].digest}`);
-      expect(stdout).toContain('This is the recorded result');
-    }
-    expect(text('reports/latest/results.json')).toBe(before);
-  });
-
-  it('shrink to a plan that fails without its scenario', async () => {
-    enterProject(commit);
-    const { code } = await captured('shrink', failed, '--runs', '1', '-j', '1');
-    expect(code).toBe(0);
-    expect(json(`${failed}/plan.min.json`)).toMatchObject({
-      version: 3,
-      ordealVersion: manifest.version,
-      faults: [{ kind: 'crash' }],
+describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07'])(
+  'the results of %s',
+  (commit) => {
+    it('give a report with every recorded failure, and stay unchanged', async () => {
+      enterProject(commit);
+      const before = text('reports/latest/results.json');
+      const { code, stdout, stderr } = await captured('report', 'reports');
+      expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+      const { runs } = JSON.parse(before);
+      for (const { scenario } of runs)
+        expect(text('reports/latest/index.html')).toContain(scenario);
+      if (commit === '2ca8315d') {
+        for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
+        expect(stdout).toContain(runs[2].violations[0].message);
+        expect(stdout).toContain(runs[2].faults[0].effect);
+      } else if (commit !== '2ca0dccc') {
+        for (const { scenario, violations } of runs.filter((one) => one.violations.length > 0))
+          expect(text(`reports/${scenario}/1/replay/report.html`)).toContain(
+            violations[0].property,
+          );
+      } else {
+        // Brokers list more APIs since then, so no seed has the same digest.
+        expect(stdout).toContain('offset 1 of orders-0 was acknowledged (acks=1) for value 1');
+        expect(stdout).toContain(`digest ${runs[0].digest}`);
+        expect(stdout).toContain('This is the recorded result');
+      }
+      expect(text('reports/latest/results.json')).toBe(before);
     });
-    const plan = json(`${failed}/plan.min.json`);
-    const { result } = await trial({ name: 'kept', description: 'A regression file.', plan });
-    expect(result).toMatchObject({ verdict: 'fail', digest: plan.digest });
-  });
 
-  it('have a plan that the library runs, read or merely parsed', async () => {
-    const file = join(fixtures, commit, 'results/slow-heal/1/plan.json');
-    const { result, plan } = await trial(slowHeal, { plan: json(file) });
-    expect(plan).toEqual(readPlan(file));
-    expect(result).toMatchObject({ verdict: 'fail', violations: [{ property: 'converges' }] });
-  });
+    it('shrink to a plan that fails without its scenario', async () => {
+      enterProject(commit);
+      const { code } = await captured('shrink', failed, '--runs', '1', '-j', '1');
+      expect(code).toBe(0);
+      expect(json(`${failed}/plan.min.json`)).toMatchObject({
+        version: 3,
+        ordealVersion: manifest.version,
+        faults: [{ kind: 'crash' }],
+      });
+      const plan = json(`${failed}/plan.min.json`);
+      const { result } = await trial({ name: 'kept', description: 'A regression file.', plan });
+      expect(result).toMatchObject({ verdict: 'fail', digest: plan.digest });
+    });
 
-  it('have a history that exports every send', async () => {
-    const folder = join(fixtures, commit, 'results/small-loss/1');
-    const { stdout } = await captured('trace', `${folder}/history.jsonl.gz`, '--to', 'edn');
-    const { produced } = json(`${folder}/result.json`).operations;
-    expect(stdout.match(/:type :invoke.*:f :send/g)).toHaveLength(produced);
-  });
-});
+    it('have a plan that the library runs, read or merely parsed', async () => {
+      const file = join(fixtures, commit, 'results/slow-heal/1/plan.json');
+      const { result, plan } = await trial(slowHeal, { plan: json(file) });
+      expect(plan).toEqual(readPlan(file));
+      expect(result).toMatchObject({ verdict: 'fail', violations: [{ property: 'converges' }] });
+    });
+
+    it('have a history that exports every send', async () => {
+      const folder = join(fixtures, commit, 'results/small-loss/1');
+      const { stdout } = await captured('trace', `${folder}/history.jsonl.gz`, '--to', 'edn');
+      const { produced } = json(`${folder}/result.json`).operations;
+      expect(stdout.match(/:type :invoke.*:f :send/g)).toHaveLength(produced);
+    });
+  },
+);
 
 describe('a replay', () => {
   const replay = (folder: string) =>

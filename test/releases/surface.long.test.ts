@@ -53,7 +53,9 @@ function renamed(commit: string, name: string): string {
 }
 
 it('covers every release so far', () => {
-  expect(commits).toEqual(expect.arrayContaining(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca']));
+  expect(commits).toEqual(
+    expect.arrayContaining(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07']),
+  );
 });
 
 describe.each(commits)('release %s', (commit) => {

@@ -8,6 +8,8 @@
  *   store           the store of that run, after triage <id> --mute 'ticket 7'
  *   journal         run unhealed.ts --runs 2 --bail 1 --no-shrink
  *   corpus          hunt calm.ts --budget 2t --corpus corpus
+ *
+ * The store of 29b77c07 is that of the run that wrote its results, muted in the same way.
  */
 import {
   cpSync,
@@ -75,8 +77,16 @@ describe('a store', () => {
     expect(parsePlan(plan, 'plan').faults).toHaveLength(1);
     addNote(folder, id, { is: 'unmuted', at: '2099-01-01T00:00:00.000Z', commit: 'abc' });
     const name = readdirSync(join(folder, id)).find((one) => one.startsWith('2099'))!;
-    expect(JSON.parse(readFileSync(join(folder, id, name), 'utf8')).version).toBe(2);
+    expect(JSON.parse(readFileSync(join(folder, id, name), 'utf8')).version).toBe(3);
     expect(readStore(folder, expect.fail)[0]!.muted).toBeNull();
+  });
+
+  it('of 29b77c07 opens with its plan and its mute', () => {
+    const folder = copyOf('29b77c07/store');
+    const [known] = readStore(folder, expect.fail);
+    expect(known).toMatchObject({ muted: 'ticket 7', mutedWith: ['converges'] });
+    const plan = readFileSync(join(folder, known!.id, known!.smallest.plan), 'utf8');
+    expect(parsePlan(plan, 'plan').faults).toHaveLength(1);
   });
 
   it.each([['triage', id, '--unmute'], ['hunt'], ['run', 'steady', '-j', '1']])(

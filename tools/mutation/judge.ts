@@ -61,7 +61,7 @@ export async function hunt(folder: string, budgetMs: number): Promise<Look> {
     return { noticed: true, by: 'no progress', ms: calm.ms };
   }
   const budget = `${Math.max(1, Math.round(budgetMs / 1000))}s`;
-  const words = ['hunt', '--budget', budget, '-j', '1'];
+  const words = ['hunt', '--strict', '--budget', budget, '-j', '1'];
   const ended = await ordeal(words, budgetMs + 180_000, hasFound);
   return { ...huntVerdict(ended), ms: ended.ms };
 }
@@ -76,7 +76,7 @@ export async function failsToo(folder: string): Promise<boolean> {
   const plan = kept.map((name) => join(swarm, name, 'plan.json')).find(existsSync);
   if (plan === undefined) return false;
   const { seed } = JSON.parse(readFileSync(plan, 'utf8')) as { seed: string };
-  const words = ['replay', 'swarm', '--seed', seed, '--plan', plan];
+  const words = ['replay', 'swarm', '--strict', '--seed', seed, '--plan', plan];
   const again = ['--output-dir', join(folder, 'again')];
   const { code } = await run(['bin/ordeal.js', ...words, ...again], {
     cwd: folder,

@@ -81,8 +81,28 @@ it('computes as Redis does', async () => {
   expect(Object.fromEntries(got)).toEqual(replies);
 });
 
+it('passes a service that handles the error of a missing command, with a warning', async () => {
+  const { result } = await runRows('wait 1 0');
+  expect(result.verdict).toBe('pass');
+  expect(result.warnings).toContainEqual(
+    expect.objectContaining({
+      rule: 'refused-call',
+      subject: 'app',
+      message: expect.stringContaining('the command WAIT'),
+    }),
+  );
+});
+
+it('does not fail a service that cannot go on without a missing command', async () => {
+  const app = { entry: join(import.meta.dirname, 'packages/redis-waits.mjs') };
+  const { result } = await trial(given({ cache: redis(), app }), { seed: 1 });
+  expect(result).toMatchObject({
+    verdict: 'inconclusive',
+    reason: expect.stringMatching(/the command WAIT.*service-runs does not count/),
+  });
+});
+
 it.each([
-  ['wait 1 0', 'the command WAIT'],
   ['pexpire k 9007199254740993', '53 bits in PEXPIRE'],
   ["eval pcall(struct.pack,'>i8',1) 0", 'struct with integers of more than 4 bytes'],
 ])('refuses %s, even if the error is caught', async (row, what) => {

@@ -1,0 +1,47 @@
+/** Correct services whose settings the checks must follow. */
+import { describe, expect, it } from 'vitest';
+import { trial } from '../../src/index.ts';
+import { describeService } from '../../tools/service-swarm/description.ts';
+import { scenarioOf } from '../../tools/service-swarm/scenario.ts';
+
+const plain = {
+  ...describeService(1),
+  ...{ input: 'topic', output: 'topic', client: 'confluent-rdkafka', protocol: 'classic' },
+  ...{ isStatic: false, timeouts: 'default', instances: 1, createsTopics: 'none', startMs: 0 },
+  ...{ onError: 'exit', hasRegistry: false, hasDeadLetter: false, brokers: 1, partitions: 1 },
+};
+const resultOf = async (given) => (await trial(given, { seed: 1 })).result;
+
+it('a service may create its own topic', async () => {
+  const given = scenarioOf({ ...plain, brokers: 3, createsTopics: 'outputs' });
+  expect((await resultOf(given)).verdict).toBe('pass');
+});
+
+it('a group gets a coordinator on a single broker', async () => {
+  expect((await resultOf({ ...scenarioOf(plain), faults: {} })).verdict).toBe('pass');
+});
+
+describe('a static member of a KIP-848 group', () => {
+  const member = scenarioOf({ ...plain, protocol: 'consumer', isStatic: true });
+  const phases = { chaosMs: 5_000, calmMs: 1_000 };
+
+  it.each([45_000, 120_000])('may exit until its old session of %i ms ends', async (sessionMs) => {
+    const settings = {
+      groupConsumerSessionTimeoutMs: sessionMs,
+      groupConsumerMaxSessionTimeoutMs: sessionMs,
+    };
+    const script = [{ kind: 'crash', target: 'billing', atMs: 2_000, durationMs: 500 }];
+    const cluster = { brokers: 1, settings };
+    const result = await resultOf({ ...member, cluster, phases, faults: { script } });
+    expect(result.verdict).toBe('pass');
+    expect(result.warnings.map(({ rule }) => rule)).toContain('session-not-expired');
+  });
+
+  it('fails if a running instance has its id, and the result names the error', async () => {
+    const { billing } = member.machines;
+    const machines = { billing: { ...billing, count: 2, env: { ...billing.env, MACHINE: 'one' } } };
+    const { verdict, violations } = await resultOf({ ...member, machines, phases, faults: {} });
+    expect([verdict, violations[0].property]).toEqual(['fail', 'service-runs']);
+    expect(violations[0].about.hint).toContain('UNRELEASED_INSTANCE_ID');
+  });
+});
