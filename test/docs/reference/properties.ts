@@ -2,6 +2,7 @@ import { propertyLabel } from '../../../src/kafka-suite/checks/names.ts';
 import type { Pledge } from '../../../src/kafka-suite/config/guarantees.ts';
 import { excuses } from '../../../src/trial/checks/excuses.ts';
 import { properties } from '../../../src/trial/checks/registry.ts';
+import { readCounts } from '../../../tools/false-alarms/counts.ts';
 import { code, glossary, type Parts, table } from './markdown.ts';
 
 const guarantees: Readonly<Record<Pledge, string>> = {
@@ -22,14 +23,19 @@ const guarantees: Readonly<Record<Pledge, string>> = {
   'processes-once': 'The group commits before processing, and `groups-stay` applies.',
 };
 
+const { trials, alarms } = readCounts();
+
 export const propertiesParts = (): Parts => ({
   properties: table(
-    ['property', 'a violation means', 'guarantee', 'exercised when'],
-    properties.map(({ name, sentence, pledge, risk }) => [
+    ['property', 'a violation means', 'tier', 'guarantee', 'exercised when', 'trials', 'alarms'],
+    properties.map(({ name, sentence, tier = 'guarantee', dependsOn, pledge, risk }) => [
       code(propertyLabel(name)),
       sentence,
+      dependsOn === 'time' ? `${tier}, time` : tier,
       pledge === 'always' ? '' : code(pledge),
       risk,
+      String(trials[name] ?? ''),
+      String(alarms[name] ?? ''),
     ]),
   ),
   guarantees: glossary('guarantee', Object.entries(guarantees)),
