@@ -22,7 +22,7 @@ describe('ordeal replay', () => {
     const byPlan = await here('replay', 'unhealed', '--seed', '7', '--plan', plan);
     expect(byPlan.stdout).toContain(`unhealed seed 7: fail, digest ${digest}\n`);
     expect(byPlan.stdout).toContain(
-      `unhealed.ts --seed 7 --plan ${plan} --output-dir ${folder.file('reports')}\n`,
+      `unhealed.ts --seed 7 --plan ${plan} --output-dir ${folder.file('reports')} --strict\n`,
     );
     expect(folder.read('reports/unhealed/7/result.json')).toBe(result);
     expect(JSON.parse(folder.read('reports/unhealed/7/replay/result.json')).digest).toBe(digest);

@@ -32,7 +32,7 @@ export interface Case extends cluster.Case {
   readonly history: TrialHistory;
 }
 
-export type Checker = cluster.Checker<Case>;
+export type Checker = (given: Case, report: cluster.Report) => void;
 
 /** A scenario's custom `checks`. */
 export type OwnJudging = cluster.OwnJudging<Case>;

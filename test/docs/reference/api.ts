@@ -76,13 +76,14 @@ function fieldList(sources: Sources, type: Type, at: Node): string {
   return `{\n${fields.join('')}}`;
 }
 
+const inherits =
+  /^export (\w+ \w+(<[^{]*>)?\s+extends (Base|KindInput|Explanation|[cC]luster|History)|type OwnJudging)/m;
+
 function declarationOf(sources: Sources, name: Name): string {
   const { checker } = sources;
   const node = name.declarations[0]!.resolve()!;
   // These inherit most of their fields from types that are not exported.
-  if (
-    /^export interface \w+(<[^{]*>)?\s+extends (Base|KindInput|Explanation)/m.test(node.getText())
-  ) {
+  if (inherits.test(node.getText())) {
     const fields = fieldList(sources, checker.getDeclaredTypeOfSymbol(name), node);
     const comment = sources.comment(name);
     return `${comment === '' ? '' : `/** ${comment} */\n`}interface ${name.name} ${fields}`;
@@ -103,21 +104,22 @@ function declarationOf(sources: Sources, name: Name): string {
 /** Exports that the page of aliases lists. */
 const oldNames = ['seenEvidence', 'Seen', 'FaultInForce'];
 
-function section(sources: Sources, entry: string, exported: Name): string {
+function section(sources: Sources, entry: string, exported: Name, title = exported.name): string {
   const name = sources.original(exported);
   const described = tables[`${entry} ${exported.name}`];
   if (described !== undefined) return `### ${exported.name}\n\n${described}`;
   const text = declarationOf(sources, name)
-    .replaceAll(/import\("[^"]*"\)\./g, '')
+    .replaceAll(/import\("[^"]*"\)\.|\bcluster\.(?=[A-Z])/g, '')
     .replace(/^export /m, '')
-    .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${exported.name}`)
+    .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${title}`)
     .replaceAll(/^ *\/\*\* (Alias of|@deprecated) .*\n.*\n/gm, '');
-  return `### ${exported.name}\n\n\`\`\`ts\n${text}\n\`\`\``;
+  return `### ${title}\n\n\`\`\`ts\n${text}\n\`\`\``;
 }
 
 /** Types that the exports use, although no entry exports them: by name, their files. */
 const supporting: Readonly<Record<string, string>> = {
   FaultKindInput: 'src/kafka-suite/faults/kind.ts',
+  ClusterEvidence: 'src/kafka-suite/checks/evidence.ts',
   ActiveFault: 'src/harness/faults/kind.ts',
   PropertyDefinition: 'src/kafka-suite/checks/property.ts',
   StatementHandlers: 'src/kafka-suite/checks/requests.ts',
@@ -140,8 +142,9 @@ export function apiParts(sources: Sources): Parts {
       ];
     },
   );
-  const others = Object.entries(supporting).map(([name, file]) =>
-    section(sources, '', sources.exportsOf(file).find((one) => one.name === name)!),
-  );
+  const others = Object.entries(supporting).map(([title, file]) => {
+    const name = title.replace(/^Cluster/, '');
+    return section(sources, '', sources.exportsOf(file).find((one) => one.name === name)!, title);
+  });
   return { entries: sections.join('\n\n'), supporting: others.join('\n\n') };
 }
