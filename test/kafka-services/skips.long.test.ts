@@ -184,7 +184,10 @@ describe(name, () => {
     const custom = { checks: { properties: [own] } };
     const verdictOf = async (more) => (await skipping(more)).verdict;
     expect(await verdictOf({ expect: paid(), breaks: 'flow-at-least-once' })).toBe('pass');
-    expect(await verdictOf({ expect: paid(), mayBreak: ['flow-at-least-once'] })).toBe('pass');
+    const tolerant = await skipping({ expect: paid(), mayBreak: ['flow-at-least-once'] });
+    expect(tolerant.verdict).toBe('pass');
+    expect(tolerant.warned).toContain('skipped-beside-expected');
+    expect(await verdictOf({ mayBreak: ['flow-at-least-once'] })).toBe('fail');
     expect(await verdictOf({ breaks: name })).toBe('pass');
     expect(await verdictOf({ machine: { mayBreak: [name] } })).toBe('pass');
     expect(await skipping({ ...custom, mayBreak: ['own'] })).toMatchObject(

@@ -197,8 +197,12 @@ function report(context: KafkaContext, options: SkipOptions, skips: readonly Ski
     isNewProcess: before !== undefined && startedUs > before.atUs,
     count: skips.length,
   };
-  if (options.expected !== undefined) {
-    const message = `${serviceReceivesRecords.say(about)}. The scenario lets ${options.expected} break`;
+  const sameLoss = context.findings.tolerated.find(
+    (one) => one.service === service && serviceReceivesRecords.follows?.includes(one.name),
+  );
+  const expected = options.expected ?? sameLoss?.name;
+  if (expected !== undefined) {
+    const message = `${serviceReceivesRecords.say(about)}. The scenario lets ${expected} break`;
     context.findings.warnings.add('skipped-beside-expected', service, message, skips.length);
     return reported;
   }

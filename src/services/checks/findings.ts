@@ -58,6 +58,8 @@ export class Findings {
   readonly flows = new Map<string, FlowFailure>();
   /** By the `about` of each violation. They are called after the verdict. */
   readonly stories = new Map<About, Tell>();
+  /** The violations that the scenario's `mayBreak` allows. */
+  readonly tolerated: { readonly name: string; readonly service: string }[] = [];
   readonly #report: BaseReport;
   readonly #now: () => Micros;
   readonly #machines: Relaxed;
@@ -104,6 +106,7 @@ export class Findings {
     const step = { is: 'service', did: 'no-story', machine: service, atUs };
     this.stories.set(about, tell as Tell);
     this.#report(property, { about, atUs, evidence: [step], services: [service], ...facts });
+    if (this.#mayBreak.includes(name)) this.tolerated.push({ name, service });
     return !this.#mayBreak.includes(name);
   }
 
