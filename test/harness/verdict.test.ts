@@ -115,6 +115,13 @@ describe('a missing dependency', () => {
     });
   });
 
+  it('is the reason on a slow host too', () => {
+    const strain = { level: 'busy', reason: 'all cores were busy' };
+    expect(short(verdictOf({ violations: [exits], lacks, strain }))).toBe(
+      'inconclusive not-provided:service-runs',
+    );
+  });
+
   it('excuses neither another service nor the cluster', () => {
     expect(short(verdictOf({ violations: [exits, loses], lacks }))).toBe(
       'fail flow-at-least-once not-provided:service-runs',

@@ -191,7 +191,10 @@ describe('the hooks of a custom end', () => {
 
   it('cannot change the verdict by throwing', async () => {
     const outcome = await withSource({ tell: () => JSON.parse('') });
-    expect(outcome).toMatchObject({ verdict: 'fail', found: ['flow-at-least-once lost-on-the-way'] });
+    expect(outcome).toMatchObject({
+      verdict: 'fail',
+      found: ['flow-at-least-once lost-on-the-way'],
+    });
     expect(outcome.warned).toContain('story-failed');
   });
 

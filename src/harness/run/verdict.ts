@@ -61,12 +61,13 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
     isStrict === false && isSuspicion(one) && !isExpected(one);
   const classOf = (one: BaseViolation): Class => {
     const isTolerated = mayBreak.includes(one.property);
+    if (lackOf(one) !== undefined && !isTolerated && !isExpected(one) && !isOptional(one))
+      return 'lacking';
     if (strain && !isTolerated && one.definition.dependsOn === 'time' && !one.isFinal)
       return 'slow';
     if (isExpected(one)) return 'expected';
     if (isTolerated) return 'tolerated';
-    if (isOptional(one)) return 'suspicion';
-    return lackOf(one) === undefined ? 'failing' : 'lacking';
+    return isOptional(one) ? 'suspicion' : 'failing';
   };
   const of = (...classes: Class[]): BaseViolation[] =>
     all.filter((one) => classes.includes(classOf(one)));

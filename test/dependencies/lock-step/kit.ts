@@ -1,6 +1,6 @@
 import { trial } from '../../../src/index.ts';
 import { findProgram } from '../../../src/processes/lock-step/find-program.ts';
-import { base } from '../../kafka-suite/services/kit.ts';
+import { base } from '../../kafka-services/kit.ts';
 
 /** CI installs the servers, so it skips nothing. */
 export const lacks = (db) =>
