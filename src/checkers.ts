@@ -14,8 +14,9 @@ export type {
   ProduceEvent,
   TransactionEvent,
 } from './kafka-services/observe/observed.ts';
-export type { Finding, Invariant, Report } from './kafka-suite/checks/contract.ts';
+export type { Finding, Invariant, Proof, Report } from './kafka-suite/checks/contract.ts';
 export {
+  type Evidence,
   operationEvidence,
   readEvidence,
   recordEvidence,
@@ -32,8 +33,6 @@ export type { ProcessEvent } from './services/effects/effects.ts';
 export type {
   Case,
   Checker,
-  Evidence,
   OwnJudging,
-  Proof,
   Violation,
 } from './trial/checks/contract.ts';

@@ -49,6 +49,12 @@ export type StepFacts = KafkaFacts | DependencyFacts | ProcessFacts;
 
 export type ServiceStep = StoryStep<StepFacts>;
 
+declare module '../kafka-suite/checks/evidence.ts' {
+  interface AddedEvidence {
+    service: ServiceStep;
+  }
+}
+
 /** The marked step of a violation's evidence: its cause, or where the handling ended. */
 export const causeOf = (evidence: readonly { readonly is: string }[]): ServiceStep | undefined =>
   (evidence as readonly ServiceStep[]).find((step) => step.is === 'service' && isMarked(step));

@@ -19,7 +19,8 @@ describe('a check of the brokers that finds a violation', () => {
       add.call(this, check);
     });
     const { result } = await run(service, { expect: paid(), ...more });
-    return result.violations.map(({ property }) => property);
+    const suspected = (result.suspicions ?? []).map(({ property }) => `${property}?`);
+    return [...result.violations.map(({ property }) => property), ...suspected];
   };
 
   it('does not run while the service passes', async () => {
@@ -33,9 +34,9 @@ describe('a check of the brokers that finds a violation', () => {
     },
   );
 
-  it('is reported before the failure of the service', async () => {
+  it('is a suspicion beside the failure of the service', async () => {
     const dropping = billing(({ n }, { commit }) => n === 3 && commit().then(() => true));
-    expect(await violated(dropping)).toEqual([singleLeader.name, 'flow-at-least-once']);
+    expect(await violated(dropping)).toEqual(['flow-at-least-once', `${singleLeader.name}?`]);
   });
 });
 

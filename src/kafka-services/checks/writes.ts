@@ -56,6 +56,6 @@ export function checkWrites(
     const cause = observer.topics.wasAppended(write) ? 'truncated' : 'reused-sequence';
     const count = writes.reduce((sum, one) => sum + one.count, 0);
     const about = { service, cause, machine, partition, offset, count };
-    findings.violation(serviceWritesSurvive, about, tell, { scope: partition });
+    findings.violation(serviceWritesSurvive, about, tell, partition);
   }
 }

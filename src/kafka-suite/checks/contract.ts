@@ -21,9 +21,7 @@ import type { OwnProperty, Property } from './property.ts';
 import type { DemandHandlers, ReceiptHandlers, StatementHandlers } from './requests.ts';
 
 /** At least one piece of evidence. */
-export type Proof = readonly [Piece, ...Piece[]];
-/** A higher layer defines the steps of a service's story. */
-type Piece = Evidence | { readonly is: 'service' };
+export type Proof = readonly [Evidence, ...Evidence[]];
 
 /** One violation, as a checker reports it. */
 export interface Finding<Case extends About>

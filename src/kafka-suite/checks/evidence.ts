@@ -15,6 +15,10 @@ import type { BatchFact } from '../model/replica-log.ts';
 import type { Seen } from '../model/seen.ts';
 import type { Place, SeenRecord } from '../model/version-order.ts';
 
+/** By `is`, what higher layers add to `Evidence` by declaration merging. */
+// biome-ignore lint/suspicious/noEmptyInterface: it is merged
+export interface AddedEvidence {}
+
 export type Evidence =
   | {
       readonly is: 'send';
@@ -121,6 +125,8 @@ export type Evidence =
       readonly key: string | null;
       readonly value: string | null;
     }
+  /** A step in the story of a user's service. */
+  | AddedEvidence[keyof AddedEvidence]
   /** A line of a result of format 1, which stored evidence only as text. */
   | { readonly is: 'text'; readonly text: string }
   /** The highest offset that anybody read of the partition. */

@@ -5,7 +5,7 @@
 
 import { microsToMs } from '../../base/time.ts';
 import type { Explanation } from '../../harness/search/explain/explanation.ts';
-import type { Evidence } from '../../trial/checks/contract.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import type { RunRecord, ViolationReport } from '../../trial/run/result.ts';
 import { checkedOf } from '../checked.ts';
 import { explanationInWords } from '../explanation.ts';

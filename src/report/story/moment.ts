@@ -2,7 +2,7 @@
  * What a story is made of: things that happened in a trial and matter to one violation, as data.
  * `words.ts` tells them.
  */
-import type { Evidence } from '../../trial/checks/contract.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 
 export interface At {
   /** Of its record in the trace; −1 where a client's operation is told by its time alone. */

@@ -1,5 +1,5 @@
 /** What the evidence of a violation shows, as moments of its story. */
-import type { Evidence } from '../../trial/checks/contract.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { answerInWords, seenInWords } from '../text/seen-words.ts';
 import type { Fact, Moment } from './moment.ts';

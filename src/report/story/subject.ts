@@ -1,6 +1,6 @@
 /** What a story follows: the violation's subject, and the records and clients of its evidence. */
 
-import type { Evidence } from '../../trial/checks/contract.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import type { ViolationReport } from '../../trial/run/result.ts';
 
 /** A record that stands, or stood, at a place. */

@@ -5,8 +5,8 @@
 
 import { microsToMs } from '../../base/time.ts';
 import { effectInWords } from '../../harness/faults/kind.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
-import type { Evidence } from '../../trial/checks/contract.ts';
 import { propertyOf } from '../../trial/checks/registry.ts';
 import { kindOf } from '../../trial/faults/registry.ts';
 import type { FaultReport, ViolationReport } from '../../trial/run/result.ts';

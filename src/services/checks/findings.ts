@@ -93,10 +93,12 @@ export class Findings {
   violation<Case extends About & { service: string }>(
     property: BaseProperty<Case>,
     about: Case,
-    tell: Tell<Case>,
-    facts: Pick<BaseFinding, 'scope' | 'services' | 'isFinal'> = {},
+    story: Tell<Case> | Story,
+    scope: string | null = null,
+    service: string = about.service,
+    facts: Pick<BaseFinding, 'services' | 'isFinal'> = {},
   ): boolean {
-    const [{ name }, { service }] = [property, about];
+    const { name } = property;
     if (this.#isRelaxedFor(name, service)) {
       const message = `${name}: ${property.say(about)}`;
       this.warnings.add('relaxed-for-machine', service, message, 1, name);
@@ -104,8 +106,8 @@ export class Findings {
     }
     const atUs = this.#now();
     const step = { is: 'service', did: 'no-story', machine: service, atUs };
-    this.stories.set(about, tell as Tell);
-    this.#report(property, { about, atUs, evidence: [step], services: [service], ...facts });
+    this.stories.set(about, typeof story === 'function' ? (story as Tell) : () => ({ story }));
+    this.#report(property, { about, atUs, scope, evidence: [step], services: [service], ...facts });
     if (this.#mayBreak.includes(name)) this.tolerated.push({ name, service });
     return !this.#mayBreak.includes(name);
   }

@@ -149,7 +149,14 @@ export class RunsCheck {
     // A process that has connected to nothing cannot have run into a timeout.
     const isFinal = exits.every(({ peers }) => peers.size === 0);
     const { findings } = this.#context;
-    return findings.violation(serviceRuns, { ...about, machine: subject }, tell, { isFinal });
+    return findings.violation(
+      serviceRuns,
+      { ...about, machine: subject },
+      tell,
+      null,
+      about.service,
+      { isFinal },
+    );
   }
 
   /** The usual mistakes of a first scenario. */

@@ -303,7 +303,7 @@ export class FlowCheck {
       const { story, ...details } = tell(withCode(given));
       return { story, about: details as Partial<Case> };
     };
-    findings.violation(property, about, told, excusable);
+    findings.violation(property, about, told, null, service, excusable);
   }
 
   #allowedWithoutInput(given: FlowCase, inputs: readonly Item[], known: ById): Set<string> {

@@ -3,16 +3,9 @@
 import type { Micros } from '../../base/ids.ts';
 import type { About } from '../../harness/check/property.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
-import type { ServiceStep } from '../../kafka-services/steps.ts';
 import type * as cluster from '../../kafka-suite/checks/contract.ts';
-import type { Evidence as ClusterEvidence } from '../../kafka-suite/checks/evidence.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import type { PropertyName } from './registry.ts';
-
-/** Plain data that supports a violation. */
-export type Evidence = ClusterEvidence | ServiceStep;
-
-/** At least one piece of evidence. */
-export type Proof = readonly [Evidence, ...Evidence[]];
 
 /** A violation of a property, with its details and evidence. */
 export interface Violation {

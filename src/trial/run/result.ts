@@ -2,12 +2,12 @@
 
 import type { BaseFaultReport } from '../../harness/faults/executor.ts';
 import type { BaseResult, BaseViolationReport } from '../../harness/run/result.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import type { ViolationSubject } from '../../kafka-suite/checks/property.ts';
 import type { StandIn } from '../../services/checks/findings.ts';
 import type { Warning } from '../../services/checks/warnings.ts';
 import type { EffectCoverage } from '../../services/faults/effect-faults.ts';
 import type { ApacheReport } from '../apache/distribution.ts';
-import type { Evidence } from '../checks/contract.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import type { FaultKindName } from '../faults/registry.ts';
 

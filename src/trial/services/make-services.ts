@@ -12,6 +12,7 @@ import { kafkaMessaging } from '../../kafka-services/messaging.ts';
 import { Observer } from '../../kafka-services/observe/observer.ts';
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { KafkaServices } from '../../kafka-services/services.ts';
+import type { Proof } from '../../kafka-suite/checks/contract.ts';
 import { whyCommittedMayBeLost } from '../../kafka-suite/checks/given-up.ts';
 import { property } from '../../kafka-suite/checks/property.ts';
 import { nodeSettings } from '../../kafka-suite/config/settings.ts';
@@ -26,7 +27,6 @@ import {
   ownMachinesOf,
   servicesIn,
 } from '../../services/machines/schema.ts';
-import type { Proof } from '../checks/contract.ts';
 import type { Setting } from '../run/experiment.ts';
 import { clusterKey, routesOf } from '../scenario/addresses.ts';
 import { hasServices } from '../scenario/service-fields.ts';

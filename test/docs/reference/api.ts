@@ -104,22 +104,21 @@ function declarationOf(sources: Sources, name: Name): string {
 /** Exports that the page of aliases lists. */
 const oldNames = ['seenEvidence', 'Seen', 'FaultInForce'];
 
-function section(sources: Sources, entry: string, exported: Name, title = exported.name): string {
+function section(sources: Sources, entry: string, exported: Name): string {
   const name = sources.original(exported);
   const described = tables[`${entry} ${exported.name}`];
   if (described !== undefined) return `### ${exported.name}\n\n${described}`;
   const text = declarationOf(sources, name)
     .replaceAll(/import\("[^"]*"\)\.|\bcluster\.(?=[A-Z])/g, '')
     .replace(/^export /m, '')
-    .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${title}`)
+    .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${exported.name}`)
     .replaceAll(/^ *\/\*\* (Alias of|@deprecated) .*\n.*\n/gm, '');
-  return `### ${title}\n\n\`\`\`ts\n${text}\n\`\`\``;
+  return `### ${exported.name}\n\n\`\`\`ts\n${text}\n\`\`\``;
 }
 
 /** Types that the exports use, although no entry exports them: by name, their files. */
 const supporting: Readonly<Record<string, string>> = {
   FaultKindInput: 'src/kafka-suite/faults/kind.ts',
-  ClusterEvidence: 'src/kafka-suite/checks/evidence.ts',
   ActiveFault: 'src/harness/faults/kind.ts',
   PropertyDefinition: 'src/kafka-suite/checks/property.ts',
   StatementHandlers: 'src/kafka-suite/checks/requests.ts',
@@ -142,9 +141,8 @@ export function apiParts(sources: Sources): Parts {
       ];
     },
   );
-  const others = Object.entries(supporting).map(([title, file]) => {
-    const name = title.replace(/^Cluster/, '');
-    return section(sources, '', sources.exportsOf(file).find((one) => one.name === name)!, title);
-  });
+  const others = Object.entries(supporting).map(([name, file]) =>
+    section(sources, '', sources.exportsOf(file).find((one) => one.name === name)!),
+  );
   return { entries: sections.join('\n\n'), supporting: others.join('\n\n') };
 }

@@ -5,8 +5,8 @@
  */
 
 import { causeOf } from '../../../kafka-services/steps.ts';
+import type { Evidence } from '../../../kafka-suite/checks/evidence.ts';
 import { flowProperties } from '../../../services/checks/properties.ts';
-import type { Evidence } from '../../checks/contract.ts';
 import type { TrialResult, ViolationReport } from '../../run/result.ts';
 
 export interface Signature {
