@@ -28,6 +28,8 @@ export class CatchUp {
   isOverdue = false;
   readonly #services: KafkaServices;
   #startUs: Micros;
+  /** When a reader, a transaction or a process was last waited for. */
+  #busyUs: Micros;
   readonly #targets: Targets;
   readonly #open: readonly ObservedTransaction[];
   /** Readers that are excused or reported. The runner keeps the set across rounds. */
@@ -40,6 +42,7 @@ export class CatchUp {
     this.#services = services;
     this.#settled = settled;
     this.#startUs = context.now();
+    this.#busyUs = context.now();
     this.#targets = services.snapshot();
     this.#open = transactions.open.filter(({ begin }) => processes.of(begin) !== undefined);
     const ends = readers.map(({ partitions }) =>
@@ -58,15 +61,17 @@ export class CatchUp {
       ),
       ...this.#open.map((transaction) => this.#waitsForTransaction(transaction)),
     ];
-    if (waiting.includes(true)) return true;
     const isUnsettled = context.observer.processes.all.some(
       (one) =>
-        this.#hasTime(one.service) &&
         (one.end === null
           ? one.isJoining
-          : one.hasFailed && context.now() - one.end.atUs < provenAfterUs),
+          : one.hasFailed && context.now() - one.end.atUs < provenAfterUs) &&
+        this.#hasTime(one.service),
     );
-    if (isUnsettled) return true;
+    if (waiting.includes(true) || isUnsettled) {
+      this.#busyUs = context.now();
+      return true;
+    }
     const last = [context.history.observed.events.at(-1), context.reports.at(-1)];
     const silentUs = context.now() - Math.max(...last.map((one) => one?.atUs ?? 0));
     // Matching reads every record, so it is rare while nothing happens.
@@ -76,7 +81,11 @@ export class CatchUp {
     }
     const hasTime =
       !(shortWait && silentUs >= silentAfterUs) &&
-      Object.keys(context.machines).some((service) => this.#hasTime(service));
+      // Once every partition is read, the session of an ended member delays nothing.
+      Object.entries(context.machines).some(
+        ([service, { catchUpWithinMs }]) =>
+          this.#hasTime(service) && context.now() - this.#busyUs < msToMicros(catchUpWithinMs),
+      );
     this.isOverdue ||= !hasTime;
     return hasTime;
   }
