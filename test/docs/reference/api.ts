@@ -76,8 +76,8 @@ function fieldList(sources: Sources, type: Type, at: Node): string {
   return `{\n${fields.join('')}}`;
 }
 
-const inherits =
-  /^export (\w+ \w+(<[^{]*>)?\s+extends (Base|KindInput|Explanation|[cC]luster|History)|type OwnJudging)/m;
+const bases = 'Base|KindInput|Explanation|Cluster|cluster|History';
+const inherits = new RegExp(`^export \\w+ (OwnJudging|\\w+(<[^{]*>)?\\s+extends (${bases}))`, 'm');
 
 function declarationOf(sources: Sources, name: Name): string {
   const { checker } = sources;

@@ -13,6 +13,15 @@ it('does not pass a group that loses its partitions before each commit', async (
   });
 });
 
+it('excuses a group without a commit only if every member has unsubscribed', async () => {
+  const leaves = (by) => ({ kind: 'resubscribe', by, atMs: 5_000, topics: [], pattern: 'none.*' });
+  const slow = { processingMs: 20_000, maxPollIntervalMs: 15_000 };
+  const { result } = await groupTrial(slow, [leaves('m1'), leaves('m2')]);
+  expect(result.verdict).toBe('pass');
+  expect(result.exercised['group-keeps-consuming'].skipped).toMatchObject({ unsubscribed: 1 });
+  expect((await groupTrial(slow, [leaves('m1')])).result.verdict).toBe('inconclusive');
+});
+
 it('passes a group that finishes just in time', async () => {
   expect(await resultOf({ processingMs: 2_500 })).toMatchObject({ verdict: 'pass' });
 });

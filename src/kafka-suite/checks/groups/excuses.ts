@@ -35,6 +35,13 @@ export const resetByPolicy: Excuse = {
   scope: "The records between that member's old and new position in that partition.",
 };
 
+export const unsubscribed: Excuse = {
+  name: 'unsubscribed',
+  reason: 'A group cannot commit the records of a topic that it has unsubscribed from.',
+  scope:
+    'A group without a commit, if each topic that it received records of has been deleted or is in the subscription of no member.',
+};
+
 export const topicReplaced: Excuse = {
   name: 'topic-replaced',
   reason:

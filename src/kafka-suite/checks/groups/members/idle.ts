@@ -5,8 +5,10 @@ import { secondsToMicros } from '../../../../base/time.ts';
 import type { Excuse } from '../../../../harness/check/excuse.ts';
 import { TopicPattern } from '../../../../kafka/client/group/topic-pattern.ts';
 import { type GroupWorkload, groupsOf } from '../../../config/group.ts';
+import { type Stay, subscriptionOf } from '../../../history/groups.ts';
+import { topicOf } from '../../../model/incarnations.ts';
 import type { ClusterSetting } from '../../../run/setting.ts';
-import { topicReplaced } from '../excuses.ts';
+import { topicReplaced, unsubscribed } from '../excuses.ts';
 import { groupKeepsConsuming } from '../properties.ts';
 
 const stepUs = secondsToMicros(1);
@@ -36,8 +38,10 @@ export function whyGroupIsIdle(experiment: ClusterSetting): string | null {
 }
 
 function countExcusedGroups(experiment: ClusterSetting): void {
-  for (const group of ownGroupsOf(experiment))
-    if (symptomOf(experiment, group) === topicReplaced) skipped(groupKeepsConsuming, topicReplaced);
+  for (const group of ownGroupsOf(experiment)) {
+    const symptom = symptomOf(experiment, group);
+    if (symptom !== null && typeof symptom !== 'string') skipped(groupKeepsConsuming, symptom);
+  }
 }
 
 const ownGroupsOf = ({ plan: { workload } }: ClusterSetting): readonly GroupWorkload[] =>
@@ -53,6 +57,15 @@ function lostItsTopics({ history, model, scenario }: ClusterSetting, group: stri
     pattern === null ? topics : all.filter((one) => new TopicPattern(pattern).matches(one)),
   );
   return topics.length > 0 && topics.every((one) => model.groups.deletedUs.has(one));
+}
+
+function isSubscribed(stays: readonly Stay[], group: string, topic: string): boolean {
+  const last = new Map(stays.filter((one) => one.group === group).map((one) => [one.by, one]));
+  return [...last.values()]
+    .flatMap((one) => subscriptionOf(one) ?? [])
+    .some(({ topics, pattern }) =>
+      pattern === null ? topics.includes(topic) : new TopicPattern(pattern).matches(topic),
+    );
 }
 
 function symptomOf(
@@ -76,8 +89,10 @@ function symptomOf(
     commits.some((one) => isOwn(one) && one.outcome === 'ok' && one.offsets.some(isProgress)) ||
     stored.some(({ observation }) => isProgress(observation));
   if (hasProgressed) return null;
-  const areDeleted = [...firstRead.keys()].every((one) => history.incarnations.isDeleted(one));
-  return areDeleted ? topicReplaced : 'received records but never committed one';
+  const left = [...firstRead.keys()].filter((one) => !history.incarnations.isDeleted(one));
+  if (left.length === 0) return topicReplaced;
+  const mayCommit = left.some((one) => isSubscribed(stays, group, topicOf(one)));
+  return mayCommit ? 'received records but never committed one' : unsubscribed;
 }
 
 function remedyFor(group: GroupWorkload): string {
