@@ -17,6 +17,17 @@ it('a service may create its own topic', async () => {
   expect((await resultOf(given)).verdict).toBe('pass');
 });
 
+it('a service that creates every topic starts on a cluster that is ready', async () => {
+  const given = scenarioOf({ ...plain, client: 'kafkats', createsTopics: 'all', onError: 'retry' });
+  expect((await resultOf({ ...given, faults: {} })).verdict).toBe('pass');
+});
+
+it('the cluster is not blamed for a topic that a service fails to create', async () => {
+  const given = scenarioOf(plain);
+  const topics = [...given.topics, { name: 'own', replicationFactor: 1, createdByService: true }];
+  expect((await resultOf({ ...given, topics, faults: {} })).violations).toEqual([]);
+});
+
 it('a group gets a coordinator on a single broker', async () => {
   expect((await resultOf({ ...scenarioOf(plain), faults: {} })).verdict).toBe('pass');
 });

@@ -52,6 +52,8 @@ export interface InitialTopic {
   readonly name: string;
   readonly partitions: number;
   readonly configs: Readonly<Record<string, string>>;
+  /** It exists only once a service has created it. */
+  readonly createdByService?: boolean | undefined;
 }
 
 export interface Guarantees {

@@ -111,9 +111,14 @@ export class KafkaRunning implements Running {
     this.#orders.producersIdle = isRunningOn || this.#isIdlePhase;
   }
 
-  setUp(): Promise<void> {
-    this.experiment.nodes.start(this.experiment.world);
-    return this.createTopics();
+  async setUp(): Promise<void> {
+    const { experiment } = this;
+    const { nodes, scenario, world } = experiment;
+    nodes.start(world);
+    await this.createTopics();
+    // Without a topic to create, nothing has waited for the brokers to be unfenced.
+    if (scenario.topics.every(({ createdByService }) => createdByService))
+      await experiment.runWhile(() => this.whyUnhealthy() !== null, world.now + setUpWithinUs);
   }
 
   protected async createTopics(): Promise<void> {

@@ -58,11 +58,12 @@ export class Expected {
   readonly #brokers = new Map<string, { configs: Configs; late: Operation[] }>();
 
   constructor(initial: readonly InitialTopic[], operations: readonly Operation[]) {
-    for (const { name, partitions, configs } of initial) {
+    for (const { name, partitions, configs, createdByService } of initial) {
       const own = new Map(
         toldAll('topic', configs).map(([config, value]) => [config, only(value)]),
       );
-      const topic = { exists: new Set([true]), partitions: new Set([partitions]), configs: own };
+      const exists = new Set(createdByService ? [true, false] : [true]);
+      const topic = { exists, partitions: new Set([partitions]), configs: own };
       this.topics.set(name, { ...topic, cause: null, late: [], leaving: new Map() });
     }
     for (const operation of operations) this.#apply(operation);

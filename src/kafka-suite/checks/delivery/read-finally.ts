@@ -95,7 +95,9 @@ async function settle(experiment: ClusterSetting): Promise<void> {
 async function finalTopics(experiment: ClusterSetting): Promise<readonly TopicPartitions[]> {
   const { plan, scenario, history, world, cluster } = experiment;
   const { operations, views } = history;
-  if ((plan.activities ?? []).length + operations.ofServices.length === 0) return scenario.topics;
+  const changes = (plan.activities ?? []).length + operations.ofServices.length;
+  // A service may have failed to create its topic.
+  if (changes === 0 && !scenario.topics.some((one) => one.createdByService)) return scenario.topics;
   await experiment.runWhile(() => operations.open > 0, world.now + settleWithinUs);
   let done: string | null | undefined;
   const program = inspectorProgram({

@@ -57,7 +57,12 @@ function store({ topic, partition, offset }) {
 }
 
 export async function consume(handle) {
-  const settings = { ...consumerSettings, 'enable.auto.offset.store': false };
+  const settings = {
+    ...consumerSettings,
+    'enable.auto.offset.store': false,
+    // Without it, a fenced member rejoins during its transaction, and commits with the new epoch.
+    ...(isTransactional && { rebalance_cb: true }),
+  };
   consumer = new Kafka.KafkaConsumer(settings, { 'auto.offset.reset': 'earliest' });
   consumer.on('event.error', onError);
   await call(consumer, 'connect', {});
