@@ -6,7 +6,7 @@
 import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
-import type { ServiceProcess } from '../services/machines/processes.ts';
+import { heldUntilUs } from './waits.ts';
 import { finishedReader } from './checks/excuses.ts';
 import { behindOf, isFinished, reportStuck, type Targets } from './checks/progress.ts';
 import { nameOfReader, type Reader } from './checks/readers.ts';
@@ -72,6 +72,10 @@ export class CatchUp {
       this.#busyUs = context.now();
       return true;
     }
+    const isSyncing = context.observer.processes.all.some(
+      ({ end, groups }) => end === null && [...groups.values()].some((one) => one.isSyncing),
+    );
+    if (isSyncing) this.#busyUs = context.now();
     const last = [context.history.observed.events.at(-1), context.reports.at(-1)];
     const silentUs = context.now() - Math.max(...last.map((one) => one?.atUs ?? 0));
     // Matching reads every record, so it is rare while nothing happens.
@@ -91,15 +95,18 @@ export class CatchUp {
   }
 
   #hasTime(service: string): boolean {
-    const { machines, messaging, now, processes } = this.#services.context;
+    const { context } = this.#services;
+    const { machines, now, observer } = context;
+    if (now() - this.#startUs < msToMicros(machines[service]!.catchUpWithinMs)) return true;
     // Its partitions stay with a member that has ended until that session expires.
-    const isHeld = (one: ServiceProcess): boolean =>
-      one.service === service &&
-      one.end !== null &&
-      one.end.atUs < this.#startUs &&
-      now() < one.end.atUs + msToMicros(one.sessionMs ?? 0) + messaging.waitsOf(one).recoveryUs;
-    const isOver = now() - this.#startUs >= msToMicros(machines[service]!.catchUpWithinMs);
-    return !isOver || processes.all.some((one) => !one.hasLeft && isHeld(one));
+    return observer.processes.all.some(
+      (one) =>
+        one.service === service &&
+        !one.hasLeft &&
+        one.end !== null &&
+        one.end.atUs < this.#startUs &&
+        now() < heldUntilUs(context, one, one.end.atUs),
+    );
   }
 
   #waitsForReader(reader: Reader): boolean {

@@ -29,7 +29,7 @@ export function kafkaMessaging(
       return topics && `it asked for ${[...topics].join(', ')}: add that to topics`;
     },
     waitsOf: (of) => waitsOf(processes.of(of)!, settings),
-    rejectionOf: (of) => rejectionOf(processes.of(of)!, processes, settings),
+    rejectionOf: (of) => rejectionOf(context, processes.of(of)!),
     spoiled(record, atUs) {
       const found = spoiled.find(record, atUs);
       return found && { content: found.content, original: spoiled.contentOf(found.original) };

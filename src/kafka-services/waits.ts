@@ -2,7 +2,8 @@
 
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import type { NodeSettings } from '../kafka/config.ts';
-import type { ServiceProcesses } from '../services/machines/processes.ts';
+import type { Micros } from '../base/ids.ts';
+import type { KafkaContext } from './context.ts';
 import type { Rejection, Waits } from '../services/messaging.ts';
 import type { KafkaProcess } from './observe/process-state.ts';
 
@@ -24,27 +25,40 @@ export function waitsOf({ groups }: KafkaProcess, settings: NodeSettings): Waits
   };
 }
 
+/** Until when a coordinator can count a process as a member, although it ended at `endUs`. */
+export function heldUntilUs(context: KafkaContext, ended: KafkaProcess, endUs: Micros): Micros {
+  const { messaging, now } = context;
+  const { noticeUs, recoveryUs } = messaging.waitsOf(ended);
+  const heldUs = msToMicros(ended.sessionMs ?? 0) + recoveryUs;
+  // The session of a member that waits in a JoinGroup request starts with the response.
+  const joinsUs = [...ended.groups.values()].map((one) =>
+    one.isJoining ? endUs + noticeUs : one.joinResponseUs,
+  );
+  let untilUs = Math.max(endUs, ...joinsUs) + heldUs;
+  // A coordinator that takes over starts every session again.
+  const faults = context.disturbances(endUs, now()).toSorted((a, b) => a.fromUs - b.fromUs);
+  for (const { machines, fromUs, toUs } of faults)
+    if (fromUs <= untilUs && machines.some(messaging.isServer))
+      untilUs = Math.max(untilUs, Math.min(toUs, now()) + heldUs);
+  return untilUs;
+}
+
 /** The coordinator counts a member until its session expires, also if its process has ended. */
 const ofLiveSession: readonly string[] = ['UNRELEASED_INSTANCE_ID', 'GROUP_MAX_SIZE_REACHED'];
 
-export function rejectionOf(
-  rejected: KafkaProcess,
-  { all }: ServiceProcesses<KafkaProcess>,
-  settings: NodeSettings,
-): Rejection | undefined {
+export function rejectionOf(context: KafkaContext, rejected: KafkaProcess): Rejection | undefined {
   if (rejected.rejection === null) return undefined;
   const { error, group, atUs } = rejected.rejection;
   const holds = (one: KafkaProcess): boolean => {
     const membership = one.groups.get(group);
     if (one.end === null || one.end.atUs > atUs || !membership?.wasAdmitted) return false;
     const isSameId = membership.instanceId === rejected.groups.get(group)?.instanceId;
-    // A coordinator that takes over starts every session again.
-    const heldUs = msToMicros(membership.sessionTimeoutMs) + waitsOf(one, settings).recoveryUs;
     return (
       (isSameId || error === 'GROUP_MAX_SIZE_REACHED') &&
       one.service === rejected.service &&
-      atUs <= one.end.atUs + heldUs
+      atUs <= heldUntilUs(context, one, one.end.atUs)
     );
   };
+  const { all } = context.observer.processes;
   return { error, holder: ofLiveSession.includes(error) ? all.findLast(holds) : undefined };
 }

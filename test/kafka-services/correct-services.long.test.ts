@@ -32,6 +32,15 @@ it('a group gets a coordinator on a single broker', async () => {
   expect((await resultOf({ ...scenarioOf(plain), faults: {} })).verdict).toBe('pass');
 });
 
+it('a group may wait for two sessions if a member ends during a join', async () => {
+  const given = scenarioOf({ ...plain, client: 'kafkajs' });
+  const crash = (atMs) => ({ kind: 'crash', target: 'billing', atMs, durationMs: 500 });
+  const machines = { billing: { ...given.machines.billing, catchUpWithinMs: 10_000 } };
+  const faults = { script: [crash(2_000), crash(4_000)] };
+  const phases = { chaosMs: 5_000, calmMs: 1_000 };
+  expect((await resultOf({ ...given, machines, phases, faults })).verdict).toBe('pass');
+});
+
 describe('a static member of a KIP-848 group', () => {
   const member = scenarioOf({ ...plain, protocol: 'consumer', isStatic: true });
   const phases = { chaosMs: 5_000, calmMs: 1_000 };
@@ -46,6 +55,14 @@ describe('a static member of a KIP-848 group', () => {
     const result = await resultOf({ ...member, cluster, phases, faults: { script } });
     expect(result.verdict).toBe('pass');
     expect(result.warnings.map(({ rule }) => rule)).toContain('session-not-expired');
+  });
+
+  it('may exit for longer if each new coordinator starts that session again', async () => {
+    const settings = { groupConsumerMinSessionTimeoutMs: 10_000, groupConsumerSessionTimeoutMs: 10_000 };
+    const crash = (target, atMs) => ({ kind: 'crash', target, atMs, durationMs: 500 });
+    const script = [crash('billing', 2_000), crash('b1', 8_000), crash('b1', 24_000)];
+    const cluster = { brokers: 1, settings };
+    expect((await resultOf({ ...member, cluster, phases, faults: { script } })).verdict).toBe('pass');
   });
 
   it('fails if a running instance has its id, and the result names the error', async () => {

@@ -57,9 +57,13 @@ export function observeGroups(recorder: Recorder, consumerSessionMs: number): Re
         const membership = membershipOf(request);
         if (membership === undefined) return;
         membership.isJoining = false;
+        membership.joinResponseUs = recorder.now;
+        membership.isSyncing = response.errorCode === errorCode.none;
         if (memberId !== '' && !request.body.groupInstanceId) membership.memberIds.add(memberId);
       },
       SyncGroup(request: ClientRequest<SyncGroupRequest>, response: SyncGroupResponse) {
+        const membership = membershipOf(request);
+        if (membership !== undefined) membership.isSyncing = false;
         if (response.errorCode !== errorCode.none) return;
         const assigned = orNothing(() => decodeAssignment(response.assignment).partitions);
         const partitions = assigned.flatMap(({ topic: name, partitions }) =>
@@ -129,6 +133,8 @@ function joins(
     wasAdmitted: false,
     memberIds: new Set<string>(),
     isJoining: false,
+    joinResponseUs: 0,
+    isSyncing: false,
     leftUs: null,
   };
   membership.leftUs = null;

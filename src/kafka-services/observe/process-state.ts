@@ -23,6 +23,9 @@ export interface Membership {
   readonly memberIds: Set<string>;
   /** A JoinGroup request waits for its response. */
   isJoining: boolean;
+  joinResponseUs: Micros;
+  /** It has joined, and has no SyncGroup response yet. */
+  isSyncing: boolean;
   /** Null while it has not left the group, or has joined again. */
   leftUs: Micros | null;
 }

@@ -15,7 +15,7 @@ export const sessionNotExpired: Excuse = {
   reason:
     'The coordinator rejects a static member with UNRELEASED_INSTANCE_ID, or any member of a full group, while the session of its predecessor lasts. Clients treat that as fatal.',
   scope:
-    'An exit after that error, until the session of an ended process of the same service has expired and a coordinator can have taken over.',
+    'An exit after that error, until the session of an ended process of the same service has expired. A fault on a broker starts that session again.',
 };
 
 export const killedDuringFault: Excuse = {

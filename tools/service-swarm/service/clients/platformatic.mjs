@@ -55,6 +55,9 @@ export async function consume(handle) {
     ...common,
     groupId,
     groupProtocol: service.protocol,
+    // The default of 30 s ends a JoinGroup request that waits for the 60 s session of a dead member.
+    ...(service.protocol === 'classic' &&
+      service.timeouts === 'default' && { requestTimeout: 110_000 }),
     ...(service.isStatic && { groupInstanceId: machine }),
     ...(service.protocol === 'classic' &&
       ifShort({ sessionTimeout: 10_000, rebalanceTimeout: 12_000 })),
