@@ -6,13 +6,13 @@
 import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
-import { heldUntilUs } from './waits.ts';
 import { finishedReader } from './checks/excuses.ts';
 import { behindOf, isFinished, reportStuck, type Targets } from './checks/progress.ts';
 import { nameOfReader, type Reader } from './checks/readers.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
 import type { KafkaServices } from './services.ts';
 import { serviceChecks } from './services.ts';
+import { heldUntilUs } from './waits.ts';
 
 /** After an exit with an error, the next process must run this long to show that it can. */
 const provenAfterUs = secondsToMicros(10);

@@ -1,10 +1,10 @@
 /** How long Kafka keeps a service waiting, by what the brokers and its client have stated. */
 
+import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import type { NodeSettings } from '../kafka/config.ts';
-import type { Micros } from '../base/ids.ts';
-import type { KafkaContext } from './context.ts';
 import type { Rejection, Waits } from '../services/messaging.ts';
+import type { KafkaContext } from './context.ts';
 import type { KafkaProcess } from './observe/process-state.ts';
 
 /** Databases and HTTP clients state no timeouts, and usually take this long. */

@@ -201,6 +201,15 @@ describe('service-keeps-up', () => {
     expect(await run(taking(70), { ...hot, ...down })).toMatchObject(passes);
   });
 
+  it('passes ever later commits if no record waits behind them', async () => {
+    const load = [{ ...hot.load[0], perSecond: 0.1 }];
+    const later = billing(({ n }, { sleep }) => sleep(n * 1_500));
+    const phases = { ...hot.phases, chaosMs: 40_000 };
+    const outcome = await run(later, { load, phases });
+    expect(outcome).toMatchObject(passes);
+    expect(outcome.result.exercised['service-keeps-up'].times).toBe(1);
+  });
+
   it('takes neither a constant lag nor one that levels off for growth', () => {
     const samples = (lagOf) =>
       Array.from({ length: 60 }, (_, s) => ({ atUs: s * 1e6, lagUs: lagOf(s) * 1e6 }));

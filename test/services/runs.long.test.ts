@@ -81,6 +81,22 @@ describe('service-runs', () => {
     expect(again.result.processes[0].started).toBeGreaterThan(3);
   });
 
+  it('excuses an idle instance only if a fault has cut its start-up short', async () => {
+    const works = billing();
+    const slow = (host, told) =>
+      (host.machine === 'billing2' ? program(({ never }) => never()) : works)(host, told);
+    const machine = { count: 2 };
+    const restarted = await run(slow, {
+      machine,
+      ...script({ kind: 'crash', target: 'billing2' }),
+    });
+    expect([restarted.verdict, restarted.warned]).toEqual([
+      'pass',
+      expect.arrayContaining(['still-starting']),
+    ]);
+    expect((await run(slow, { machine })).reason).toMatch(/^billing2 never did anything/);
+  });
+
   it('is inconclusive for a machine that does nothing, unless it may be idle', async () => {
     const idle = { program: program(({ never }) => never()) };
     const outcome = await run(billing(), { machines: { idle } });

@@ -1,7 +1,8 @@
 /**
  * Verifies that the lag of a group does not grow while no fault is in effect and nothing
- * rebalances. Lag is the age of a record when its offset is committed. It does not verify how large
- * a steady lag is, and it sees nothing of a group that does not commit.
+ * rebalances. Lag is the age of a record when its offset is committed, or 0 if no later record
+ * waits. It does not verify how large a steady lag is, and it sees nothing of a group that does
+ * not commit.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -118,7 +119,9 @@ function samplesOf(
     const isLastBatch = next === log.records.length && commit.atUs > loadEndUs;
     if (next === before || isLastBatch) continue; // no case
     const record = log.records[next - 1]!;
-    samples.push({ atUs: commit.atUs, lagUs: commit.atUs - record.write.atUs, commit, record });
+    const isAtEnd = (log.records[next]?.write.atUs ?? Infinity) > commit.atUs;
+    const lagUs = isAtEnd ? 0 : commit.atUs - record.write.atUs;
+    samples.push({ atUs: commit.atUs, lagUs, commit, record });
   }
   return samples;
 }

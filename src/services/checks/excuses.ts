@@ -10,6 +10,13 @@ export const exitDuringFault: Excuse = {
     "Processes that started within a broker's session and an election after the fault ended (at least 15 s), and exited within their group's session and rebalance timeouts (at least 90 s).",
 };
 
+export const stillStarting: Excuse = {
+  name: 'still-starting',
+  reason: 'A fault restarted or delayed an instance, and the trial ended before it had started up.',
+  scope:
+    'An instance that did nothing, if another of its service had started earlier and worked, and none of its processes failed or ran for `startUpMs` (at least 30 s).',
+};
+
 export const sessionNotExpired: Excuse = {
   name: 'session-not-expired',
   reason:

@@ -4,6 +4,7 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
+import { msToMicros } from '../../base/time.ts';
 import { realProcessHint } from '../commands/advice.ts';
 import { isUnconnected, unconnectedHint } from '../commands/start-up.ts';
 import type { ServiceContext } from '../context.ts';
@@ -12,7 +13,7 @@ import { faultsReaching } from '../faults/reach.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { instancesOf } from '../machines/schema.ts';
 import { Story } from '../story/story.ts';
-import { exitDuringFault, sessionNotExpired } from './excuses.ts';
+import { exitDuringFault, sessionNotExpired, stillStarting } from './excuses.ts';
 import type { Narrated } from './findings.ts';
 import { serviceRuns } from './properties.ts';
 import { unreachedBy } from './works.ts';
@@ -36,6 +37,8 @@ export function explainingFault(
     context.disturbances(exitUs, exitUs).find(isAbsent)
   );
 }
+
+const usualStartUpMs = 30_000;
 
 const hasStarted = (one: ServiceProcess): boolean => one.workedUs >= 0 || one.isConsumer;
 
@@ -93,7 +96,9 @@ export class RunsCheck {
       const isSpare = (one: ServiceProcess): boolean =>
         one.ports.size > 0 && !one.hasFailed && all.some(hasStarted);
       const idle = names.find(
-        (name) => !processes.on(name).some((one) => hasStarted(one) || isSpare(one)),
+        (name) =>
+          !processes.on(name).some((one) => hasStarted(one) || isSpare(one)) &&
+          !this.#excusesStartUp(processes.on(name), all),
       );
       const failed = this.#unexplained.filter((one) => one.machine === idle);
       if (failed.length > 0) this.#report(failed);
@@ -157,6 +162,19 @@ export class RunsCheck {
       about.service,
       { isFinal },
     );
+  }
+
+  #excusesStartUp(own: readonly ServiceProcess[], all: readonly ServiceProcess[]): boolean {
+    const { findings, machines, now } = this.#context;
+    const last = own.at(-1);
+    if (last === undefined) return false;
+    const withinUs = msToMicros(Math.max(usualStartUpMs, machines[last.service]!.startUpMs ?? 0));
+    const isCutShort = (one: ServiceProcess): boolean =>
+      !one.hasFailed && (one.sigtermUs ?? one.end?.atUs ?? now()) - one.startedUs < withinUs;
+    const isLate = all.some((one) => hasStarted(one) && one.startedUs < last.startedUs);
+    if (!isLate || !own.every(isCutShort)) return false;
+    findings.warnings.add(stillStarting, last.service, `${last.machine} was still starting up`);
+    return true;
   }
 
   /** The usual mistakes of a first scenario. */
