@@ -58,11 +58,16 @@ describe('a static member of a KIP-848 group', () => {
   });
 
   it('may exit for longer if each new coordinator starts that session again', async () => {
-    const settings = { groupConsumerMinSessionTimeoutMs: 10_000, groupConsumerSessionTimeoutMs: 10_000 };
+    const settings = {
+      groupConsumerMinSessionTimeoutMs: 10_000,
+      groupConsumerSessionTimeoutMs: 10_000,
+    };
     const crash = (target, atMs) => ({ kind: 'crash', target, atMs, durationMs: 500 });
     const script = [crash('billing', 2_000), crash('b1', 8_000), crash('b1', 24_000)];
     const cluster = { brokers: 1, settings };
-    expect((await resultOf({ ...member, cluster, phases, faults: { script } })).verdict).toBe('pass');
+    expect((await resultOf({ ...member, cluster, phases, faults: { script } })).verdict).toBe(
+      'pass',
+    );
   });
 
   it('fails if a running instance has its id, and the result names the error', async () => {

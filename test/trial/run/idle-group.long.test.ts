@@ -18,7 +18,7 @@ it('excuses a group without a commit only if every member has unsubscribed', asy
   const slow = { processingMs: 20_000, maxPollIntervalMs: 15_000 };
   const { result } = await groupTrial(slow, [leaves('m1'), leaves('m2')]);
   expect(result.verdict).toBe('pass');
-  expect(result.exercised['group-keeps-consuming'].skipped).toMatchObject({ unsubscribed: 1 });
+  expect(result.exercised['group-keeps-consuming'].skipped).toHaveProperty('unsubscribed', 1);
   expect((await groupTrial(slow, [leaves('m1')])).result.verdict).toBe('inconclusive');
 });
 
