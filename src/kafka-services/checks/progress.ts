@@ -140,7 +140,10 @@ function reportOne(context: KafkaContext, behind: Behind, trail: RecordTrail): b
     .filter((one) => one.group === group && one.atUs >= record.write.atUs)
     .map(({ generation }) => generation);
   const about = {
-    ...{ service, cause: 'unexplained', reader: nameOfReader(reader), partition },
+    service,
+    cause: 'unexplained',
+    reader: nameOfReader(reader),
+    partition,
     ...{ offset: record.offset, end: log.readableEnd, deliveries: trail.deliveries.length },
     rebalances: new Set(generations).size,
     withinMs: context.machines[service]!.catchUpWithinMs,

@@ -52,7 +52,11 @@ export async function groupsCatchUp(experiment: ClusterSetting): Promise<() => v
       const offset = Math.max(reached, 0);
       report(groupKeepsConsuming, {
         about: { group, by, partition, offset, withinMs: microsToMs(withinUs) },
-        ...{ atUs, partition, group, excusedBy, isLate },
+        atUs,
+        partition,
+        group,
+        excusedBy,
+        isLate,
         evidence: [memberEvidence(stay, 'owns', { atUs, partition }), sendEvidence(target)],
       });
     }
