@@ -81,20 +81,29 @@ describe('service-runs', () => {
     expect(again.result.processes[0].started).toBeGreaterThan(3);
   });
 
-  it('excuses an idle instance only if a fault has cut its start-up short', async () => {
-    const works = billing();
-    const slow = (host, told) =>
-      (host.machine === 'billing2' ? program(({ never }) => never()) : works)(host, told);
+  describe('the excuse still-starting', () => {
+    const startsAfter = (ms) =>
+      program(async ({ host, told, sleep, never }) => {
+        await (host.machine === 'billing2' ? never() : sleep(ms));
+        billing()(host, told);
+      });
     const machine = { count: 2 };
-    const restarted = await run(slow, {
-      machine,
-      ...script({ kind: 'crash', target: 'billing2' }),
+    const late = { machine, ...script({ kind: 'late-start', target: 'billing2' }) };
+
+    it('covers a late instance that had less time than another needed', async () => {
+      expect(await run(startsAfter(12_000), late)).toMatchObject({
+        verdict: 'pass',
+        warned: expect.arrayContaining(['still-starting']),
+      });
     });
-    expect([restarted.verdict, restarted.warned]).toEqual([
-      'pass',
-      expect.arrayContaining(['still-starting']),
-    ]);
-    expect((await run(slow, { machine })).reason).toMatch(/^billing2 never did anything/);
+
+    it.each([
+      ['after a late start', 0, late],
+      ['after a crash', 0, { machine, ...script({ kind: 'crash', target: 'billing2' }) }],
+      ['without a fault', 12_000, { machine }],
+    ])('does not cover an instance that hangs %s', async (_, ms, more) => {
+      expect((await run(startsAfter(ms), more)).reason).toMatch(/^billing2 never did anything/);
+    });
   });
 
   it('is inconclusive for a machine that does nothing, unless it may be idle', async () => {

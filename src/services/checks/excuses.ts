@@ -14,7 +14,7 @@ export const stillStarting: Excuse = {
   name: 'still-starting',
   reason: 'A fault restarted or delayed an instance, and the trial ended before it had started up.',
   scope:
-    'An instance that did nothing, if another of its service had started earlier and worked, and none of its processes failed or ran for `startUpMs` (at least 30 s).',
+    'An instance that did nothing, if a fault hit it before its last start, and none of its processes failed or ran twice as long as another instance took to start. `startUpMs` is always allowed, and 30 s under another fault.',
 };
 
 export const sessionNotExpired: Excuse = {

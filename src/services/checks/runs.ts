@@ -4,7 +4,6 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
-import { msToMicros } from '../../base/time.ts';
 import { realProcessHint } from '../commands/advice.ts';
 import { isUnconnected, unconnectedHint } from '../commands/start-up.ts';
 import type { ServiceContext } from '../context.ts';
@@ -13,9 +12,10 @@ import { faultsReaching } from '../faults/reach.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { instancesOf } from '../machines/schema.ts';
 import { Story } from '../story/story.ts';
-import { exitDuringFault, sessionNotExpired, stillStarting } from './excuses.ts';
+import { exitDuringFault, sessionNotExpired } from './excuses.ts';
 import type { Narrated } from './findings.ts';
 import { serviceRuns } from './properties.ts';
+import { excusesStartUp, hasStarted } from './start-up.ts';
 import { unreachedBy } from './works.ts';
 
 /** Fewer exits can be a race at start-up, such as with another service. They get a warning. */
@@ -37,10 +37,6 @@ export function explainingFault(
     context.disturbances(exitUs, exitUs).find(isAbsent)
   );
 }
-
-const usualStartUpMs = 30_000;
-
-const hasStarted = (one: ServiceProcess): boolean => one.workedUs >= 0 || one.isConsumer;
 
 export class RunsCheck {
   readonly name = 'services/runs';
@@ -98,7 +94,7 @@ export class RunsCheck {
       const idle = names.find(
         (name) =>
           !processes.on(name).some((one) => hasStarted(one) || isSpare(one)) &&
-          !this.#excusesStartUp(processes.on(name), all),
+          !excusesStartUp(this.#context, processes.on(name), all),
       );
       const failed = this.#unexplained.filter((one) => one.machine === idle);
       if (failed.length > 0) this.#report(failed);
@@ -162,19 +158,6 @@ export class RunsCheck {
       about.service,
       { isFinal },
     );
-  }
-
-  #excusesStartUp(own: readonly ServiceProcess[], all: readonly ServiceProcess[]): boolean {
-    const { findings, machines, now } = this.#context;
-    const last = own.at(-1);
-    if (last === undefined) return false;
-    const withinUs = msToMicros(Math.max(usualStartUpMs, machines[last.service]!.startUpMs ?? 0));
-    const isCutShort = (one: ServiceProcess): boolean =>
-      !one.hasFailed && (one.sigtermUs ?? one.end?.atUs ?? now()) - one.startedUs < withinUs;
-    const isLate = all.some((one) => hasStarted(one) && one.startedUs < last.startedUs);
-    if (!isLate || !own.every(isCutShort)) return false;
-    findings.warnings.add(stillStarting, last.service, `${last.machine} was still starting up`);
-    return true;
   }
 
   /** The usual mistakes of a first scenario. */
