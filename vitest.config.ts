@@ -6,6 +6,9 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { buildSources } from './bin/build-sources.js';
 
 const [long, isolated] = ['test/**/*.long.test.ts', 'test/**/*.isolated.test.ts'];
+/** Long tests of these layers patch no globals. The others run commands, which do. */
+const simulated =
+  'test/{confluent,dependencies,golden,harness,kafka,kafka-*,regressions,services,sim,trial}/**/*.long.test.ts';
 const setupFiles = ['test/quick-limits.ts'];
 
 /** Starts the files that begin with `// @slowest` first, so that none ends a run on one core. */
@@ -51,7 +54,7 @@ export default defineConfig({
     pool: 'forks',
     // The broker itself is under test, so a suspicion is a failure.
     env: { ORDEAL_STRICT: '1' },
-    setupFiles: ['test/seed-properties.ts'],
+    setupFiles: ['test/seed-properties.ts', 'test/restore.ts'],
     server: { deps: { external: [/\/dist\/(src|scenarios)\//] } },
     // One more than CI has cores: clusters on real sockets wait for their time-outs a third of the time.
     maxWorkers: 3,
@@ -73,7 +76,8 @@ export default defineConfig({
         },
       },
       { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
-      { extends: true, test: { name: 'long', include: [long] } },
+      { extends: true, test: { name: 'long', include: [long], exclude: [simulated] } },
+      { extends: true, test: { name: 'long-shared', include: [simulated], isolate: false } },
     ],
   },
 });
