@@ -12,7 +12,7 @@ import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
 import { captured } from '../cli/captured.ts';
 import { scenarios } from '../cli/scenario-folder.ts';
 import { freePorts } from '../cli/served-cluster.ts';
-import { filesIn, read, root } from './pages.ts';
+import { filesIn, guides, read, root } from './pages.ts';
 import { temporaryProject } from './project.ts';
 
 const project = temporaryProject();
@@ -54,7 +54,7 @@ const scaled: readonly (readonly [RegExp, string])[] = [
   [/--control \d+/, `--control ${controlPort} --port ${port}`],
 ];
 
-const sources = [...filesIn('docs/guides', 'templates'), 'README.md', 'docs/getting-started.md'];
+const sources = [...guides, ...filesIn('templates'), 'README.md', 'docs/getting-started.md'];
 
 /** A command ends with its line, its inline code or a comment. */
 const commands = new Set(

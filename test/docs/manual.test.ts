@@ -7,18 +7,11 @@ import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
 import { warningRules } from '../../src/services/checks/warnings.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
-import { pages, read, root, withoutFences } from './pages.ts';
+import { anchorsOf, guides, pages, read, root, withoutFences } from './pages.ts';
 
-const written = pages.filter((page) => !page.startsWith('docs/reference/'));
-
-/** As GitHub derives them from headings. */
-const anchorsOf = (page: string): string[] =>
-  [...withoutFences(read(page)).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
-    title!
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
+const written = pages.filter(
+  (page) => !page.startsWith('docs/reference/') || guides.includes(page),
+);
 
 /** Links to files of the repository, with paths from its root. */
 const linksOf = (page: string): { path: string; anchor: string | undefined }[] =>

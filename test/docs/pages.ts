@@ -1,6 +1,6 @@
 /** The Markdown files of the repository, and their parts. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 
 export const root = resolve(import.meta.dirname, '../..');
 
@@ -21,6 +21,23 @@ export const pages: readonly string[] = [
   ...filesIn('docs', 'examples', 'templates').filter((file) => file.endsWith('.md')),
 ];
 
+const referenceWithSamples: readonly string[] = [
+  'ci',
+  'ci-service',
+  'custom-checks',
+  'own-dependency',
+  'process-settings',
+  'security',
+  'services',
+  'size-and-change',
+];
+
+/** The pages whose commands and samples run. Some commands read the files of earlier ones. */
+export const guides: readonly string[] = [
+  ...filesIn('docs/guides'),
+  ...referenceWithSamples.map((name) => `docs/reference/${name}.md`),
+].sort((a, b) => (basename(a) < basename(b) ? -1 : 1));
+
 export interface Fence {
   readonly language: string;
   readonly code: string;
@@ -32,3 +49,12 @@ export const fencesOf = (text: string): Fence[] =>
   [...text.matchAll(fence)].map(([, language, code]) => ({ language: language!, code: code! }));
 
 export const withoutFences = (text: string): string => text.replaceAll(fence, '');
+
+/** As GitHub derives them from headings. */
+export const anchorsOf = (page: string): string[] =>
+  [...withoutFences(read(page)).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
+    title!
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { type Scenario, trial } from '../../src/index.ts';
-import { fencesOf, filesIn, read } from './pages.ts';
+import { fencesOf, filesIn, guides, read } from './pages.ts';
 import { temporaryProject } from './project.ts';
 
 const project = temporaryProject();
@@ -16,14 +16,13 @@ const project = temporaryProject();
 const service = readFileSync(join(project.path, 'service/billing.ts'), 'utf8');
 project.write('service/billing.ts', service.replace(/(.*commitOffsets.*\n)(.*\n)/, '$2$1'));
 
-const samples = ['README.md', 'docs/getting-started.md', ...filesIn('docs/guides')].flatMap(
-  (page) =>
-    fencesOf(read(page)).flatMap(({ language, code }, index, all) => {
-      if (language !== 'ts' && language !== 'js') return [];
-      const next = all[index + 1];
-      const path = /^\/\/ (\S+\.\w+)\n/.exec(code)?.[1] ?? '';
-      return [{ page, path, code, prints: next?.language === 'text' ? next.code : null }];
-    }),
+const samples = ['README.md', 'docs/getting-started.md', ...guides].flatMap((page) =>
+  fencesOf(read(page)).flatMap(({ language, code }, index, all) => {
+    if (language !== 'ts' && language !== 'js') return [];
+    const next = all[index + 1];
+    const path = /^\/\/ (\S+\.\w+)\n/.exec(code)?.[1] ?? '';
+    return [{ page, path, code, prints: next?.language === 'text' ? next.code : null }];
+  }),
 );
 
 const unindented = (code: string): string => code.replaceAll(/^ +/gm, '');

@@ -1,4 +1,4 @@
-/** The examples of docs/node-runtime.md run, and its tables are those of the registries. */
+/** The examples of docs/reference/node-runtime.md run, and its tables are those of the registries. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,7 +9,7 @@ import * as simulation from '../../src/sim.ts';
 import { writePackage } from './stage.ts';
 
 const root = join(import.meta.dirname, '../..');
-const page = readFileSync(join(root, 'docs/node-runtime.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/reference/node-runtime.md'), 'utf8');
 const modulesPage = readFileSync(join(root, 'docs/reference/node-modules.md'), 'utf8');
 
 /** The files of the page, by the names in their first lines. */

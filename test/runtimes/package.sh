@@ -107,7 +107,7 @@ const isThere: boolean = !finished() && new World({ seed: '1' }).now === 0;
 console.log(isThere, typeof operationEvidence);
 END
 "$root/node_modules/.bin/tsc" --ignoreConfig --strict --module nodenext --target es2023 entries.mts
-sed -n '/^\/\/ from-code.mjs/,/^```/{/^```/!p}' "$root/docs/guides/custom-checks.md" >from-code.mjs
+sed -n '/^\/\/ from-code.mjs/,/^```/{/^```/!p}' "$root/docs/reference/custom-checks.md" >from-code.mjs
 for command in node 'deno run -A' bun; do
   echo "$command entries.mjs from-code.mjs"
   said=$($command entries.mjs 2>&1 && $command from-code.mjs 2>&1) || fail "$said"

@@ -15,16 +15,47 @@ export const formerPages: ReadonlyMap<string, string> = new Map([
   ['internals', 'architecture'],
   ['configs', 'reference/settings'],
   ['differences', 'reference/kafka-differences'],
-  ['foreign-code', 'node-runtime'],
+  ['foreign-code', 'reference/node-runtime'],
   ['museum', 'reference/bugs'],
-  ['scale', 'guides/ci'],
+  ['scale', 'reference/ci'],
   ['scenarios', 'reference/scenario'],
   ['searching', 'guides/search'],
   ['seeing-why', 'guides/debug'],
   ['sweeps', 'guides/search'],
   ['testing-your-app', 'guides/live-cluster'],
-  ['writing', 'guides/custom-checks'],
+  ['writing', 'reference/custom-checks'],
+  ['performance', 'results'],
+  ['guides/ci', 'reference/ci'],
+  ['guides/ci-service', 'reference/ci-service'],
+  ['guides/custom-checks', 'reference/custom-checks'],
+  ['guides/own-dependency', 'reference/own-dependency'],
+  ['guides/security', 'reference/security'],
+  ['guides/size-and-change', 'reference/size-and-change'],
 ]);
+
+/** The pages and folders in the order of the README's table. */
+const readingOrder: readonly string[] = [
+  'getting-started',
+  'concepts',
+  'guides/simulate-your-service',
+  'guides/databases',
+  'guides/real-processes',
+  'guides/debug',
+  'guides/fix-bugs',
+  'guides/search',
+  'guides/cluster-guarantees',
+  'guides/apache-kafka',
+  'guides/live-cluster',
+  'guides/audit',
+  'guides/streams',
+  'limits',
+  'results',
+  'clients',
+  'upgrading',
+  'reference/',
+  'architecture',
+  'design/',
+];
 
 /** A page can be named with or without its directory. */
 export function docs(page: string | undefined): string {
@@ -44,8 +75,7 @@ export function docs(page: string | undefined): string {
 
 /** In reading order. */
 function pageNames(): string[] {
-  const order = [/^getting-started$/, /^concepts$/, /^guides\//, /^reference\//, /^[^/]+$/, /./];
-  const rank = (name: string): number => order.findIndex((pattern) => pattern.test(name));
+  const rank = (name: string): number => readingOrder.findIndex((start) => name.startsWith(start));
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith(ending))
     .map((file) => file.slice(0, -ending.length).replaceAll(sep, '/'))

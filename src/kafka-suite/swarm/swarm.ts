@@ -1,5 +1,5 @@
 /**
- * Swarm: a configuration drawn from a seed, over the ranges that `docs/guides/search.md` lists. Extremes
+ * Swarm: a configuration drawn from a seed, over the ranges that `docs/guides/apache-kafka.md` lists. Extremes
  * are drawn more often than users have them: what is dangerous happens where things are small,
  * short and few. What a draw promises follows from the table of guarantees, as for any other.
  */
