@@ -7,7 +7,7 @@ import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
 import { warningRules } from '../../src/services/checks/warnings.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
-import { anchorsOf, guides, pages, read, root, withoutFences } from './pages.ts';
+import { anchorsOf, filesIn, guides, pages, read, root, withoutFences } from './pages.ts';
 
 const written = pages.filter(
   (page) => !page.startsWith('docs/reference/') || guides.includes(page),
@@ -63,6 +63,20 @@ describe('the manual', () => {
         .map((name) => `${page}: ${name}`),
     );
     expect(uses).toEqual([]);
+  });
+
+  it('follows a trial through files that exist, among them all that use the verdict', () => {
+    const section = read('docs/architecture.md').split('## One trial')[1]!.split('###')[0]!;
+    const named = section.match(/(?<=`)[\w/-]+\.ts(?=`)/g)!.map((file) => `src/${file}`);
+    const sources = filesIn('src');
+    expect(named.filter((file) => !sources.includes(file))).toEqual([]);
+    const users = sources.filter((file) =>
+      /import \{[^}]*\b(judge|verdictOf)\b[^}]*\} from '.*\/(execute|verdict)\.ts'/.test(
+        read(file),
+      ),
+    );
+    expect(users).toContain('src/harness/run/execute.ts');
+    expect(users.filter((file) => !named.includes(file))).toEqual([]);
   });
 
   it('has the plan that the sample report names', () => {
