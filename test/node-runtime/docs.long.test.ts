@@ -1,4 +1,4 @@
-/** The examples of docs/reference/node-runtime.md run, and its tables are those of the registries. */
+/** The examples of docs/reference/node-runtime.md run, and its tables match the registries. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -34,7 +34,7 @@ export function faultsParts(sources: Sources): Parts {
       ['kind', 'description', 'fields', 'live'],
       [...faultKinds, ...serviceFaultKinds].map(({ name, does, notDrawn, schema }) => [
         code(name),
-        notDrawn === undefined ? does : `${does}. Only in scripts: ${notDrawn}`,
+        notDrawn === undefined ? does : `${does}. Not for \`faults.random\`: ${notDrawn}`,
         parametersOf(schema, [...Object.keys(commonFields), ...aliasFields]),
         isLive(name) ? 'yes' : '',
       ]),
