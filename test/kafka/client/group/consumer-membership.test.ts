@@ -326,7 +326,18 @@ describe('the heartbeats of KIP-848', () => {
     expect(lab.member.assignedEpoch).toBe(7);
   });
 
-  it('withdraw a pattern by an empty one, which a join does not need', () => {
+  it('withdraw in a join the pattern that the coordinator may still have', () => {
+    const lab = new Lab();
+    lab.member.subscribe({ ...topics, pattern: 'a.*' });
+    lab.member.subscribe(topics);
+    lab.script.answer(api, { errorCode: errorCode.fencedMemberEpoch });
+    expect(lab.body).toMatchObject({ memberEpoch: 0, subscribedTopicRegex: '' });
+    const successor = new Lab({ instanceId: 'i' });
+    successor.member.subscribe(topics);
+    expect(successor.body).toMatchObject({ memberEpoch: 0, subscribedTopicRegex: '' });
+  });
+
+  it('withdraw a pattern by an empty one, which a first join does not need', () => {
     const lab = new Lab({ rack: 'r' });
     lab.member.subscribe(topics);
     expect(lab.body).toMatchObject({ rackId: 'r', subscribedTopicRegex: null });

@@ -62,6 +62,7 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
    * Only who tells all is told its assignment again.
    */
   #hasStraggler = false;
+  #hadPattern = false;
   #intervalUs: Micros;
   /** A token for the heartbeat that is in flight. */
   #out: object | null = null;
@@ -92,6 +93,7 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
     if (this.#state.is === 'failed' || sameSelection(selection, this.#selection)) return;
     if (this.#selection === null) this.vigil.polled(this.world.nowUs());
     this.#selection = selection;
+    this.#hadPattern ||= Boolean(selection?.pattern);
     this.#lastSelection = selection ?? this.#lastSelection;
     this.wake();
   }
@@ -195,6 +197,8 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
     const { groupId, instanceId, rack, maxPollIntervalUs } = this.settings;
     const owned = this.held;
     const tellTopics = all || told.selection !== selection;
+    // Null means unchanged, also in a join: the coordinator may still have this member or instance.
+    const mayHavePattern = this.#hadPattern || instanceId !== null;
     const body = {
       groupId,
       memberId: this.#memberId,
@@ -203,7 +207,9 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
       rackId: all ? rack : null,
       rebalanceTimeoutMs: all ? maxPollIntervalUs / 1000 : -1,
       subscribedTopicNames: tellTopics ? selection.topics : null,
-      subscribedTopicRegex: tellTopics ? (selection.pattern ?? (joins ? null : '')) : null,
+      subscribedTopicRegex: tellTopics
+        ? (selection.pattern ?? (joins && !mayHavePattern ? null : ''))
+        : null,
       serverAssignor: all ? this.#serverAssignor : null,
       topicPartitions: all || owned !== told.owned ? grouped(owned) : null,
     };
