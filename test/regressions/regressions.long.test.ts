@@ -415,6 +415,28 @@ const regressions: readonly Regression[] = [
     cause: 'the budget let a good broker be killed together with a damaged one that was in sync',
     recurs: 'replica-damaged',
   },
+  {
+    plan: 'only-commits-expire',
+    scenario: swarm,
+    cause: 'a group seemed idle: no commit got its response, and the stored offsets expired',
+    recurs: () => (seen) => seen.kind === 'offset-committed' && seen.offset < 0,
+  },
+  {
+    plan: 'topic-recreated-before-registration',
+    scenario: swarm,
+    cause: 'the only topic stayed deleted, because a broker had not registered yet',
+    recurs: 'topic-recreated',
+  },
+  {
+    plan: 'coordinator-left-with-one-replica',
+    scenario: swarm,
+    cause: 'a transaction had to commit offsets while the only replica of their partition was down',
+    recurs: () => (seen) =>
+      seen.kind === 'partition-committed' &&
+      seen.partition.startsWith('__consumer_offsets') &&
+      seen.replicas.length === 1 &&
+      seen.leader < 0,
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

@@ -55,12 +55,17 @@ it('a deleted topic excuses only the requests of clients that ask for it', () =>
 });
 
 describe('serves-without', () => {
-  /** One of three brokers is down from 10 s on. Each send is still pending. */
-  function overdue(sends: [producer: number, seconds: number][], ...changes: Observation[]) {
+  /** One of three brokers is down from 10 s on. A send without an end is still pending. */
+  function overdue(
+    sends: [producer: number, seconds: number, end?: number][],
+    ...changes: Observation[]
+  ) {
     const history = new History();
     const to = { incarnation: 0, topic: 'orders', key: null, acks: 'all' } as const;
-    for (const [producer, at] of sends)
+    for (const [producer, at, end] of sends) {
       history.invokeSend({ ...to, producer, invokedUs: at * 1e6 });
+      if (end) Object.assign(history.sends.at(-1), { outcome: 'ok', completedUs: end * 1e6 });
+    }
     const found: string[] = [];
     const experiment = {
       ...{ ...clusterAfter(...changes), history, world: { now: 30e6 }, times: { healingUs: 2e6 } },
@@ -81,6 +86,20 @@ describe('serves-without', () => {
         [2, 11],
       ]),
     ).toEqual([excuse, excuse, 'serves-without']);
+  });
+
+  it.each([
+    [15, 25, 'backlog-before-outage'],
+    [15, 16, 'serves-without'],
+    [9, 25, 'serves-without'],
+  ])('with a backlog until %d s and a last acknowledgement at %d s gives %s', (old, last, name) => {
+    expect(
+      overdue([
+        [1, 1, old],
+        [1, 8, last],
+        [1, 12],
+      ]),
+    ).toEqual([name]);
   });
 
   it('goes by the current min.insync.replicas', () => {

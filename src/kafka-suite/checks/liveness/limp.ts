@@ -8,7 +8,7 @@ import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import { noCase } from '../../../harness/check/exit.ts';
-import { transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
+import { offsetsTopic, transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { sparesVoter } from '../../config/guarantees.ts';
 import { producerWorkload } from '../../config/workload.ts';
 import type { Send } from '../../history/history.ts';
@@ -53,7 +53,10 @@ export function reportOverdue(
   const isOwed = owedSends(experiment, down);
   const pending = history.sends.filter(({ outcome }) => outcome === 'pending');
   const sinceUs = Math.max(experiment.times.healingUs, beganUs - msToMicros(answerMs));
-  const stuck = stuckProducers(experiment, sinceUs, takenOverUs);
+  const stuck = new Set([
+    ...stuckProducers(experiment, sinceUs, takenOverUs),
+    ...drainingProducers(history.sends, sinceUs, beganUs, takenOverUs),
+  ]);
   /** A transaction waits for all that is in it. */
   const held = new Set(pending.flatMap((send) => (isOwed(send) ? [] : (send.transaction ?? []))));
   /** None of a transaction is acknowledged before its end is asked for. */
@@ -121,9 +124,26 @@ function stuckProducers(
   return new Set(stuck.map(({ producer }) => producer));
 }
 
+/** Those whose backlog lasted into the outage, and that still deliver what queued behind it. */
+function drainingProducers(
+  sends: readonly Send[],
+  sinceUs: Micros,
+  beganUs: Micros,
+  takenOverUs: Micros,
+): number[] {
+  const acknowledged = sends.filter(({ outcome }) => outcome === 'ok');
+  const clearedUs = new Map<number, Micros>();
+  for (const { producer, invokedUs, completedUs } of acknowledged)
+    if (invokedUs < sinceUs && completedUs > (clearedUs.get(producer) ?? beganUs))
+      clearedUs.set(producer, completedUs);
+  return acknowledged.flatMap(({ producer, invokedUs, completedUs }) =>
+    invokedUs < (clearedUs.get(producer) ?? 0) && completedUs > takenOverUs ? producer : [],
+  );
+}
+
 /** Sends to a topic whose remaining replicas satisfy its current min.insync.replicas. */
 function owedSends(
-  { view, model, cluster, guarantees }: ClusterSetting,
+  { view, model, cluster, guarantees, history }: ClusterSetting,
   down: readonly string[],
 ): (send: Send) => boolean {
   const brokersDown = down.filter((name) => cluster.roster.brokers.includes(name)).length;
@@ -133,9 +153,16 @@ function owedSends(
     const spare = Math.max(0, replicas.length - model.settings.minInsyncReplicas(topic));
     spares.set(topic, Math.min(spare, spares.get(topic) ?? spare));
   }
-  const coordinators = guarantees.topics.get(transactionsTopic)?.spares ?? 0;
+  // A reassignment can leave a coordinator's partition with fewer replicas than it was created with.
+  const isServed = (topic: string): boolean =>
+    Math.min(guarantees.topics.get(topic)?.spares ?? 0, spares.get(topic) ?? Infinity) >=
+    brokersDown;
+  const commitsOffsets = (transaction: number): boolean =>
+    history.groups.stays.some(({ by }) => by === history.transactions.all[transaction]!.by);
+  const hasCoordinators = (transaction: number): boolean =>
+    isServed(transactionsTopic) && (!commitsOffsets(transaction) || isServed(offsetsTopic));
   return ({ topic, acks, transaction }) =>
     acks !== 0 &&
-    (transaction === null || coordinators >= brokersDown) &&
+    (transaction === null || hasCoordinators(transaction)) &&
     (spares.get(topic) ?? -1) >= brokersDown;
 }

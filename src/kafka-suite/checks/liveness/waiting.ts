@@ -3,18 +3,21 @@
  * its records are there, and otherwise at its timeout. It does not verify the time that a request
  * spends in the network or in a queue, or fetches of the metadata log.
  */
+
 import type { Micros, NodeId, ProducerId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { Check } from '../../../harness/check/check.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import { holds, noCase } from '../../../harness/check/exit.ts';
+import { offsetsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import type { ProduceRequest } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { FetchRequest } from '../../../kafka/protocol/apis/01-fetch.ts';
 import type { DeleteRecordsRequest } from '../../../kafka/protocol/apis/21-delete-records.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { metadataTopicId } from '../../../kafka/raft/wire.ts';
 import type { KafkaEvents, RpcMessage } from '../../model/events.ts';
+import { topicOf } from '../../model/incarnations.ts';
 import type { Moment } from '../../model/node-time.ts';
 import { OffsetTimes } from '../../model/offset-times.ts';
 import type { CheckContext } from '../definition.ts';
@@ -53,7 +56,8 @@ export function waitingCheck(context: CheckContext): Pick<Check<KafkaEvents>, 'o
       'batch-appended': (seen) => {
         times.on['batch-appended']?.(seen);
         const { node, partition, topicId, inTransaction, leaderEpoch } = seen.observation;
-        if (inTransaction !== 'records') return noCase;
+        // The offsets of a transaction come in another request, with a verification of its own.
+        if (inTransaction !== 'records' || topicOf(partition) === offsetsTopic) return noCase;
         if (context.logs.partition(partition, topicId).replica(node).leadsIn === leaderEpoch)
           verifications.appended(seen);
       },

@@ -47,6 +47,8 @@ export class GroupLog {
   readonly group: string;
   coordinator: string;
   readonly offsets = new Map<string, SeenOf<'offset-committed'>>();
+  /** The highest offset that each partition has had, also if it has expired since. */
+  readonly highestOffsets = new Map<string, number>();
   /** Of each partition, all that was told of its offset, in time. */
   readonly #told = new Map<string, ToldOffset[]>();
   generation: SeenOf<'group-generation'> | null = null;
@@ -83,11 +85,17 @@ export class GroupLog {
 
   /** Takes it in as the newest of its key. */
   take(seen: SeenKept): void {
-    if (isOf(seen, 'offset-committed')) this.offsets.set(seen.observation.partition, seen);
+    if (isOf(seen, 'offset-committed')) this.#setOffset(seen);
     else if (isOf(seen, 'group-generation')) this.#setGeneration(seen);
     else if (isOf(seen, 'group-epoch')) this.epoch = seen;
     else if (isOf(seen, 'targets-set')) this.targets = seen;
     else this.#setOfMember(seen as SeenOf<'member-assigned'>);
+  }
+
+  #setOffset(seen: SeenOf<'offset-committed'>): void {
+    const { partition, offset } = seen.observation;
+    this.offsets.set(partition, seen);
+    this.highestOffsets.set(partition, Math.max(offset, this.highestOffsets.get(partition) ?? -1));
   }
 
   /** Partitions of which an offset was ever told. */

@@ -170,6 +170,15 @@ describe('wakes-waiting-requests', () => {
       ]);
     });
 
+    it('may still be waiting if only the offsets of its transaction were appended', () => {
+      const place = { partition: '__consumer_offsets-0', topicId: 'offsets' };
+      const offsets = [opened(1), leads(1, 0, 0), written].map((one) => ({ ...one, ...place }));
+      const stage = verifies()
+        .shows(...offsets)
+        .wait(5_000);
+      expect(late(stage, timedOut)).toEqual(['awaits-verification']);
+    });
+
     it('may still be waiting if the append can be of a retry on another connection', () => {
       const stage = verifies().receives('Produce', request, 'c1:2').shows(written).wait(5_000);
       expect(late(stage, timedOut)).toEqual(['awaits-verification']);

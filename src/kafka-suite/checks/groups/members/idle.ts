@@ -84,10 +84,10 @@ function symptomOf(
   const isProgress = ({ partition, offset }: { partition: string; offset: Offset }): boolean =>
     offset > (firstRead.get(partition) ?? Infinity);
   // A commit whose response came too late counts if the coordinator has stored it.
-  const stored = [...(model.groups.find(group)?.offsets.values() ?? [])];
+  const stored = [...(model.groups.find(group)?.highestOffsets ?? [])];
   const hasProgressed =
     commits.some((one) => isOwn(one) && one.outcome === 'ok' && one.offsets.some(isProgress)) ||
-    stored.some(({ observation }) => isProgress(observation));
+    stored.some(([partition, offset]) => isProgress({ partition, offset }));
   if (hasProgressed) return null;
   const left = [...firstRead.keys()].filter((one) => !history.incarnations.isDeleted(one));
   if (left.length === 0) return topicReplaced;
