@@ -64,10 +64,11 @@ function defaultExportOf({ default: exported }: { readonly default?: unknown }):
 /** Loads under the guard: what a module draws or asks of a clock would differ in each process. */
 async function moduleOf(file: string): Promise<{ readonly default?: unknown }> {
   const isStock = dirname(file) === stockFolder;
-  if (!isStock && userModules !== null) await import(pathToFileURL(userModules).href);
   const { href } = pathToFileURL(isStock ? stockModule(file) : file);
   const lift = installGuard('loading');
   try {
+    // tsx opens a socket as it loads. After its first trial, a worker allows that only here.
+    if (!isStock && userModules !== null) await import(pathToFileURL(userModules).href);
     return (await import(href)) as { default?: unknown };
   } finally {
     lift();

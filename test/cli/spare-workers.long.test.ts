@@ -33,3 +33,14 @@ it('starts no more workers than its count, however many tasks wait', async () =>
   const all = await Promise.all(Array.from({ length: 5 }, () => workers.request('describe', file)));
   expect(new Set(all.map(({ summary }) => summary)).size).toBe(2);
 });
+
+it("loads a user's first file in a worker that has run a built-in scenario", async () => {
+  const folder = new ScenarioFolder();
+  const workers = new Workers(1);
+  onTestFinished(() => {
+    workers.kill();
+    folder.remove();
+  });
+  for (const scenario of ['steady', folder.file('calm.ts')])
+    expect((await workers.request('trial', { scenario, seed: '1' })).record.verdict).toBe('pass');
+});
