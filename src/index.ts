@@ -15,6 +15,7 @@ export { system } from './harness/custom/system.ts';
 export type { Verdict } from './harness/run/result.ts';
 export { InvalidInputError } from './harness/scenario/input-error.ts';
 export type { FaultContext } from './kafka-services/faults/context.ts';
+export { type Handled, handled } from './kafka-services/handled/declare.ts';
 export type { LoadContext, LoadRecord } from './kafka-services/load/load.ts';
 export {
   type Aggregate,

@@ -30,6 +30,7 @@ export { type HttpRoute, routesOfServer } from './http/routes.ts';
 export { lostCommitResponse, slowCommit } from './sql/commit-faults.ts';
 export type { SqlEvent } from './sql/events.ts';
 export { sqlInvariant } from './sql/invariant.ts';
+export { sqlWrites } from './sql/writes.ts';
 
 export const dependencySigns: readonly DependencySigns[] = [
   schemaRegistrySigns,

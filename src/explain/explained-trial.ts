@@ -1,12 +1,13 @@
 /** Runs a trial to its verdict, and then explains its violations. */
 
 import { differingResponse } from '../services/lock-step/recording.ts';
+import { compared } from '../trial/controls/compare.ts';
 import { checksBrokers } from '../trial/run/create-checks.ts';
 import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
 import type { KeptTrace } from '../trial/run/real-time.ts';
 import { finishRegression } from '../trial/run/regression.ts';
 import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
-import { finishTrial, outcomeOf, type TrialOutcome } from '../trial/run/trial.ts';
+import { finishTrial, outcomeOf, runOnce, type TrialOutcome } from '../trial/run/trial.ts';
 import type { Scenario } from '../trial/scenario/scenario.ts';
 import { isOfFlow } from '../trial/search/shrink/signature.ts';
 import { withoutNeedlessFaults } from './needless-faults.ts';
@@ -96,9 +97,13 @@ export async function runLocated(
   });
   // A known failure is not shown again, so its story is not worth further trials.
   const isShown = more === undefined || 'trace' in more;
+  const { needsFault } = (isShown ? await compared(scenario, done, runOnce, true) : done).measured;
   return {
     ...outcome,
-    result: isShown ? await pruned(located) : located,
+    result: {
+      ...(isShown ? await pruned(located) : located),
+      ...(needsFault !== undefined && { needsFault }),
+    },
     ...(more && { replayDigest: second.digest }),
   };
 }

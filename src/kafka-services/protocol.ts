@@ -25,6 +25,8 @@ const handlings: Readonly<Record<string, Handling>> = {
   ConsumerGroupHeartbeat: [null, errorCode.fencedMemberEpoch, groupAuthorizationFailed],
 };
 
+const fetching = { effect: 'fetch', operation: 'Fetch' } as const;
+
 function frameOf(bytes: Buffer): Buffer | null {
   if (bytes.length < 4) return null;
   const length = 4 + Math.max(0, bytes.readInt32BE(0));
@@ -54,6 +56,7 @@ export const kafkaProtocol = (nameOf: NameOf): Protocol => ({
 function requestOf(frame: Buffer, nameOf: NameOf): RequestFrame {
   const { length } = frame;
   const api = length < 12 ? undefined : apiByKey.get(frame.readInt16BE(4));
+  if (api?.name === 'Fetch') return { length, id: frame.readInt32BE(8), effect: fetching };
   const handling = api && handlings[api.name];
   if (!handling) return { length, id: null };
   const [version, id] = [frame.readInt16BE(6), frame.readInt32BE(8)];

@@ -17,7 +17,7 @@ export const isStored = ({ respondedUs, error }: CommitEvent): boolean =>
   respondedUs >= 0 && error === null;
 
 /** A commit in a transaction counts only if the transaction commits. */
-function tookEffect({ observer }: KafkaContext, commit: CommitEvent): boolean {
+export function tookEffect({ observer }: KafkaContext, commit: CommitEvent): boolean {
   const { transactionalId, respondedUs } = commit;
   if (!isStored(commit) || transactionalId === null) return isStored(commit);
   const transaction = observer.transactions.all.findLast(

@@ -23,6 +23,7 @@ import { checkCommits } from './checks/commits.ts';
 import { checkLag } from './checks/lag.ts';
 import { behindOf, noteReplacedGroups, type Targets } from './checks/progress.ts';
 import {
+  flowAtLeastOnce,
   serviceCommitsDelivered,
   serviceEndsTransactions,
   serviceKeepsUp,
@@ -35,10 +36,11 @@ import { checkSkips } from './checks/skips.ts';
 import { checkUnended } from './checks/transactions.ts';
 import { checkWrites } from './checks/writes.ts';
 import type { KafkaContext } from './context.ts';
+import { HandledCheck } from './handled/check.ts';
 import { loadMachine } from './load/load.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
 import { ResultCheck } from './results/check.ts';
-import { type Expectation, endsOfExpected, isFlow } from './results/declare.ts';
+import { type Expectation, endsOfExpected, isFlow, isHandled } from './results/declare.ts';
 import { topicEnd } from './topic-end.ts';
 
 /** A reader whose next record is older than this is lagging. */
@@ -62,7 +64,9 @@ export const serviceChecks = {
 
 export class KafkaServices extends Services<KafkaContext> {
   /** Empty until `openFlows`. */
-  flows: readonly (FlowCheck | ResultCheck)[] = [];
+  flows: readonly (FlowCheck | ResultCheck | HandledCheck)[] = [];
+  /** The last of `flows`: a loss that a flow has reported needs no control. */
+  handled: readonly HandledCheck[] = [];
   readonly #expected: readonly Expectation[];
   readonly #judged = new Set<ObservedTransaction>();
   readonly #expectedToBreak: string | undefined;
@@ -82,9 +86,16 @@ export class KafkaServices extends Services<KafkaContext> {
       if (end.kind === 'topic') return topicEnd(context, end);
       return builtInEnds[end.kind]?.(context, end) ?? this.sourceOf(end, commands);
     };
-    this.flows = this.#expected.map((one) =>
-      isFlow(one) ? new FlowCheck(context, one, sourceOf) : new ResultCheck(context, one, sourceOf),
-    );
+    const declared = this.#expected.flatMap<FlowCheck | ResultCheck>((one) => {
+      if (isHandled(one)) return [];
+      return isFlow(one)
+        ? new FlowCheck(context, one, sourceOf)
+        : new ResultCheck(context, one, sourceOf);
+    });
+    this.handled = this.#expected
+      .filter(isHandled)
+      .map((one) => new HandledCheck(context, one, this.load));
+    this.flows = [...declared, ...this.handled];
   }
 
   get readers(): Reader[] {
@@ -114,7 +125,10 @@ export class KafkaServices extends Services<KafkaContext> {
     if (urls.length > 0) {
       if (running.some(({ startedUs }) => now() - startedUs < settlesWithinUs)) return false;
       if (!urls.every((url) => router.isReady(addressOfUrl(url), loadMachine))) return false;
-      const inputs = this.#expected.filter(isFlow).flatMap((flow) => endsOf(flow).from);
+      const inputs = this.#expected
+        .filter((one) => isFlow(one) || isHandled(one))
+        .flatMap(endsOfExpected)
+        .filter(({ isInput }) => isInput);
       for (const { kind, name } of inputs) if (kind === 'topic') needed.push(name);
       for (const { subscriptions } of running) needed.push(...subscriptions);
     }
@@ -198,6 +212,7 @@ export class KafkaServices extends Services<KafkaContext> {
     isolated(this.runs, () => this.runs.conclude(isUnloaded));
     const isBlocked = (service: string, cause: string): boolean =>
       this.runs.hasFailed(service) ||
+      (cause === 'unhandled' && findings.hasFailed(flowAtLeastOnce, service)) ||
       (['unread', 'unprocessed'].includes(cause) && this.stuck.has(service)) ||
       (['unread', 'output-open', 'output-aborted'].includes(cause) && this.#hasLeftTransactionOpen);
     isolated(serviceChecks.commits, () => checkCommits(context));

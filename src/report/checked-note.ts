@@ -9,7 +9,12 @@ import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';
 import { propertyLabel, violationInWords } from './text/words.ts';
 
-const ofOutputs = [...services.flowProperties, services.aggregateResult, services.joinResult];
+const ofOutputs = [
+  ...services.flowProperties,
+  services.aggregateResult,
+  services.joinResult,
+  services.inputHandled,
+];
 
 export const lacksExpect = ({ warnings = [] }: TrialResult): boolean =>
   warnings.some(({ rule }) => rule === 'loss-not-checked');
@@ -47,8 +52,24 @@ export function notCheckedLines(runs: readonly TrialResult[]): string {
   });
   const more =
     lines.length > mostLines ? 'results.json has notChecked for the other scenarios\n' : '';
-  return lines.slice(0, mostLines).join('') + more;
+  return lines.slice(0, mostLines).join('') + more + leftOutLines(runs);
 }
+
+/** For the runs of one scenario. Null if it leaves nothing out. */
+export function leftOutNote([first]: readonly TrialResult[]): string | null {
+  const { checked = 0, leftOut = [] } = first?.found ?? {};
+  return leftOut.length === 0
+    ? null
+    : `${leftOut.length} of ${checked + leftOut.length} routes, topics and programs not checked`;
+}
+
+const leftOutLines = (runs: readonly TrialResult[]): string =>
+  [...groupByScenario(runs.filter(({ found }) => found?.leftOut.length))]
+    .map(
+      ([name, own]) =>
+        `${name}: ${leftOutNote(own)}: ${printable(firstFew([...own[0]!.found!.leftOut], 4))}\n`,
+    )
+    .join('');
 
 /** The properties of `mayBreak` that passing trials violated. */
 export function toleratedNote(runs: readonly TrialResult[]): string | null {

@@ -12,7 +12,12 @@ export function effectLines(records: readonly TrialResult[]): string {
   const blocks = [...groupByScenario(records)].map(([scenario, runs]) => {
     const all = runs.flatMap(({ effects = [] }) => effects);
     if (all.length === 0 || runs.some(({ verdict }) => verdict !== 'pass')) return '';
-    const rows = [...groupBy(all, ({ service, operation }) => `${service}: ${operation}`)]
+    const rows = [
+      ...groupBy(
+        all,
+        ({ service, operation, place }) => `${service}: ${operation}${place ? ` ${place}` : ''}`,
+      ),
+    ]
       .map(([name, same]) => {
         const met = new Set(same.flatMap(({ faults }) => faults));
         const { applicable = [...met] } = same[0]!;

@@ -10,7 +10,7 @@ export const fixes: Readonly<Record<string, RegExp>> = {
   'Commit order': /^flow-at-least-once (commit-before-|committed-unhandled|left-in-(timer|buffer))/,
   'Ignored errors': /^flow-at-least-once (send-failed|call-failed|error-ignored)/,
   Settings:
-    /^flow-at-\w+-once (acks-zero|output-lost|row-lost|shared-group|reset-to-latest|two-groups)/,
+    /^flow-at-\w+-once (acks-zero|(output|write|row)-lost|shared-group|reset-to-latest|two-groups)/,
   'Dual write': /^flow-at-least-once (skipped-on-redelivery|(row|taken)-without-output)/,
   'Overlapping transactions': /^flow-at-least-once committed-out-of-order/,
   'Early response': /^flow-at-least-once accepted-without-output/,

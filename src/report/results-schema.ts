@@ -148,6 +148,14 @@ const run = z.looseObject({
     )
     .optional()
     .describe('anomalies of services that fail no trial'),
+  needsFault: z
+    .boolean()
+    .optional()
+    .describe('false if a service also fails on the same inputs without faults'),
+  found: z
+    .looseObject({ checked: z.int(), leftOut: z.array(z.string()) })
+    .optional()
+    .describe('how many inputs the scenario checks, and the names in its leftOut'),
   regression: z
     .looseObject({ trials: z.int(), held: z.int() })
     .optional()
@@ -160,6 +168,7 @@ const run = z.looseObject({
         service: z.string(),
         operation: z.string(),
         faults: z.array(z.string()),
+        place: z.string().optional(),
         applicable: z.array(z.string()).optional(),
       }),
     )

@@ -11,6 +11,7 @@ import {
   failedDiagnostics,
   hasSuspicions,
   lacksExpect,
+  leftOutNote,
   notCheckedLines,
   toleratedNote,
 } from './checked-note.ts';
@@ -126,6 +127,12 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
     );
   }
   heads.push(witnessLine(record));
+  if (record.needsFault !== undefined)
+    heads.push(
+      record.needsFault
+        ? '  needs a fault: it does not happen with the same inputs and no faults\n'
+        : '  needs no fault: the service also fails with the same inputs and no faults\n',
+    );
   // A client often learns only that its connection was closed.
   const rejections = record.warnings?.filter(({ rule }) => rule === 'rejected-by-broker') ?? [];
   for (const { message } of rejections.slice(0, 3))
@@ -314,7 +321,7 @@ function verdictOf(runs: readonly RunRecord[]): string {
 function passNote(runs: readonly RunRecord[]): string | null {
   const { expected } = runs[0]!;
   if (expected !== null) return `expected violation: ${propertyLabel(expected)}`;
-  const notes = [lossNote(runs), toleratedNote(runs), checkedNote(runs)];
+  const notes = [lossNote(runs), toleratedNote(runs), checkedNote(runs), leftOutNote(runs)];
   return notes.filter((note) => note !== null).join('; ') || null;
 }
 

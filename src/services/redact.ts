@@ -2,6 +2,7 @@
  * Removes credentials from what a trial stores or prints. A credential is recognised by its name,
  * its place in a URL or its look. Once recognised, its value is removed from any other text too.
  */
+import { anyOf } from '../base/patterns.ts';
 import { isCredential, knownLook } from './secret-names.ts';
 
 export const redacted = '[redacted]';
@@ -10,7 +11,10 @@ const hint = /secret|pass|pwd|token|key|jaas|credential|auth|cookie|signature|se
 const isSecretField = (name: string): boolean =>
   hint.test(name) && (isCredential(name) || /^((set-)?cookie|signature)$/i.test(name));
 
-const inUrl = /(?<=:\/\/[^\s:/@]{0,200}:)[^\s/]{1,500}(?=@)|(?<=https?:\/\/)[^\s:/@]{1,500}(?=@)/g;
+const inUrl = anyOf(
+  /(?<=:\/\/[^\s:/@]{0,200}:)(?!\d{2,5}\/)(?:(?!:\/\/)\S){1,500}?(?=@[^\s@/]*(?:[\s/]|$))/g,
+  /(?<=https?:\/\/)[^\s:/@]{1,500}(?=@)/,
+);
 /** A name and its value: quoted, right after `=`, or after `: ` if it has a digit. */
 const named =
   /(?<![\w.-])([\w.-]{1,60})(?:(\\?["']?\s?[:=]\s?|(?<=password) )(\\?["'`])(.{1,2000}?)\3|(=|: (?=[^\s,;]*\d))([^\s&;,"'`\\]+))/gi;
@@ -86,10 +90,7 @@ export class Redactor {
       this.learn(secret);
       return redacted;
     };
-    let rest = text.replace(knownLook, hide).replace(inUrl, hide);
-    if (rest.includes('@')) rest = rest.replace(inLogin, hide);
-    if (hint.test(rest)) rest = withoutNamed(withoutUnquoted(rest, hide), hide);
-    return this.#withoutKnown(rest);
+    return this.#withoutKnown(replaceSecrets(text, hide));
   }
 
   #field(name: string, value: string): string {
@@ -114,6 +115,13 @@ export class Redactor {
     }
     return result + text.slice(done);
   }
+}
+
+/** The recogniser that reports and written scenarios share. `hide` may get its results again. */
+export function replaceSecrets(text: string, hide: (secret: string) => string): string {
+  let rest = text.replace(knownLook, hide).replace(inUrl, hide);
+  if (rest.includes('@')) rest = rest.replace(inLogin, hide);
+  return hint.test(rest) ? withoutNamed(withoutUnquoted(rest, hide), hide) : rest;
 }
 
 /** Headers and struct fields, whose values have no quotes and may have spaces. */

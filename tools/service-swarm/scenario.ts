@@ -1,4 +1,5 @@
 /** Builds the scenario of a described service. It has the default faults and relaxes no check. */
+
 import {
   type FlowEnd,
   flow,
@@ -13,6 +14,7 @@ import { postgres } from 'ordeal/postgres';
 import { redis } from 'ordeal/redis';
 import { schemaRegistry } from 'ordeal/schema-registry';
 import { mailServer } from '../../examples/own-dependency/mail-server.ts';
+import { handled } from '../../src/index.ts';
 import { type Description, type Output, writesTopic } from './description.ts';
 
 type Destination = Pick<ScenarioInput, 'machines' | 'stubs'> & { readonly to: FlowEnd };
@@ -132,6 +134,7 @@ export function scenarioOf(service: Description): Scenario {
         order: service.input === 'topic' ? 'per-key' : 'none',
         ...(service.hasDeadLetter && { deadLetter: 'rejected' }),
       }),
+      handled({ from: service.input === 'http' ? { http } : 'orders' }),
     ],
   } as ScenarioInput);
 }

@@ -17,7 +17,7 @@ const responseSchema = z.strictObject({
 });
 
 export const stubSchema = z.union([
-  responseSchema,
+  responseSchema.extend({ guessed: z.boolean().optional() }),
   z.custom<Respond>((given) => typeof given === 'function', 'expected a function'),
 ]);
 

@@ -40,6 +40,8 @@ export interface HttpLoad extends Pick<HttpRequest, 'method' | 'path' | 'headers
 export interface Attempt extends HttpCall, Pick<Outcome, 'response' | 'error'> {
   /** The index of its entry in `load`; null for a request of `setUp`. */
   readonly load: number | null;
+  /** The `n` that `request` was given. */
+  readonly number?: number | undefined;
   readonly key: string | null;
   readonly sentUs: Micros;
 }
@@ -91,7 +93,7 @@ export class HttpLoads {
       };
       try {
         const given = this.#make(load, index, session, n);
-        this.#send(load, index, session, given).catch(fail);
+        this.#send(load, index, session, given, n).catch(fail);
         return given?.key;
       } catch (error) {
         return fail(error);
@@ -124,14 +126,20 @@ export class HttpLoads {
     return load.request === undefined ? {} : load.request(n, context);
   }
 
-  async #send(load: HttpLoad, index: number, session: Session, given: HttpRequest): Promise<void> {
+  async #send(
+    load: HttpLoad,
+    index: number,
+    session: Session,
+    given: HttpRequest,
+    n: number,
+  ): Promise<void> {
     const { timers } = this.#host;
     const { state } = this.#role;
     const request = encodeRequest(load.http, { ...load, headers: headersOf(load, session) }, given);
     const planned = Math.min(load.count ?? Infinity, load.perSecond * this.#role.seconds);
     state.count(index, request.bytes.length, planned);
     for (let left = load.retries ?? 0; !state.isFinished; left--) {
-      const outcome = await this.#attempt(load, request, index, given.key ?? null);
+      const outcome = await this.#attempt(load, request, index, given.key ?? null, n);
       if (left === 0 || !isRetriable(outcome)) return;
       await new Promise<void>((resolve) => timers.after(retryAfterUs, resolve));
     }
@@ -142,6 +150,7 @@ export class HttpLoads {
     request: EncodedRequest,
     load: number | null,
     key: string | null,
+    number?: number,
   ): Promise<Outcome> {
     const { router, state, now, onAttempt } = this.#role;
     const target = router.next(addressOfUrl(request.call.url), this.#host.machine);
@@ -150,7 +159,7 @@ export class HttpLoads {
     const outcome = await exchange(this.#host, target, request, msToMicros(timeoutMs));
     state.pending--;
     const { response, error, peer } = outcome;
-    const attempt = { ...request.call, load, key, sentUs, response, error };
+    const attempt = { ...request.call, load, number, key, sentUs, response, error };
     onAttempt(attempt, target.host, peer);
     return outcome;
   }

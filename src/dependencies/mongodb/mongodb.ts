@@ -29,6 +29,9 @@ export function mongodb(options: MongodbOptions = {}): DependencyMachine {
       'node_modules/.cache/mongodb-binaries',
       '.cache/mongodb-binaries',
     ],
+    inWorkflow:
+      '$CONDA/bin/conda create -qy -p ~/mongodb --override-channels -c conda-forge mongodb' +
+      ' && echo ORDEAL_MONGOD=$HOME/mongodb/bin/mongod >> $GITHUB_ENV',
     remedy: 'npm install --save-dev mongodb-memory-server',
     launch: (path) => ({
       words: [

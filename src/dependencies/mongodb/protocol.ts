@@ -24,7 +24,8 @@ export function mongodbProtocol(): Protocol {
       if (message === null) return { length, id: null };
       const { body, expectsResponse } = message;
       const id = expectsResponse ? message.id : null;
-      if (!writes.test(nameOf(body)) && !reads.test(nameOf(body))) return { length, id };
+      if (![writes, reads, /^createIndexes$/].some((one) => one.test(nameOf(body))))
+        return { length, id };
       return {
         length,
         id,

@@ -49,6 +49,7 @@ export function mysql(options: MysqlOptions = {}): DependencyMachine {
     path: settings.program,
     variables: ['ORDEAL_MYSQLD'],
     names: ['mysqld', 'mariadbd'],
+    inWorkflow: 'sudo apt-get update && sudo apt-get install -y mariadb-server',
     remedy: 'apt-get install mariadb-server',
     launch,
   };

@@ -121,6 +121,7 @@ export class Database implements RunningDependency {
       throw new EngineDown('PostgreSQL cannot start on its files');
     const inspectors = new Inspectors(engine, this.#listed);
     for (const [key, checks] of this.#checks) checks.update(inspectors.reader(key), null);
+    this.#findLostCommits(inspectors);
     const server = new Server(host, engine, directory, this.#role(host, inspectors));
     const closeAll = (then: () => void): void => {
       listener.close();
@@ -144,6 +145,21 @@ export class Database implements RunningDependency {
         };
       },
     );
+  }
+
+  /** Recovery replays a prefix of the log, so only the newest commits can be missing. */
+  #findLostCommits(inspectors: Inspectors): void {
+    const { name, context } = this.#trial;
+    for (const event of context.effects.of<SqlEvent>('sql').reverse()) {
+      const { database, step, xid, isLost } = event;
+      if (database !== name || step !== 'commit' || isLost) continue;
+      const isPast = `'${xid}' < pg_snapshot_xmax(pg_current_snapshot())`;
+      const rows = inspectors
+        .reader(defaultDatabase)
+        .query(`select pg_xact_status('${xid}') where ${isPast}`);
+      if (rows[0]?.[0] === 'committed') return;
+      event.isLost = true;
+    }
   }
 
   #role(host: Host, inspectors: Inspectors): ServerRole {

@@ -9,6 +9,7 @@ import type {
   RunningDependency,
 } from '../../services/dependency.ts';
 import { intercepted, type Stage } from '../../services/effects/intercept.ts';
+import type { Write } from '../../services/effects/writes.ts';
 import { redisCalls } from './calls.ts';
 import { correctNumbers } from './numbers.ts';
 import { redisProtocol } from './protocol.ts';
@@ -60,15 +61,24 @@ async function create(trial: DependencyTrial): Promise<RunningDependency> {
     findings.warnings.add('refused-call', service, `${service}: ${message}`, 1, command);
     findings.lacks.set(service, `${service}: ${message}`);
   };
+  const store = trial.context.effects.writes.of('dependency', trial.name);
+  /** The writes that the running server has had. */
+  const held = new Map<Write, () => boolean>();
   const provide = {
     'ordeal-redis-numbers': () => correctNumbers(onRefused),
-    'ordeal-redis-writes': () => reportWrites((client, one) => trial.wrote(peerOf(client), one)),
+    'ordeal-redis-writes': () =>
+      reportWrites((client, one, isStored) => {
+        trial.wrote(peerOf(client), one);
+        if (!store.isFull) held.set(store.writes.at(-1)!, isStored);
+      }),
   };
   const run = nodeProgram({ entry, args: [String(port)], runtime: 'node', provide });
   let isListening = false;
   return {
     program(host) {
       isListening = false;
+      for (const [write, isStored] of held) write.isLost = isStored();
+      held.clear();
       const onListening = (): void => {
         isListening = true;
       };

@@ -114,6 +114,14 @@ const byCommand = new Map(
 const latin1 = (bytes: Buffer): string => bytes.toString('latin1');
 const bytesOf = (word: string): Buffer => Buffer.from(word, 'latin1');
 
+/** False once it was consumed, deleted or expired. A newer value of a key stands for the older. */
+function isStored(ask: Ask, type: string, [key, value]: Stored): boolean {
+  if (ask('type', key) !== type) return false;
+  if (type === 'set') return ask('sismember', key, value) === '1';
+  const probe = { list: 'lpos', zset: 'zscore' }[type];
+  return probe === undefined || ask(probe, key, value) !== null;
+}
+
 /** Only for a reply that is a scalar. */
 function textOf(result: Core.CommandExecutionResult): string | null {
   const { value = null } = (result as Core.RedisResult).value as { value?: unknown };
@@ -122,7 +130,9 @@ function textOf(result: Core.CommandExecutionResult): string | null {
 }
 
 /** Returns the function that the server calls before it listens. `client` is `address:port`. */
-export function reportWrites(onWrite: (client: string, write: DependencyWrite) => void): unknown {
+export function reportWrites(
+  onWrite: (client: string, write: DependencyWrite, isStored: () => boolean) => void,
+): unknown {
   return (executor: Core.CommandExecutor): void => {
     const plan = executor.plan.bind(executor);
     executor.plan = (name, given) => {
@@ -131,15 +141,18 @@ export function reportWrites(onWrite: (client: string, write: DependencyWrite) =
       const { type, rule } = byCommand.get(definition.name) ?? {};
       if (rule === undefined) return planned;
       const execute: typeof definition.execute = (args, context) => {
-        const storedBy = rule(given.map(latin1), (read, ...words) => {
+        const ask: Ask = (read, ...words) => {
           const asked = plan(read, words.map(bytesOf));
           return textOf(asked.definition.execute(asked.args, context));
-        });
+        };
+        const storedBy = rule(given.map(latin1), ask);
         const report = (result: Core.RedisResult): void => {
           if (result.value.kind === 'error') return;
           for (const stored of storedBy(textOf(result))) {
             const [key, value] = stored.map((word) => bytesOf(word).toString()) as [string, string];
-            onWrite(context.session.clientAddress!, { key, value, type });
+            onWrite(context.session.clientAddress!, { key, value, type }, () =>
+              isStored(ask, type!, stored),
+            );
           }
         };
         const result = definition.execute(args, context);

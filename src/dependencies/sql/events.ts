@@ -35,6 +35,10 @@ export interface SqlEvent extends EventOrigin {
   readonly rows?: readonly string[];
   /** A fault caused its error. */
   readonly isInjected?: boolean;
+  /** For a commit on PostgreSQL, its transaction id. */
+  readonly xid?: number;
+  /** A commit that the database no longer had after a restart. */
+  isLost?: boolean;
   /** Whether the database sent a response. */
   isAcknowledged: boolean;
 }

@@ -8,7 +8,7 @@ import type { Story } from '../../services/story/story.ts';
 import type { SqlEvent, SqlFacts, StoreCommand } from './events.ts';
 
 const mostStatements = 4;
-const changesRows = /^(INSERT|UPDATE|DELETE|MERGE|REPLACE|TRUNCATE|CALL|DO)/;
+export const changesRows = /^(INSERT|UPDATE|DELETE|MERGE|REPLACE|TRUNCATE|CALL|DO)/;
 
 export const isWrite = ({ result }: SqlEvent): boolean =>
   changesRows.test(result ?? '') && !result!.endsWith(' 0');

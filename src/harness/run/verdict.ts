@@ -29,6 +29,8 @@ export interface Facts {
   readonly strain?: Strain | null;
   /** By service, what it needed and the trial did not provide. */
   readonly lacks?: ReadonlyMap<string, string>;
+  /** For a violation that needs no fault, the guessed values on its way. */
+  readonly guessed?: ReadonlyMap<BaseViolation, string>;
 }
 
 export interface Expectations {
@@ -53,8 +55,9 @@ type Class = 'expected' | 'tolerated' | 'suspicion' | 'slow' | 'lacking' | 'fail
 export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgement {
   const { violations: all = [], failedChecks = [], strain } = facts;
   const { breaks, mayBreak = [], isStrict, labelOf = String } = expectations;
-  const lackOf = ({ services }: BaseViolation): string | undefined =>
-    services.flatMap((service) => facts.lacks?.get(service) ?? [])[0];
+  const lackOf = (one: BaseViolation): string | undefined =>
+    one.services.flatMap((service) => facts.lacks?.get(service) ?? [])[0] ??
+    facts.guessed?.get(one);
   const isExpected = (one: BaseViolation): boolean =>
     one.property === breaks || causesOf(one, all).some(isExpected);
   const isOptional = (one: BaseViolation): boolean =>

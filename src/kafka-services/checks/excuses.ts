@@ -69,3 +69,24 @@ export const partitionsInterleaved: Excuse = {
   reason: 'A custom fold can depend on the order in which partitions are read.',
   scope: 'A value that the fold gives for some order that keeps the order of each partition.',
 };
+
+export const secondaryWrite: Excuse = {
+  name: 'secondary-write',
+  reason: 'Beside another write, a key or a file may be a cache, a lock, a counter or a log.',
+  scope:
+    'A missing write of `handled` to a file, to a key that is no queue, or for a record of another topic, if the input also writes elsewhere without faults.',
+};
+
+export const handledOtherwise: Excuse = {
+  name: 'handled-otherwise',
+  reason: 'The input had another outcome, such as a dead letter or a row that records its failure.',
+  scope:
+    'An input of `handled` that wrote to a destination, or from a line, that it does not use without faults.',
+};
+
+export const dependsOnOrder: Excuse = {
+  name: 'depends-on-order',
+  reason: 'Whether an input causes this write depends on the order, the time or its batch.',
+  scope:
+    'A destination of `handled` for which an input that nothing interrupted differs from the run without faults.',
+};

@@ -129,6 +129,17 @@ export const serviceReceivesRecords = property({
     `${c.machine} ${resetBecause[c.cause]}, and reset to the end of the log, offset ${c.resumed}`,
 });
 
+export const inputHandled = property({
+  name: 'input-handled',
+  dependsOn: 'time',
+  headline: 'An input was not handled',
+  sentence: 'a committed or accepted input did not cause a write that it causes without faults',
+  risk: 'an input of `handled` causes a write',
+  follows: ['flow-at-least-once'],
+  say: (c: Blamed & { from: string; input: string; to: string; count: number }) =>
+    `${c.service} acknowledged ${c.input} from ${c.from}, and its write to ${c.to} is missing${others(c.count)}`,
+});
+
 export type WrongResult = Blamed & {
   to: string;
   key: string;

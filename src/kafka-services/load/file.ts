@@ -8,14 +8,14 @@ import { compact, isObject } from '../../services/load/json-text.ts';
 import { exportedRecord, headersOf } from './exports.ts';
 import { encodeRecord, isLoadRecord, type LoadRecord } from './load.ts';
 
-const mostBytes = 64 * 1024 * 1024;
+export const mostBytes = 64 * 1024 * 1024;
 
 const parsed = new WeakMap<Uint8Array, readonly string[]>();
 
 /** The records, each as one line of JSON. Throws an Error that names the line. */
 export function recordsOfFile(file: string | URL): readonly string[] {
   const bytes = readDataFile(file, mostBytes);
-  return getOrCreate(parsed, bytes, () => parse(decodeText(bytes)));
+  return getOrCreate(parsed, bytes, () => recordsOfText(decodeText(bytes)));
 }
 
 /** Without a schema, a line that is only a value is sent exactly as it is written. */
@@ -26,7 +26,7 @@ export function recordOfLine(line: string, hasValueSchema: boolean): LoadRecord 
   return { ...record, headers: headersOf(record.headers) };
 }
 
-function parse(text: string): string[] {
+export function recordsOfText(text: string): string[] {
   const values = valuesIn(text);
   const records = values.flatMap(({ line, json }) => {
     checkEncoding(json, `line ${line}`);

@@ -51,6 +51,8 @@ export const loadSchema = z.strictObject({
   topic: z.string().max(249).default(''),
   /** The mean rate. The seed varies the time between two records. */
   perSecond: z.number().min(0.001).max(10_000).default(10),
+  /** If true, the content of the inputs is a [guess](services.md#guessed-values). */
+  guessed: z.boolean().optional(),
   /** Makes record number `n`. Give this or `file`. */
   record: aFunction<MakeRecord>().optional(),
   /**

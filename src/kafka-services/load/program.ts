@@ -86,8 +86,9 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
         state.pending++;
         producer.send({ topic, ...one }, (error, receipt) => {
           state.pending--;
-          if (error !== null) fail(error.message);
-          else if (spoiled !== null) spoiled.offset = receipt!.offset;
+          if (error !== null) return fail(error.message);
+          state.numbers.set(`${topic}-${receipt!.partition} ${receipt!.offset}`, `${index}/${n}`);
+          if (spoiled !== null) spoiled.offset = receipt!.offset;
         });
       }
       return made.key;

@@ -53,6 +53,13 @@ export class KafkaProcess extends ServiceProcess {
     return this.groups.size > 0 || this.positions.size > 0;
   }
 
+  /** A member that was assigned no partition has nothing to fetch. */
+  override get isReady(): boolean {
+    const isSpare = ({ wasAdmitted, isJoining, isSyncing, assigned }: Membership): boolean =>
+      wasAdmitted && !isJoining && !isSyncing && assigned.length === 0;
+    return super.isReady || this.positions.size > 0 || [...this.groups.values()].some(isSpare);
+  }
+
   get subscriptions(): string[] {
     return [...this.groups.values()].flatMap(({ topics }) => [...topics]);
   }

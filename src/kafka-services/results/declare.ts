@@ -1,7 +1,9 @@
 /** `aggregate()` and `join()`: declare the results that a stream processor must write. */
+
 import { parsed } from '../../services/flow/content.ts';
 import { allEndsOf, type DeclaredEnd, declaredEnd } from '../../services/flow/ends.ts';
 import type { Flow, FlowEnd, FlowRecord } from '../../services/flow/flow.ts';
+import type { Handled } from '../handled/declare.ts';
 
 export interface StreamInput {
   /** The key to group or join by; null skips the record. The default is the record's key. */
@@ -74,7 +76,7 @@ export interface Join extends Common {
   readonly value: (left: FlowRecord | null, right: FlowRecord | null) => unknown;
 }
 
-export type Expectation = Flow | Aggregate | Join;
+export type Expectation = Flow | Aggregate | Join | Handled;
 
 /** Declares an aggregation for the `expect` of a scenario. `scenario()` validates it. */
 export function aggregate<State>(declared: Omit<Aggregate<State>, 'kind'>): Aggregate {
@@ -98,6 +100,9 @@ export const join = (declared: Omit<Join, 'kind'>): Join => ({ ...declared, kind
 
 export const isFlow = (one: Expectation): one is Flow => !('kind' in one);
 
+export const isHandled = (one: Expectation): one is Handled =>
+  !isFlow(one) && one.kind === 'handled';
+
 export interface Source extends StreamInput {
   readonly topic: string;
   readonly isTable: boolean;
@@ -119,6 +124,7 @@ export function sourcesOf(declared: Aggregate | Join): Source[] {
 export function endsOfExpected(declared: Expectation): DeclaredEnd[] {
   if (isFlow(declared)) return allEndsOf(declared);
   const noId = (): null => null;
+  if (isHandled(declared)) return [{ ...declaredEnd(declared.from, noId), isInput: true }];
   return [
     ...sourcesOf(declared).map(({ topic }) => ({ ...declaredEnd(topic, noId), isInput: true })),
     { ...declaredEnd(declared.to, noId), id: noId, hasDeletions: true },

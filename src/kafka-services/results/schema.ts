@@ -1,6 +1,8 @@
 /** Validates the entries of a scenario's `expect`. */
+
 import * as z from 'zod';
 import { aFunction, endSchema, flowSchema } from '../../services/flow/flow.ts';
+import { handledSchema } from '../handled/declare.ts';
 import {
   type Aggregate,
   type Expectation,
@@ -67,8 +69,9 @@ export const expectationSchema = z.discriminatedUnion(
     (flowSchema as unknown as z.ZodObject).extend({ kind: z.undefined().optional() }),
     aggregateSchema,
     joinSchema,
+    handledSchema,
   ],
-  'expected the result of flow(), latest(), aggregate() or join()',
+  'expected the result of handled(), flow(), latest(), aggregate() or join()',
 ) as unknown as z.ZodType<Expectation, Expectation>;
 
 const mostOverlap = 100;

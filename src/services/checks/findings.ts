@@ -60,6 +60,7 @@ export class Findings {
   readonly stories = new Map<About, Tell>();
   /** The violations that the scenario's `mayBreak` allows. */
   readonly tolerated: { readonly name: string; readonly service: string }[] = [];
+  readonly #failed = new Set<string>();
   readonly #report: BaseReport;
   readonly #now: () => Micros;
   readonly #machines: Relaxed;
@@ -80,6 +81,10 @@ export class Findings {
   /** States in the result that something ran in place of a real part, and how it differs. */
   standIn(name: string, message: string): void {
     if (!this.standIns.some((one) => one.name === name)) this.standIns.push({ name, message });
+  }
+
+  hasFailed({ name }: { readonly name: string }, service: string): boolean {
+    return this.#failed.has(`${name} ${service}`);
   }
 
   isRelaxed({ name }: { readonly name: string }, service: string): boolean {
@@ -109,6 +114,7 @@ export class Findings {
     this.stories.set(about, typeof story === 'function' ? (story as Tell) : () => ({ story }));
     this.#report(property, { about, atUs, scope, evidence: [step], services: [service], ...facts });
     if (this.#mayBreak.includes(name)) this.tolerated.push({ name, service });
+    else this.#failed.add(`${name} ${service}`);
     return !this.#mayBreak.includes(name);
   }
 

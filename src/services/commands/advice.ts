@@ -11,10 +11,9 @@ export function commandAdvice(
   cwd: string,
   runtime: OwnMachine['runtime'] = 'node',
 ): string {
-  const node = /\.[cm]?tsx?$/.test(path) ? ['node', '--import', 'tsx'] : ['node'];
-  const program = { node, deno: ['deno', 'run', '-A'], bun: ['bun'] }[runtime];
-  const words = [...program, path.startsWith(`${cwd}/`) ? path.slice(cwd.length + 1) : path];
-  const quoted = words.map((word) => `'${word.replace(/['\\]/g, '\\$&')}'`);
+  const quoted = commandFor(path, cwd, runtime).map(
+    (word) => `'${word.replace(/['\\]/g, '\\$&')}'`,
+  );
   return `replace entry with command: [${quoted.join(', ')}]`;
 }
 
@@ -28,4 +27,15 @@ export function realProcessHint(
   const path = absolutePath(entry);
   const folder = absolutePath(cwd ?? project ?? packageAround(path)?.directory ?? '/');
   return ` (for a real process, ${commandAdvice(path, folder, runtime)})`;
+}
+
+/** The command that runs the entry file `path` as a real process. */
+export function commandFor(
+  path: string,
+  cwd: string,
+  runtime: OwnMachine['runtime'] = 'node',
+): string[] {
+  const node = /\.[cm]?tsx?$/.test(path) ? ['node', '--import', 'tsx'] : ['node'];
+  const program = { node, deno: ['deno', 'run', '-A'], bun: ['bun'] }[runtime];
+  return [...program, path.startsWith(`${cwd}/`) ? path.slice(cwd.length + 1) : path];
 }

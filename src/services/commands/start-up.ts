@@ -7,8 +7,8 @@ import { pollWhile } from '../machines/poll.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
 
-export const startsWithinUs = secondsToMicros(60);
-const silentAfterUs = secondsToMicros(15);
+/** A JVM on a busy host takes minutes. */
+export const startsWithinUs = secondsToMicros(130);
 /** A client may log its defaults before it applies its settings. */
 const connectsWithinUs = secondsToMicros(10);
 const usualBroker = /(localhost|127\.0\.0\.1|\[::1\]):9092\b/;
@@ -19,14 +19,11 @@ export const unconnectedHint =
 export const isUnconnected = ({ log, peers, ports }: ServiceProcess): boolean =>
   log !== null && peers.size + ports.size === 0;
 
-/** A real process has not begun its work, and still prints. A JVM on a busy host takes minutes. */
-export const isAnyStarting = ({ processes, now }: ServiceContext): boolean =>
+/** A producer is never ready, and has started when it has an effect. */
+export const isAnyStarting = ({ processes, machines }: ServiceContext): boolean =>
   processes.all.some(
-    ({ end, log, ports, isConsumer }) =>
-      end === null &&
-      ports.size === 0 &&
-      !isConsumer &&
-      now() - (log?.at(-1)?.atUs ?? -Infinity) < silentAfterUs,
+    ({ end, isReady, hasEffect, service }) =>
+      end === null && !isReady && !hasEffect && !machines[service]!.mayIdle,
   );
 
 /** Call it before the load, and after the last fault. Throws Inconclusive. */
@@ -48,11 +45,6 @@ export async function awaitCommands(trial: ServiceTrial, context: ServiceContext
     );
   await trial.runUntil(now() + 1);
   await pollWhile(trial, () => starting().length > 0 && !misled(), startsWithinUs);
-  await pollWhile(
-    trial,
-    () => starting().length > 0 && !misled() && isAnyStarting(context),
-    startsWithinUs,
-  );
   const stuck = misled() ?? neverConnected()[0];
   if (stuck === undefined) return;
   const hint = trial.commands.shared.has(stuck.service)

@@ -6,10 +6,47 @@
 import { appendTo, getOrCreate } from '../../base/collections.ts';
 import type { Disk, DiskFile } from '../../host/disk.ts';
 import type { ServiceContext } from '../context.ts';
+import type { Disturbance } from '../faults/disturbance.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
+import { hasWord } from '../story/calls/mentions.ts';
 import { recorded as causeOf } from './effects.ts';
 import type { HostSubscriber } from './intercept.ts';
 import type { Write } from './writes.ts';
+
+const overwritten = new WeakSet<Write>();
+
+/** Call it before a process starts. After a power loss, it reads what its files still hold. */
+export function findLostWrites(disk: Disk, machine: string, context: ServiceContext): void {
+  const endUs = context.processes.on(machine).at(-1)?.end?.atUs ?? context.now();
+  const held = context.effects.writes.inFiles.get(machine);
+  const hasCrashed = ({ kind, machines }: Disturbance): boolean =>
+    /power-loss|wipe/.test(kind) && machines.includes(machine);
+  if (!held?.size || !context.disturbances(endUs, context.now()).some(hasCrashed)) return;
+  for (const [path, writes] of held) {
+    const text = textOf(disk, path);
+    const lines = new Set(text.split(/\r?\n/));
+    for (const write of writes) {
+      const { value } = write.record;
+      if (overwritten.has(write) || lines.has(value) || hasWord(text, value)) continue;
+      for (let one: Write | undefined = write; one; one = one.renamedFrom)
+        one.isLost = one === write || !textOf(disk, one.name.slice(1)).includes(value);
+    }
+    held.set(
+      path,
+      writes.filter(({ isLost }) => !isLost),
+    );
+  }
+}
+
+function textOf(disk: Disk, path: string): string {
+  if (!disk.exists(path)) return '';
+  const file = disk.open(path, false);
+  try {
+    return new TextDecoder().decode(file.read(0, file.size()));
+  } finally {
+    file.close();
+  }
+}
 
 export function recordingFiles(writer: ServiceProcess, context: ServiceContext): HostSubscriber {
   const { machine, incarnation, code } = writer;
@@ -49,6 +86,8 @@ export function recordingFiles(writer: ServiceProcess, context: ServiceContext):
       read: (...values) => file.read(...values),
       sync: () => file.sync(),
       write(position, bytes, isCopy) {
+        if (isRecording() && position < file.size())
+          for (const one of held.get(path) ?? []) overwritten.add(one);
         file.write(position, bytes);
         if (isCopy || !isRecording()) return;
         decoder ??= new TextDecoder();

@@ -13,6 +13,8 @@ export interface Write extends Entry {
   readonly type?: string | undefined;
   /** The same write under the earlier name of its file. */
   readonly renamedFrom?: Write;
+  /** A crash or a power loss destroyed it while it was still stored. */
+  isLost?: boolean;
 }
 
 /** `stub` and `service` are named by their origin, such as `http://bank`. */

@@ -1,14 +1,17 @@
 /** The fault points of one trial: which were reached, and which `at-point` fault acts at a visit. */
+
 import type { Micros } from '../../base/ids.ts';
 import { microsToMs, msToMicros } from '../../base/time.ts';
 import type { ActiveFault } from '../../harness/faults/kind.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { World } from '../../sim/world.ts';
+import { Baseline } from '../faults/baseline.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
 import { EachEffect, type EachEffectFault } from '../faults/each-effect.ts';
 import { EffectFaults } from '../faults/effect-faults.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
 import { type Announce, ArmedFault } from './armed.ts';
-import { keyOfPoint, type PointFault, type ReachedPoint } from './point.ts';
+import { type Effect, keyOfPoint, type PointFault, type ReachedPoint } from './point.ts';
 
 export type Visit = Pick<ReachedPoint, 'service' | 'point' | 'source'> & {
   readonly server: string;
@@ -26,6 +29,7 @@ export class FaultPoints {
   readonly disturbances: Disturbance[] = [];
   readonly armed: ArmedAtPoint[] = [];
   readonly effects = new EffectFaults(mostPoints);
+  readonly baseline = new Baseline();
   readonly #reached = new Map<string, ReachedPoint>();
   readonly #world: World;
   readonly #times: { readonly chaosUs: Micros };
@@ -41,6 +45,9 @@ export class FaultPoints {
 
   /** Why a pass would mean nothing; null if a fault has acted, or there is none. */
   get whyUnchecked(): string | null {
+    const { each } = this.effects;
+    if (each.some((one) => one.hasMissedWork) && !each.some((one) => one.hasMetWork))
+      return 'the faults met no request of a service after it was ready: set startUpMs, or raise the rate of the load';
     if (this.disturbances.length > 0) return null;
     if (this.armed.length === 0) return this.effects.whyUnchecked;
     const { point, hit } = this.armed[0]!.fault;
@@ -77,6 +84,12 @@ export class FaultPoints {
   get isQuiet(): boolean {
     const { each } = this.effects;
     return each.some(({ isOver }) => !isOver) && !each.some(({ isNear }) => isNear);
+  }
+
+  record({ service, sigtermUs }: ServiceProcess, effect: Effect, place: string): void {
+    const { chaosUs } = this.#times;
+    const isWork = chaosUs >= 0 && sigtermUs === null;
+    this.baseline.add(service, effect, place, isWork ? this.#world.now - chaosUs : null);
   }
 
   /** Returns the fault that is due. `counts` is false during the final shutdown. */

@@ -2,6 +2,7 @@
 
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import { sourceText } from '../../node-runtime/source/sites.ts';
+import { brief } from '../story/calls/call.ts';
 import type { Point } from './point.ts';
 
 const occurrences = new WeakMap<SourceSite, number>();
@@ -24,3 +25,13 @@ export function lineOf(
   const file = '../'.repeat(from.length - shared) + to.slice(shared).join('/');
   return { file, code: site.text, occurrence: occurrences.get(site)! };
 }
+
+/** The line of an effect, and the line that called it if it is in a shared helper. */
+export const placeOf = (site: SourceSite, entry: string): string =>
+  [site, site.caller ?? []]
+    .flat()
+    .map((one) => {
+      const { file, code, occurrence } = lineOf(one, entry);
+      return `${file.slice(-100)}: ${brief(code)}${occurrence > 1 ? ` (${occurrence})` : ''}`;
+    })
+    .join(' from ');

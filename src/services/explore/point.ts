@@ -14,7 +14,8 @@ const requests = [
 const fallible = [...requests, 'file-write', 'file-sync'] as const;
 export const effects = [...fallible, 'http-response'] as const;
 
-export type EffectKind = (typeof effects)[number];
+/** No line of a service causes a fetch, so it is no fault point. It can only be slow. */
+export type EffectKind = (typeof effects)[number] | 'fetch';
 
 export interface Effect {
   readonly effect: EffectKind;
@@ -121,7 +122,7 @@ export const actions = {
   delay: {
     description:
       'The request is handled, and the response is held for 35 s, beyond the usual timeouts.',
-    on: requests,
+    on: [...requests, 'fetch'],
     forMs: () => 35_000,
   },
 } satisfies Record<string, ActionInfo>;

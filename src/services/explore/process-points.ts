@@ -1,5 +1,6 @@
 /** Carries out `at-point` and `at-effect` faults on one process of a service. */
 
+import { getOrCreate } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
 import { DiskError } from '../../host/disk.ts';
@@ -10,8 +11,8 @@ import type { WrittenResponse } from '../effects/responses.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import type { ArmedFault } from './armed.ts';
 import type { FaultPoints } from './fault-points.ts';
-import { lineOf } from './locate.ts';
-import { type Effect, type EffectAction, effectActions } from './point.ts';
+import { lineOf, placeOf } from './locate.ts';
+import { type Effect, type EffectAction, effectActions, onlyReads, type Point } from './point.ts';
 import type { Exchange } from './tapped-connection.ts';
 
 export interface ProcessParts {
@@ -45,10 +46,13 @@ export class ProcessPoints {
   readonly #parts: ProcessParts;
   /** The faults that have failed a request of this process. */
   readonly #met = new Set<ArmedFault>();
+  readonly #places = new Map<SourceSite, string>();
   #failsHeartbeat = false;
+  #lastWrite = '';
 
   constructor(parts: ProcessParts) {
     this.#parts = parts;
+    parts.points.effects.started(parts.watched);
   }
 
   onRequest(exchange: Exchange, server: string): void {
@@ -159,8 +163,12 @@ export class ProcessPoints {
     const { points, machine, watched, findsPoints, now } = this.#parts;
     // A process that was killed runs to the end of its event, without any effect.
     if (watched.end !== null) return null;
-    const atEffect = points.effects.visit(watched, effect, now());
-    const armed = (findsPoints ? this.#visitPoint(effect, site, server) : undefined) ?? atEffect;
+    const isFetch = effect.effect === 'fetch';
+    const place = isFetch ? '' : this.#placeOf(effect, site);
+    if (findsPoints) points.record(watched, effect, place);
+    const atEffect = points.effects.visit(watched, effect, now(), place);
+    const armed =
+      (findsPoints && !isFetch ? this.#visitPoint(effect, site, server) : undefined) ?? atEffect;
     if (armed === undefined) return null;
     const { action, forMs = effectActions[action].forMs(watched.sessionMs ?? defaultSessionMs) } =
       armed;
@@ -174,12 +182,22 @@ export class ProcessPoints {
     return { armed, action, begin };
   }
 
+  /** A process without source lines shows its branch only by what it wrote before. */
+  #placeOf(effect: Effect, site: SourceSite | null): string {
+    const { entry } = this.#parts;
+    if (entry !== '')
+      return site ? getOrCreate(this.#places, site, () => `at ${placeOf(site, entry)}`) : '';
+    const before = this.#lastWrite;
+    if (!onlyReads(effect)) this.#lastWrite = `after ${effect.operation}`;
+    return before;
+  }
+
   #visitPoint(effect: Effect, site: SourceSite | null, server: string): ArmedFault | undefined {
     const { points, machine, watched, entry, sourceRoot, isFinalStop } = this.#parts;
     const root = `${sourceRoot}/`;
     const path = site?.file.startsWith(root) ? site.file.slice(root.length) : site?.file;
     const source = site && { path: path!, line: site.line };
-    const point = { ...effect, ...lineOf(site, entry) };
+    const point = { ...effect, ...lineOf(site, entry) } as Point;
     const visit = { service: watched.service, point, source, server };
     return points.visit(visit, machine.name, !isFinalStop());
   }

@@ -4,6 +4,7 @@ import { msToMicros } from '../../base/time.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { realPath } from '../../node-runtime/loader/package-files.ts';
 import { entryPath } from '../../node-runtime/loader/resolve.ts';
+import type { EachEffectFault } from '../faults/each-effect.ts';
 import type { ServiceProcess, ServiceProcesses } from '../machines/processes.ts';
 import { instancesOf } from '../machines/schema.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
@@ -59,3 +60,11 @@ export function surveyOf({ arena }: ServiceTrial, { all }: ServiceProcesses): Su
   );
   return { points: arena.faultPoints.reached, sessionMs: Object.fromEntries(sessions) };
 }
+
+/** Whether a fault of the plan tells the effects of one operation apart by their lines. */
+export const namesLines = ({ faults }: BasePlan): boolean =>
+  faults.some(
+    (one) =>
+      one.kind === 'at-each-effect' &&
+      (one as Partial<EachEffectFault>).effects?.some(({ place }) => place !== undefined),
+  );

@@ -11,6 +11,7 @@ import type { Machine } from '../../sim/machine.ts';
 import { type Announce, ArmedFault } from '../explore/armed.ts';
 import type { FaultPoints } from '../explore/fault-points.ts';
 import type { EffectAction } from '../explore/point.ts';
+import { type KnownEffect, knownEffectSchema, mostKnownEffects } from './baseline.ts';
 import { effectFaultFields, type Seen } from './effect-faults.ts';
 import { isInTable } from './table.ts';
 
@@ -23,6 +24,8 @@ export const eachEffectFields = {
   choice: effectFaultFields.choice,
   /** Whether it restarts the service to reach the effects that a process has only once. */
   once: z.boolean().default(false),
+  /** The effects that the service has without faults. It waits for each of them. */
+  effects: z.array(knownEffectSchema).max(mostKnownEffects).optional(),
 };
 
 export type EachEffectFault = z.output<z.ZodObject<typeof eachEffectFields>>;
@@ -33,6 +36,7 @@ interface Try {
   readonly seen: Seen | null;
   readonly nth: number;
   readonly sinceUs: Micros;
+  readonly isAtStartUp?: boolean;
 }
 
 /** Longer than the usual interval of automatic commits. */
@@ -42,6 +46,8 @@ const silenceUs = secondsToMicros(90);
 /** A longer time between two effects is not work. */
 const longestGapUs = secondsToMicros(1.5);
 const nearUs = secondsToMicros(1);
+/** A session timeout of 45 s, and the start of the next process. */
+const returnsWithinUs = secondsToMicros(75);
 const mostRestarts = 12;
 const mostMisses = 3;
 /** Errors must outlast the retries of most clients. What happens at once holds up no other turn. */
@@ -55,6 +61,11 @@ export class EachEffect {
   readonly fault: EachEffectFault;
   readonly tries: Try[] = [];
   isOver = false;
+  /** After the fault had ended, a ready service repeated an effect that it had not met. */
+  hasMissedWork = false;
+  readonly #known = new Map<Seen, KnownEffect>();
+  /** Since when all instances have been ready, with no turn under way. */
+  #readyUs: Micros | null = null;
   readonly #points: FaultPoints;
   readonly #machines = new Map<string, { machine: Machine; announce: Announce }>();
   readonly #now: () => Micros;
@@ -74,6 +85,10 @@ export class EachEffect {
   /** Called once for each target machine. */
   on(machine: Machine, announce: Announce): ActiveFault {
     this.#machines.set(machine.name, { machine, announce });
+    for (const one of this.fault.effects ?? []) {
+      const seen = this.#points.effects.expect(machine.name, one);
+      if (seen !== undefined) this.#known.set(seen, one);
+    }
     const turns = (): Turn[] =>
       this.tries.flatMap(({ armed: { actedOn, actedUs, action, operation }, seen }) =>
         actedOn === null
@@ -94,6 +109,13 @@ export class EachEffect {
     return last?.armed.isOver === false ? last : undefined;
   }
 
+  get hasMetWork(): boolean {
+    return this.tries.some(
+      ({ armed, seen, isAtStartUp }) =>
+        armed.actedOn !== null && !isAtStartUp && (this.fault.once || seen!.isRepeated),
+    );
+  }
+
   /** When a turn last began, or else the fault. */
   get turnUs(): Micros {
     return this.tries.at(-1)?.sinceUs ?? this.#startUs;
@@ -103,7 +125,7 @@ export class EachEffect {
   get isNear(): boolean {
     const nowUs = this.#now();
     if (this.isOver) return false;
-    if (nowUs - this.turnUs < nearUs) return true;
+    if (nowUs - this.turnUs < nearUs || this.#awaitsKnown) return true;
     const isWorking = nowUs - this.#visitUs < longestGapUs && this.current === undefined;
     return (
       isWorking && this.#calmUs < 2 * nearUs && this.#pending().some(({ isSteady }) => isSteady)
@@ -111,10 +133,19 @@ export class EachEffect {
   }
 
   /** Returns the fault that is due. `isBlocked`: that of another service is in effect. */
-  visit(machine: string, seen: Seen, isBlocked: boolean): ArmedFault | undefined {
-    if (this.isOver || !this.#machines.has(machine)) return undefined;
+  visit(
+    machine: string,
+    seen: Seen,
+    isBlocked: boolean,
+    isStarting = false,
+  ): ArmedFault | undefined {
+    if (!this.#machines.has(machine)) return undefined;
+    if (this.isOver) {
+      this.hasMissedWork ||= seen.isSteady && this.#nextAt(seen) >= 0;
+      return undefined;
+    }
     const [nowUs, { current, fault }] = [this.#now(), this];
-    if (seen.isSteady) {
+    if (seen.isSteady && !isStarting) {
       const gapUs = Math.min(nowUs - this.#visitUs, longestGapUs);
       this.#visitUs = nowUs;
       this.#workedUs += gapUs;
@@ -127,13 +158,14 @@ export class EachEffect {
     const nth = this.#nextAt(seen);
     // The retry of a request that has just failed is not the place for the next fault.
     const isSoon = seen.isSteady && this.#calmUs < msToMicros(200 + (fault.choice % 300));
-    if (nth < 0 || isBlocked || isSoon || !(seen.isRepeated || fault.once)) return undefined;
+    if (nth < 0 || isBlocked || isSoon || !((seen.isRepeated && !isStarting) || fault.once))
+      return undefined;
     const action = fault.actions[nth]!;
     const armed = new ArmedFault(action, seen.operation, lengthsMs[action]);
     armed.variant =
       Math.floor(fault.choice / 1_000) +
       fault.actions.slice(0, nth).filter((one) => one === action).length;
-    this.#begin(armed, seen, nth);
+    this.#begin(armed, seen, nth, isStarting);
     return armed;
   }
 
@@ -143,7 +175,14 @@ export class EachEffect {
     // A request whose connection has closed gets no response to act on.
     if (current?.armed.actedOn === null && nowUs - current.sinceUs > patienceUs)
       current.armed.end();
-    if (this.isOver || this.current !== undefined || isBlocked) return;
+    const isRestarting = [...this.#machines.keys()].some((one) =>
+      this.#points.effects.isRestarting(one),
+    );
+    const isBusy = this.isOver || this.current !== undefined || isBlocked;
+    this.#readyUs = isBusy || isRestarting ? null : (this.#readyUs ?? nowUs);
+    if (isBusy || this.#awaitsKnown) return;
+    // The other instances go on working, which says nothing about the start-up of this one.
+    if (fault.once && isRestarting && nowUs - this.turnUs < returnsWithinUs) return;
     if (nowUs - turnUs > silenceUs) this.#end();
     const pending = this.#pending();
     const waitUs = pending.some(({ isSteady }) => isSteady) ? patienceUs : nearUs;
@@ -153,6 +192,18 @@ export class EachEffect {
     const isWorthIt = restarts === 0 || (pending.length > 0 && tries.at(-1)!.seen !== null);
     if (fault.once && isWorthIt && restarts < mostRestarts) this.#restart(restarts);
     else this.#end();
+  }
+
+  /** Whether an effect of the baseline still lacks an action, and can be expected to come. */
+  get #awaitsKnown(): boolean {
+    if (this.#readyUs === null) return false;
+    const waitedUs = this.#now() - this.#readyUs;
+    return [...this.#known].some(
+      ([seen, { withinMs, isSingle }]) =>
+        waitedUs < 2 * msToMicros(withinMs) &&
+        !(isSingle && seen.by.size > 0) &&
+        this.#nextAt(seen) >= 0,
+    );
   }
 
   #restart(nth: number): void {
@@ -168,9 +219,10 @@ export class EachEffect {
     machine.stop();
   }
 
-  #begin(armed: ArmedFault, seen: Seen | null, nth: number): void {
+  #begin(armed: ArmedFault, seen: Seen | null, nth: number, isAtStartUp = false): void {
     for (const [name, { announce }] of this.#machines) armed.on(name, announce);
-    this.tries.push({ armed, seen, nth, sinceUs: this.#now() });
+    this.tries.push({ armed, seen, nth, sinceUs: this.#now(), isAtStartUp });
+    this.#readyUs = null;
     this.#calmUs = 0;
   }
 

@@ -1,7 +1,7 @@
 /**
  * The `at-effect` faults of one trial. Each chooses among the effects that its service has been
- * seen to repeat, so a plan needs to know nothing of the code. It uses no source lines: a trial
- * runs the same with and without instrumentation.
+ * seen to repeat, so a plan needs to know nothing of the code. Source lines count only where a
+ * plan lists them, and such a trial is always instrumented.
  */
 
 import * as z from 'zod';
@@ -11,6 +11,7 @@ import type { ActiveFault } from '../../harness/faults/kind.ts';
 import { type Announce, ArmedFault } from '../explore/armed.ts';
 import type { Effect, EffectAction } from '../explore/point.ts';
 import { appliesTo, effectActions, onlyReads, pointFaultFields } from '../explore/point.ts';
+import type { KnownEffect } from './baseline.ts';
 import type { EachEffect } from './each-effect.ts';
 import { isInTable, tableActions } from './table.ts';
 
@@ -34,6 +35,8 @@ export type EffectFault = z.output<z.ZodObject<typeof effectFaultFields>>;
 export interface EffectCoverage {
   readonly service: string;
   readonly operation: string;
+  /** Set if the operation has several places, for all but the most frequent one. */
+  readonly place?: string;
   readonly faults: readonly string[];
   /** The faults that the first ten seeds give it. Missing in the results of earlier releases. */
   readonly applicable?: readonly string[];
@@ -44,10 +47,14 @@ interface Actor {
   readonly machine: string;
   /** Its retries then depend on the host, and must not change a seed's choices. */
   readonly isStartingInRealTime?: boolean;
+  readonly isReady?: boolean;
+  readonly sigtermUs?: Micros | null;
+  readonly end?: object | null;
 }
 
 export interface Seen extends Effect {
   readonly service: string;
+  readonly place?: string | undefined;
   /** What each process does only once belongs to its start-up. */
   readonly by: Map<Actor, number>;
   isRepeated: boolean;
@@ -63,10 +70,16 @@ interface ArmedAtEffect extends ArmedFault {
 /** Longer than the usual interval of automatic commits. Then a fault takes the next effect. */
 const patienceUs = secondsToMicros(6);
 
+const keyOf = (service: string, { effect, operation }: Effect, place = ''): string =>
+  `${service} ${effect} ${operation} ${place}`;
+
 export class EffectFaults {
   readonly armed: ArmedAtEffect[] = [];
   readonly each: EachEffect[] = [];
   readonly #seen = new Map<string, Seen>();
+  readonly #latest = new Map<string, Actor>();
+  /** The services of which a process has been ready. A producer on a timer never is. */
+  readonly #ready = new Set<string>();
   readonly #mostEffects: number;
 
   constructor(mostEffects: number) {
@@ -86,9 +99,28 @@ export class EffectFaults {
     return [...this.#seen.values()].map((seen) => ({
       service: seen.service,
       operation: seen.operation,
+      ...(seen.place && { place: seen.place }),
       faults: acted.filter((one) => one.seen === seen).map(({ armed }) => armed.action),
       applicable: tableActions(without).filter((action) => isInTable(action, seen)),
     }));
+  }
+
+  started(actor: Actor): void {
+    this.#latest.set(actor.machine, actor);
+  }
+
+  /** Whether the machine is down, or its process is stopping or not yet ready. */
+  isRestarting(machine: string): boolean {
+    const actor = this.#latest.get(machine);
+    return (
+      actor !== undefined && (Boolean(actor.end ?? actor.sigtermUs) || this.#isStarting(actor))
+    );
+  }
+
+  /** Adds an effect of the baseline, which the service on `machine` may not have had yet. */
+  expect(machine: string, { effect, operation, place }: KnownEffect): Seen | undefined {
+    const actor = this.#latest.get(machine);
+    return actor && this.#seenAs(actor.service, { effect, operation }, place);
   }
 
   seenOn(machines: readonly string[]): Seen[] {
@@ -121,10 +153,10 @@ export class EffectFaults {
   }
 
   /** Returns the fault that is due. It stays due until it has acted. */
-  visit(actor: Actor, effect: Effect, nowUs: Micros): ArmedFault | undefined {
-    const seen = this.#note(actor, effect);
+  visit(actor: Actor, effect: Effect, nowUs: Micros, place = ''): ArmedFault | undefined {
+    const seen = this.#note(actor, effect, place);
     for (const one of this.each) {
-      const due = one.visit(actor.machine, seen, this.isBlocked(one));
+      const due = one.visit(actor.machine, seen, this.isBlocked(one), this.#isStarting(actor));
       if (due !== undefined) return due;
     }
     return this.armed.find((armed) => {
@@ -140,19 +172,42 @@ export class EffectFaults {
     return this.each.some((one) => one !== fault && one.current !== undefined);
   }
 
-  #note(actor: Actor, effect: Effect): Seen {
-    const { service } = actor;
-    const key = `${service} ${effect.effect} ${effect.operation}`;
+  #isStarting({ service, isReady }: Actor): boolean {
+    return !isReady && this.#ready.has(service);
+  }
+
+  #seenAs(service: string, effect: Effect, place?: string): Seen {
+    const key = keyOf(service, effect, place);
     const seen = this.#seen.get(key) ?? {
       ...effect,
       service,
+      place,
       by: new Map(),
       isRepeated: false,
       isSteady: false,
     };
     if (this.#seen.size < this.#mostEffects) this.#seen.set(key, seen);
+    return seen;
+  }
+
+  /** All that the service has done so far was its start-up, however often it did it. */
+  #becameReady(service: string): void {
+    this.#ready.add(service);
+    for (const seen of this.#seen.values()) {
+      if (seen.service !== service) continue;
+      seen.isRepeated = seen.isSteady = false;
+      for (const actor of seen.by.keys()) seen.by.set(actor, 1);
+    }
+  }
+
+  #note(actor: Actor, effect: Effect, place: string): Seen {
+    const { service } = actor;
+    if (actor.isReady && !this.#ready.has(service)) this.#becameReady(service);
+    const seen = this.#seen.get(keyOf(service, effect, place)) ?? this.#seenAs(service, effect);
     if (actor.isStartingInRealTime) return seen;
-    const times = (seen.by.get(actor) ?? 0) + 1;
+    // An idle consumer fetches too.
+    const isWork = !this.#isStarting(actor) && effect.effect !== 'fetch';
+    const times = isWork ? (seen.by.get(actor) ?? 0) + 1 : 1;
     seen.by.set(actor, times);
     seen.isRepeated ||= times > 1;
     seen.isSteady ||= times > 3;

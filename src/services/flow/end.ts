@@ -43,6 +43,8 @@ export interface FailedWrite extends Tellable {
   readonly fate: 'open' | 'aborted' | 'lost' | 'not-stored';
   /** Its writer expected an acknowledgement, and got none. */
   readonly hasFailed?: boolean;
+  /** It went to a file or a dependency, and `tell` names the fault that destroyed it. */
+  readonly isInStore?: boolean;
   readonly untilUs: Micros;
 }
 

@@ -68,7 +68,7 @@ export class Items {
 const bytesOf = (text: string | null): Uint8Array | null =>
   text === null ? null : new TextEncoder().encode(text);
 
-function withDefaults(end: End, entry: Entry, offset: number): Omit<Item, 'ids'> {
+export function withDefaults(end: End, entry: Entry, offset: number): Omit<Item, 'ids'> {
   const { origin, sequence = nameOfEnds([end]) } = entry;
   const { key = null, value, keyBytes = bytesOf(key), valueBytes = bytesOf(value) } = entry.record;
   const place = { topic: end.name, partition: 0, offset, machine: origin.machine };

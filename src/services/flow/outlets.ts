@@ -51,7 +51,7 @@ function placeOf(store: Store, write: Write): [name: string, end: FlowEnd & obje
  * An id runs from the first word with a digit to the next `:`, `/` or `.`. A version such as `v2`
  * is no id.
  */
-const withoutIds = (name: string): string =>
+export const withoutIds = (name: string): string =>
   name.replace(/[^:/.]+/g, (part) => {
     const words = part.split(/(?<=[-_])/);
     const at = words.findIndex((word) => /\d/.test(word) && !/^v\d[-_]?$/.test(word));

@@ -4,8 +4,9 @@ import type { ServiceContext } from '../context.ts';
 import type { Store, Write } from '../effects/writes.ts';
 import { addressName } from '../machines/router.ts';
 import { addressOfUrl, pathMatcher, wildcards } from './calls.ts';
-import { type EndSource, oncePer } from './end.ts';
+import { type End, type EndSource, type FailedWrite, oncePer } from './end.ts';
 import type { DeclaredEnd } from './ends.ts';
+import { idsIfReadable, withDefaults } from './items.ts';
 
 interface WrittenEnd extends EndSource {
   entries(): Write[];
@@ -26,7 +27,7 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
   // A file that is renamed within the end was not written again.
   const wasNamed = ({ renamedFrom: before }: Write): boolean =>
     before !== undefined && (isNamed(before.name) || wasNamed(before));
-  const entries = (): Write[] =>
+  const all = (): Write[] =>
     storesOf(context, end).flatMap(({ kind, writes }) =>
       writes.filter((write) => {
         // Any call is an output at an endpoint that exists only for the flow.
@@ -37,7 +38,29 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
         return isOfType && isNamed(write.name) && !wasNamed(write);
       }),
     );
+  const entries = (): Write[] => all().filter(({ isLost }) => end.isInput || !isLost);
   return {
+    failedWrites: (id) =>
+      all().flatMap((write, at): FailedWrite[] => {
+        const { origin, name: to, isLost } = write;
+        if (
+          !isLost ||
+          !idsIfReadable(end.id, withDefaults(end as End, write, at).record).includes(id)
+        )
+          return [];
+        const tell: FailedWrite['tell'] = (story) => {
+          const store = end.at ?? origin.machine;
+          const fault = context
+            .disturbances(origin.atUs, context.now())
+            .find(
+              ({ kind, machines }) =>
+                machines.includes(store) && (end.at ? /crash|power|restart/ : /power/).test(kind),
+            );
+          if (fault !== undefined) story.fault(fault, store);
+          return story.add(origin, { did: 'emit', record: id, to });
+        };
+        return [{ origin, fate: 'lost', isInStore: true, untilUs: origin.atUs, tell }];
+      }),
     entries: () =>
       entries().map((one) => (end.hasDeletions && isDeletion(one) ? tombstoneOf(one) : one)),
     get problem() {

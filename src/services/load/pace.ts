@@ -32,6 +32,13 @@ export class LoadState {
   /** By entry of `load`, its inputs so far and the bytes of all their copies. */
   readonly #sizes = new Map<number, { inputs: number; bytes: number; planned: number }>();
 
+  /** By `<partition> <offset>`, the entry and the number of each record, which no fault changes. */
+  readonly numbers = new Map<string, string>();
+
+  sent(index: number): number {
+    return this.#sizes.get(index)?.inputs ?? 0;
+  }
+
   /**
    * Counts an input of an entry that will send `planned` of them. A load that would pass the limit
    * is stopped as soon as its first inputs show that.

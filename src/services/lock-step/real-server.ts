@@ -10,6 +10,8 @@ export interface ServerLaunch {
 }
 
 export interface ServerProgram {
+  /** The command that installs it on GitHub's Ubuntu runner. */
+  readonly inWorkflow?: string;
   /** The path that the scenario gives. */
   readonly path: string | undefined;
   /** The environment variables that can give its path. */

@@ -13,7 +13,7 @@ import { noteRefusal } from '../checks/works.ts';
 import { refusingTls } from '../commands/tls.ts';
 import { probeOf } from '../effects/code-log.ts';
 import { type ProcessEvent, recorded } from '../effects/effects.ts';
-import { recordingFiles } from '../effects/file-writes.ts';
+import { findLostWrites, recordingFiles } from '../effects/file-writes.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
 import { intercepted } from '../effects/intercept.ts';
@@ -89,6 +89,7 @@ export class Instance {
     const protocolOf = (name: string): Protocol =>
       context.declared.get(name)?.protocol?.() ?? surroundings.protocolOf(name);
     return (host) => {
+      findLostWrites(host.disk, machine.name, context);
       const watched = new surroundings.Process(
         service,
         machine.name,

@@ -83,6 +83,11 @@ export abstract class ServiceProcess {
     return this.end?.code === null;
   }
 
+  /** Whether it listens or fetches. `init`, the load and the faults all wait for this. */
+  get isReady(): boolean {
+    return this.ports.size > 0;
+  }
+
   get isStartingInRealTime(): boolean {
     return this.log !== null && this.deliveredUs < 0 && this.workedUs < 0;
   }

@@ -54,6 +54,8 @@ export const machineSchema = z.strictObject({
   args: z.array(z.string()).max(100).default([]),
   /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
   env: z.record(z.string(), z.string()).default({}),
+  /** The variables that are [guesses](services.md#guessed-values), or `true` for all settings. */
+  guessed: z.union([z.literal(true), z.array(z.string()).max(1_000)]).optional(),
   /** Files of variables, such as `.env`. A later file overrides an earlier one, and `env` all. */
   envFiles: z.array(fileSchema).max(20).optional(),
   /** Replaces a package with another package, or with the file at a URL. */

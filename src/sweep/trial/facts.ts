@@ -33,6 +33,8 @@ const readers = {
   features: ({ coverage }) => [...coverage!.features],
   /** The fault points that a request with `explores` reached. */
   survey: ({ outcome }) => outcome.survey,
+  /** What each `handled` check has seen. */
+  handled: ({ outcome }) => (outcome as TrialOutcome).handled ?? [],
   /** Digests of the project's files that the services read. */
   reads: ({ file, scenario }) =>
     isKafka(scenario) && Object.keys(scenario.machines).length > 0

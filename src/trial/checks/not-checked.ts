@@ -1,6 +1,7 @@
 /** What a pass does not cover. */
 
 import type { Exercised } from '../../harness/check/ledger.ts';
+import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { flowProperties } from '../../services/checks/properties.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
@@ -23,4 +24,15 @@ export function notChecked(
     ...(instancesOf(scenario).size > 0 ? flowProperties : []),
     ...(hasCluster(scenario) && !isForServices(scenario) ? ofCluster : []),
   ].flatMap(({ name }) => (exercised[name]?.guaranteed ? [] : name));
+}
+
+/** The count that every verdict of a scenario with `leftOut` repeats. */
+export function foundIn({ leftOut, expect }: Scenario): {
+  found?: { checked: number; leftOut: string[] };
+} {
+  if (leftOut === undefined) return {};
+  const inputs = expect
+    .flatMap(endsOfExpected)
+    .flatMap(({ isInput, name }) => (isInput ? name : []));
+  return { found: { checked: new Set(inputs).size, leftOut: Object.keys(leftOut) } };
 }

@@ -3,7 +3,7 @@
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { loadMachine } from '../../kafka-services/load/load.ts';
-import { isFlow } from '../../kafka-services/results/declare.ts';
+import { isFlow, isHandled } from '../../kafka-services/results/declare.ts';
 import type { Cast } from '../../kafka-suite/faults/targets/target.ts';
 import { generateMix } from '../../services/faults/mix.ts';
 import type { MixPart, Pattern } from '../../services/faults/patterns.ts';
@@ -50,7 +50,12 @@ function brokerOutages(partitions: readonly string[], hasServices: boolean): Mix
 function addedPartitions({ load, expect, topics }: Scenario, services: string[]): MixPart[] {
   const [topic, ...others] = new Set(load.flatMap((one) => (one.preload ? [] : one.topic || [])));
   const policy = topics.find(({ name }) => name === topic)?.configs['cleanup.policy'];
-  if (!topic || others.length > 0 || !expect.every(isFlow) || policy?.includes('compact'))
+  if (
+    !topic ||
+    others.length > 0 ||
+    !expect.every((one) => isFlow(one) || isHandled(one)) ||
+    policy?.includes('compact')
+  )
     return [];
   // The restart spares the trial the five minutes after which clients refresh their metadata.
   const grow: Pattern = () => [

@@ -76,5 +76,8 @@ export interface Experiment extends Setting {
 export interface FinishedTrial extends Finished {
   readonly experiment: Experiment;
   readonly measured: Finished['measured'] &
-    Pick<TrialResult, 'standIns' | 'realTime' | 'regression' | 'notChecked'>;
+    Pick<
+      TrialResult,
+      'standIns' | 'realTime' | 'regression' | 'notChecked' | 'needsFault' | 'warnings' | 'found'
+    >;
 }

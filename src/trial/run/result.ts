@@ -33,6 +33,13 @@ export interface TrialResult extends BaseResult {
   readonly suspicions?: readonly ViolationReport[];
   /** The guarantees of its workload and services that it never exercised. */
   readonly notChecked?: readonly PropertyName[];
+  /**
+   * False if a service also fails on the same inputs without faults. Missing if that was not
+   * run.
+   */
+  readonly needsFault?: boolean;
+  /** Set if the scenario has `leftOut`: how many inputs it checks, and what it does not check. */
+  readonly found?: { readonly checked: number; readonly leftOut: readonly string[] };
   /** For the regression of a service: its trials, and those in which its situation held. */
   readonly regression?: { readonly trials: number; readonly held: number };
   /** Set if the scenario has `cluster: false`. */

@@ -9,6 +9,7 @@ import { pointSettings } from '../../harness/scenario/plan.ts';
 import type { Running, Summary, TrialContext } from '../../harness/system.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { PhaseName } from '../../harness/trace/record.ts';
+import { isHandled } from '../../kafka-services/results/declare.ts';
 import { lookAround } from '../../kafka-suite/checks/admin/look-around.ts';
 import { ofAllElse, ofGroups } from '../../kafka-suite/checks/admin/questions/registry.ts';
 import type { Proof } from '../../kafka-suite/checks/contract.ts';
@@ -31,7 +32,7 @@ import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { closeMembers, startClients } from '../../kafka-suite/run/clients.ts';
 import { ForeignClients } from '../../kafka-suite/run/foreign-clients.ts';
 import { administratorProgram } from '../../kafka-suite/workload/administrator.ts';
-import { chaosEndOf, hasPointFaults } from '../../services/explore/survey.ts';
+import { chaosEndOf, hasPointFaults, namesLines } from '../../services/explore/survey.ts';
 import { properties } from '../checks/registry.ts';
 import { kafkaFaultRules } from '../faults/rules.ts';
 import { checkApplies, checkPlan } from '../scenario/check-plan.ts';
@@ -258,6 +259,10 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
     servers: options.servers,
     findsPoints,
     codeCounts: options.coverage?.countCode(options.sourceRoot),
-    findsCallSites: findsPoints || options.callSites === true,
+    findsCallSites:
+      findsPoints ||
+      options.callSites === true ||
+      namesLines(trial.plan) ||
+      trial.scenario.expect.some(isHandled),
   });
 }

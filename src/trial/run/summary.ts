@@ -63,6 +63,7 @@ function whyIdle({ scenario, history, services }: Experiment): string | null {
   if (stores.some(({ writes }) => writes[0]?.type === 'document')) return null;
   const ends = scenario.expect.flatMap(endsOfExpected);
   if (ends.some(({ kind }) => ['dependency', 'file', 'collection'].includes(kind))) return null;
+  if (services?.handled.length) return null;
   if (hasCluster(scenario)) return whyNothingWasDone(history);
   return ends.length + history.observed.of('request').length > 0 || gotAnythingDone(history)
     ? null

@@ -2,6 +2,7 @@
 
 import { type BaseOutcome, finish, judge } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
+import type { HandledSummary } from '../../kafka-services/handled/check.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
 import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
 import type { FlowFailure } from '../../services/checks/findings.ts';
@@ -9,8 +10,13 @@ import { lacksOfServices } from '../../services/checks/works.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
 import { surveyOf } from '../../services/explore/survey.ts';
 import type { Responses } from '../../services/lock-step/recording.ts';
+import { SimRandom } from '../../sim/random.ts';
 import { whySimulatedOnly } from '../apache/limits.ts';
-import { notChecked } from '../checks/not-checked.ts';
+import { foundIn, notChecked } from '../checks/not-checked.ts';
+import { needsBaseline, withBaseline } from '../controls/baseline.ts';
+import { compared } from '../controls/compare.ts';
+import { isCovered } from '../generate/cover.ts';
+import { drawPlan } from '../generate/draw.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { outOfMemory, whyOutOfMemory } from '../services/memory.ts';
@@ -33,6 +39,8 @@ export interface TrialOutcome extends BaseOutcome {
   readonly replayDigest?: string;
   /** For each violation of a flow, all ids that fail in that way. */
   readonly flowFailures?: ReadonlyMap<string, FlowFailure>;
+  /** What each `handled` check has seen. */
+  readonly handled?: readonly HandledSummary[];
   /** By machine, what its real server responded in lock-step. */
   readonly responses?: Readonly<Record<string, Responses>>;
   /** By machine, the last output of its node of Apache Kafka. */
@@ -43,7 +51,25 @@ export interface TrialOutcome extends BaseOutcome {
  * Throws InvalidInputError for a plan that does not fit. An exception of a node or client violates
  * a property; any other is thrown.
  */
-export function finishTrial(
+export async function finishTrial(
+  scenario: Scenario,
+  seed: string,
+  options: KafkaOptions,
+): Promise<FinishedTrial> {
+  const isGenerated = !options.plan && !scenario.plan && !options.apache && isCovered(scenario);
+  const drawn =
+    isGenerated && drawPlan(scenario, seed, new SimRandom(`${scenario.name}/${seed}`, 'plan/'));
+  const plan =
+    drawn && needsBaseline(drawn) && (await withBaseline(scenario, drawn, options, runOnce));
+  return compared(
+    scenario,
+    await runOnce(scenario, seed, plan ? { ...options, plan } : options),
+    runOnce,
+  );
+}
+
+/** Runs no baseline and no control. */
+export function runOnce(
   scenario: Scenario,
   seed: string,
   options: KafkaOptions,
@@ -76,7 +102,10 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
   const memory = facts.unchecked === outOfMemory && {
     unchecked: await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!),
   };
-  const unchecked = { notChecked: notChecked(experiment.scenario, measured.exercised) };
+  const unchecked = {
+    notChecked: notChecked(experiment.scenario, measured.exercised),
+    ...foundIn(experiment.scenario),
+  };
   return {
     trial,
     experiment,
@@ -97,6 +126,7 @@ export function outcomeOf(done: FinishedTrial): TrialOutcome {
     ...(judge(done) as Pick<TrialOutcome, keyof BaseOutcome>),
     history,
     ...(trial.running instanceof ApacheRunning && { nodeLogs: trial.running.nodes.logs }),
+    ...(services?.handled.length && { handled: services.handled.map((one) => one.summary) }),
     ...(flows?.size && { flowFailures: flows }),
     ...(responses.length > 0 && !commands && { responses: Object.fromEntries(responses) }),
     ...(findsPoints && { survey: surveyOf(experiment, experiment.observer.processes) }),

@@ -5,9 +5,9 @@
 
 import { judge } from '../../harness/run/execute.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import { isFlow } from '../../kafka-services/results/declare.ts';
+import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import type { ServiceContext } from '../../services/context.ts';
-import { allEndsOf } from '../../services/flow/ends.ts';
+
 import type { ServiceProcess } from '../../services/machines/processes.ts';
 import { addressName } from '../../services/machines/router.ts';
 import { routesOf } from '../scenario/addresses.ts';
@@ -63,7 +63,7 @@ const clientsOf = ({ processes, messaging }: ServiceContext): string[] =>
   );
 
 const usesTopics = ({ expect }: Scenario): boolean =>
-  expect.some((one) => !isFlow(one) || allEndsOf(one).some(({ kind }) => kind === 'topic'));
+  expect.some((one) => endsOfExpected(one).some(({ kind }) => kind === 'topic'));
 
 /** In a trial whose services did not work: a process of a real service that reached no broker. */
 function cutOff(first: FinishedTrial): ServiceProcess | undefined {

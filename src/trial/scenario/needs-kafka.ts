@@ -1,8 +1,8 @@
 /** What a scenario with `cluster: false`, or its plan, cannot have. */
 
-import { isFlow } from '../../kafka-services/results/declare.ts';
+import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { sightOf } from '../../kafka-suite/faults/sights.ts';
-import { allEndsOf } from '../../services/flow/ends.ts';
+
 import { servicesIn } from '../../services/machines/schema.ts';
 import type { Fault } from '../faults/registry.ts';
 import { isSame, withoutKafka } from './no-cluster.ts';
@@ -43,7 +43,7 @@ export function* noClusterProblems(
   for (const [at, { topic }] of load.entries())
     if (topic !== '') yield needsKafka(`load.${at}.topic`, 'it', 'use http');
   for (const [at, one] of expect.entries())
-    if (!isFlow(one) || allEndsOf(one).some(({ kind }) => kind === 'topic'))
+    if (endsOfExpected(one).some(({ kind }) => kind === 'topic'))
       yield needsKafka(
         `expect.${at}`,
         'a topic',

@@ -130,8 +130,10 @@ export const scenarioSchema = z.strictObject({
   security: securitySchema.optional(),
   /** Records or HTTP requests at a steady rate. It turns the built-in workload off by default. */
   load: z.array(loadSchema).max(20).default([]),
-  /** What the services must do with their inputs: `flow()`, `aggregate()` and `join()` entries. */
-  expect: z.array(expectationSchema).max(20).default([]),
+  /** What the services must do with their inputs: `handled()`, `flow()`, `aggregate()`, `join()`. */
+  expect: z.array(expectationSchema).max(100).default([]),
+  /** The routes, topics and programs that are not checked, with why. Verdicts count them. */
+  leftOut: z.record(z.string().min(1), z.string()).optional(),
   /** The durations of a trial's phases. */
   phases: phasesSchema.prefault({}),
   /** Scripted and generated faults. */

@@ -3,7 +3,7 @@
 import { databasesOf } from '../../dependencies/registry.ts';
 import { recordsOfFile } from '../../kafka-services/load/file.ts';
 import { fieldsOnlyFor, loadMachine } from '../../kafka-services/load/load.ts';
-import { endsOfExpected, isFlow } from '../../kafka-services/results/declare.ts';
+import { endsOfExpected, isFlow, isHandled } from '../../kafka-services/results/declare.ts';
 import { resultProblems } from '../../kafka-services/results/schema.ts';
 import { groupsOf } from '../../kafka-suite/config/group.ts';
 import { commandProblems } from '../../services/commands/problems.ts';
@@ -186,6 +186,14 @@ function flowProblems(scenario: Scenario): string[] {
     const field = `expect.${index}`;
     const unserved =
       machines.length === 0 ? [`${field}: no service can write its outputs: add machines`] : [];
+    if (isHandled(flow)) {
+      const { from } = flow;
+      if (typeof from === 'string') return [...topicProblem(scenario, field, from), ...unserved];
+      const isLoaded = scenario.load.some(({ http }) => http === from.http);
+      return isLoaded
+        ? []
+        : [`${field}.from: no load has the URL ${from.http}: add one, or use the URL of one`];
+    }
     if (!isFlow(flow)) {
       const ends = endsOfExpected(flow);
       return [

@@ -52,10 +52,11 @@ export function watchTransactions(kernel: Kernel, sockets: Sockets): void {
     runtime.addFunction(onStatement, 'iiii'),
   );
   const onEvent = (event: number): void => {
-    if (memory.word(address.XactTopFullTransactionId) === 0) return;
+    const xid = memory.word(address.XactTopFullTransactionId);
+    if (xid === 0) return;
     if (event === transactionEvent.beforeCommit) work('commit');
     else if (event <= transactionEvent.abort)
-      sockets.current?.onTransactionEnd?.(event === transactionEvent.commit);
+      sockets.current?.onTransactionEnd?.(event === transactionEvent.commit, xid);
   };
   c.RegisterXactCallback!(runtime.addFunction(onEvent, 'vii'), 0);
 }

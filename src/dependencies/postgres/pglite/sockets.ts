@@ -21,7 +21,7 @@ export interface Client {
   /** The virtual time before a plan is executed, or before a transaction that wrote commits. */
   durationUs?(of: 'statement' | 'commit'): Micros;
   /** Only for a transaction that changed or locked a row. */
-  onTransactionEnd?(isCommitted: boolean): void;
+  onTransactionEnd?(isCommitted: boolean, xid: number): void;
   /** `file` is the relfilenode of a table or an index. */
   onPageChange?(file: number, page: number): void;
 }

@@ -132,10 +132,10 @@ export class Session implements Client {
     getOrCreate(this.#changed, file, () => new Set()).add(page);
   }
 
-  onTransactionEnd(isCommitted: boolean): void {
+  onTransactionEnd(isCommitted: boolean, xid: number): void {
     if (isCommitted) this.committed.push(this.#changed);
     this.#changed = new Map();
-    this.log.ended(isCommitted);
+    this.log.ended(isCommitted, xid);
   }
 
   /** Returns whether a whole packet was there. */

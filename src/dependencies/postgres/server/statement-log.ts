@@ -95,7 +95,7 @@ export class StatementLog {
   }
 
   /** A transaction that wrote has ended. */
-  ended(isCommitted: boolean): void {
+  ended(isCommitted: boolean, xid: number): void {
     const origin = this.#pending[0]?.origin ?? this.#origin;
     // A backend can also write by itself, as in a login trigger.
     if (origin === undefined) return;
@@ -106,6 +106,7 @@ export class StatementLog {
       atUs: this.#context.now(),
       transaction: this.transaction,
       step,
+      xid,
       text: step.toUpperCase(),
       parameters: [],
       result: null,

@@ -14,7 +14,7 @@ export type ServiceCall = Call & { readonly server: string; readonly service: st
 const leastRepeats = 8;
 
 /** In order of time. Empty if some are missing, because an absence would then prove nothing. */
-function readCalls(context: ServiceContext): ServiceCall[] {
+export function readCalls(context: ServiceContext): ServiceCall[] {
   const { connections, bytesLeft } = context.effects.traffic;
   const byServer = groupBy(bytesLeft < 0 ? [] : connections, ({ server }) => server);
   const all = [...byServer].flatMap(([server, own]) => {

@@ -33,6 +33,7 @@ const lostBecause = {
     'awaited its send, and kafkajs reported success for a batch of which a broker kept nothing. This is a known bug of kafkajs: see `ordeal docs clients`',
   'acks-zero': 'sent the output with acks=0, so it did not learn that no broker kept it',
   'output-lost': 'sent the output, but the cluster lost it',
+  'write-lost': 'wrote the output, but it was not on disk when the machine that stores it failed',
   'output-aborted': 'did not process the record again after its transaction was aborted',
   'output-open': 'never committed the transaction that has the output',
   'shared-group':

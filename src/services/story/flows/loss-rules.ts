@@ -110,7 +110,8 @@ const rules = {
 
   /** A broker stored the write, and then its transaction did not commit, or the log lost it. */
   undoneWrite({ failed }) {
-    const { fate, hasFailed } = failed?.effect.failure ?? {};
+    const { fate, hasFailed, isInStore } = failed?.effect.failure ?? {};
+    if (isInStore) return { cause: 'write-lost', mark: failed };
     if (fate === 'open' || fate === 'aborted') return { cause: `output-${fate}`, mark: failed };
     return fate === 'lost' && !hasFailed && { cause: 'output-lost', mark: failed };
   },

@@ -35,7 +35,7 @@ export interface Effect {
   readonly call?: ServiceCall;
   /** Set for an input or output of the flow. */
   readonly item?: Item;
-  readonly failure?: Pick<FailedWrite, 'fate' | 'hasFailed'>;
+  readonly failure?: Pick<FailedWrite, 'fate' | 'hasFailed' | 'isInStore'>;
   tell(story: Story, id: string): StoryStep | undefined;
 }
 

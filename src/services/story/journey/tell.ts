@@ -147,7 +147,7 @@ export class Teller {
       ({ effect }) => effect.isFailed || effect.message?.isAcknowledged === false,
     )?.effect;
     const wait = facts.find(({ did, isOk }) => did === 'await' && isOk === false);
-    if (failed !== undefined) {
+    if (failed !== undefined && !failed.failure?.isInStore) {
       const { origin: sent, doneUs, server, failure } = failed;
       const isServer = (machine: string): boolean => machine === server;
       // A fault at an effect acts before the request reaches its server.

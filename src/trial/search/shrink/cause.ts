@@ -65,7 +65,7 @@ function narrowed(plan: Plan, reports: readonly FaultReport[]): Plan[] {
   const turn = reports.findLast(({ kind, operation }) => kind === 'at-each-effect' && operation);
   const fault = turn && plan.faults[turn.id];
   if (turn === undefined || fault?.kind !== 'at-each-effect') return [];
-  const { once: _, ...common } = fault;
+  const { once: _, effects: __, ...common } = fault;
   const { operation, struck } = turn;
   const actions = [...new Set(fault.actions)].filter((action) => action in struck[0]!.effect);
   const forMs = lengthsMs[actions[0]!];

@@ -1,0 +1,198 @@
+/**
+ * Verifies that an input which a service has committed or accepted caused a write to each
+ * destination that it writes to without faults. It does not verify the number, the order or the
+ * content of those writes, or what happens without faults.
+ */
+
+import { groupBy } from '../../base/collections.ts';
+import type { Micros } from '../../base/ids.ts';
+import { atRisk } from '../../base/mark.ts';
+import { secondsToMicros } from '../../base/time.ts';
+import { reported } from '../../harness/check/exit.ts';
+import type { LoadState } from '../../services/load/pace.ts';
+import { inputHandled } from '../checks/properties.ts';
+import type { KafkaContext } from '../context.ts';
+import { attribute } from './attribute.ts';
+import type { Handled } from './declare.ts';
+import {
+  type Difference,
+  destinationsOf,
+  differencesOf,
+  writesOf,
+  writeTo,
+} from './differences.ts';
+import { type Input, recordsOf, requestsOf } from './inputs.ts';
+import { delayOf, hasError, interruptionOf } from './interruption.ts';
+import { storyOf } from './story.ts';
+import { attemptsOf } from './writes.ts';
+
+/** Longer than the usual intervals of an outbox relay and of automatic commits. */
+const quietUs = secondsToMicros(11);
+const readEveryUs = secondsToMicros(3);
+
+/** How many inputs were committed or accepted, how many of them caused a write, and where. */
+export interface HandledSummary {
+  readonly from: string;
+  readonly released: number;
+  readonly writing: number;
+  readonly to: readonly string[];
+}
+
+export class HandledCheck {
+  readonly name: string;
+  readonly properties = [inputHandled];
+  /** Set by `conclude` if an input may lack a write. `compare` then decides. */
+  needsControl = false;
+  readonly #context: KafkaContext;
+  readonly #declared: Handled;
+  readonly #load: LoadState;
+  readonly #from: string;
+  /** By service, the inputs that it has released. */
+  #inputs = new Map<string, Input[]>();
+  #cutoffUs: Micros = 0;
+  #last = { readUs: -Infinity, changedUs: 0, lacking: -1, isWaiting: false };
+
+  constructor(context: KafkaContext, declared: Handled, load: LoadState) {
+    const { name, from } = declared;
+    this.#from = typeof from === 'string' ? from : from.http;
+    this.name = `handled ${name ?? this.#from}`;
+    this.#context = context;
+    this.#declared = declared;
+    this.#load = load;
+  }
+
+  /** It cannot know which inputs need a write, so it adds none to a round of catching up. */
+  requireInputs(): number {
+    this.#cutoffUs = this.#context.now();
+    return 0;
+  }
+
+  /** It waits while writes still arrive, and for as long as it may if an input was interrupted. */
+  isWaiting(): boolean {
+    const readUs = this.#context.now();
+    if (readUs - this.#last.readUs < readEveryUs) return this.#last.isWaiting;
+    this.#read();
+    const lacking = this.#lacking();
+    const changedUs = lacking.length === this.#last.lacking ? this.#last.changedUs : readUs;
+    const mayWrite =
+      (lacking.length > 0 || this.#inputs.size === 0) && readUs - changedUs < quietUs;
+    const isWaiting =
+      mayWrite || lacking.some(([input, delayUs]) => this.#interruptionOf(input, delayUs));
+    this.#last = { readUs, changedUs, lacking: lacking.length, isWaiting };
+    return isWaiting;
+  }
+
+  /** `isBlocked`: another violation already explains what this service has lost. */
+  conclude(isBlocked: (service: string, cause: string) => boolean): void {
+    this.#read();
+    if (this.#whyUnchecked === null) atRisk(inputHandled);
+    const isSuspect = (input: Input): boolean =>
+      input.attempts.some(({ to, isDone }) => !isDone && to !== null && !writeTo(input, to));
+    const open = [
+      ...this.#lacking().map(([input]) => input),
+      ...[...this.#inputs.values()].flat().filter(isSuspect),
+    ];
+    this.needsControl =
+      this.#whyUnchecked !== null || open.some(({ service }) => !isBlocked(service, 'unhandled'));
+  }
+
+  /** `control` is this check in the run without faults. */
+  compare(control: HandledCheck | undefined): void {
+    this.needsControl = false;
+    const why =
+      this.#inputs.size === 0 || control === undefined ? this.#whyUnchecked : control.#whyUnchecked;
+    if (why !== null || control === undefined) {
+      const where = this.#whyUnchecked === null ? 'without faults, ' : '';
+      this.#context.findings.inconclusive.push(
+        `${this.name}: ${where}${why ?? 'no service started'}, so nothing was checked`,
+      );
+      return reported;
+    }
+    for (const [service, inputs] of this.#inputs)
+      this.#report(
+        service,
+        differencesOf(inputs, control.#inputs.get(service) ?? [], this.#interruptionOf),
+      );
+  }
+
+  /** Call it after `conclude`. */
+  get summary(): HandledSummary {
+    const all = [...this.#inputs.values()].flat();
+    const writing = all.filter((one) => writesOf(one).length > 0).length;
+    return { from: this.#from, released: all.length, writing, to: this.#destinations };
+  }
+
+  get #destinations(): string[] {
+    return destinationsOf([...this.#inputs.values()].flat());
+  }
+
+  get #whyUnchecked(): string | null {
+    if (this.#inputs.size === 0) return 'no service committed or accepted an input';
+    return this.#destinations.length === 0 ? 'no input caused a write' : null;
+  }
+
+  readonly #interruptionOf = (input: Input, delayUs: Micros): ReturnType<typeof interruptionOf> =>
+    interruptionOf(this.#context, input, delayUs, this.#cutoffUs);
+
+  #report(service: string, differences: readonly Difference[]): void {
+    const { findings } = this.#context;
+    for (const { input, missing, excuse } of differences)
+      if (excuse !== null)
+        findings.warnings.add(
+          excuse,
+          this.name,
+          `${input.label} reaches ${missing.to} only without faults`,
+          1,
+          missing.to!,
+        );
+    const lost = differences.filter(({ excuse }) => excuse === null);
+    for (const first of lost.slice(0, 1)) {
+      const { input, missing, interruption } = first;
+      const cause =
+        interruption !== 'error' ? 'process-ended' : hasError(input) ? 'error' : 'fault';
+      const count = lost.filter((one) => one.missing.to === missing.to).length;
+      const about = {
+        service,
+        cause,
+        from: this.#from,
+        input: input.label,
+        to: missing.to!,
+        count,
+      };
+      findings.violation(inputHandled, about, () => ({ story: storyOf(this.#context, first) }));
+    }
+  }
+
+  /** The inputs that have no write or lack one that another has, with its usual delay. */
+  #lacking(): [input: Input, delayUs: Micros][] {
+    return [...this.#inputs.values()].flatMap((inputs) => {
+      const all = destinationsOf(inputs);
+      // A service that writes nothing beside one that does is no reason to wait.
+      if (all.length === 0 && this.#destinations.length > 0)
+        return inputs.filter(hasError).map((one): [Input, Micros] => [one, -1]);
+      return (all.length === 0 ? [''] : all).flatMap((to) => {
+        const delayUs = delayOf(inputs, to);
+        return inputs.flatMap((one): [Input, Micros][] =>
+          writeTo(one, to) ? [] : [[one, delayUs]],
+        );
+      });
+    });
+  }
+
+  #read(): void {
+    const [context, { from, except = [] }] = [this.#context, this.#declared];
+    const inputs =
+      typeof from === 'string'
+        ? recordsOf(context, from, this.#load.numbers)
+        : requestsOf(context, from.http);
+    attribute(
+      context,
+      inputs,
+      attemptsOf(context).filter(({ to }) => !except.includes(to!)),
+    );
+    this.#inputs = groupBy(
+      inputs.filter(({ release }) => release),
+      ({ service }) => service,
+    );
+  }
+}

@@ -1,0 +1,124 @@
+/** The inputs of a `handled` check: who received each, and when the service gave it up. */
+
+import { appendTo, getOrCreate, groupBy, prefixLength } from '../../base/collections.ts';
+import type { DependencyFacts } from '../../dependencies/events.ts';
+import { isFulfilled } from '../../dependencies/registry.ts';
+import type { Handling } from '../../node-runtime/probe/work.ts';
+import { doneFor, type EventOrigin } from '../../services/effects/effects.ts';
+import { handlingsOf } from '../../services/effects/handlings.ts';
+import type { Tellable } from '../../services/flow/end.ts';
+import { labelOf, type Story } from '../../services/story/story.ts';
+import type { KafkaContext } from '../context.ts';
+import { RecordTrail, tellCommit, tellProduce, tookEffect } from '../record-trail.ts';
+import { flowRecordOf } from '../topic-end.ts';
+import type { Attempt } from './writes.ts';
+
+/** One input for one service, with its copies and retries. */
+export interface Input {
+  readonly service: string;
+  /** The same in every run of a seed. Undefined for a record that a service wrote. */
+  readonly number: string | undefined;
+  readonly label: string;
+  readonly text: string;
+  readonly receipts: EventOrigin[];
+  readonly handlings: Handling[];
+  readonly attempts: Attempt[];
+  /** The commit or the response after which it does not come again. */
+  release?: Tellable | undefined;
+  /** Adds how it reached the service. */
+  tell?(story: Story): void;
+}
+
+/** `numbers` are those of the load. A record that `bad-record` has spoiled needs no write. */
+export function recordsOf(
+  context: KafkaContext,
+  topic: string,
+  numbers: ReadonlyMap<string, string>,
+): Input[] {
+  const { observer, history, processes, messaging } = context;
+  const handlings = new Map<string, Handling[]>();
+  for (const one of processes.all)
+    for (const handling of handlingsOf(one)) {
+      const { input } = handling;
+      if (input.kind === 'message')
+        appendTo(
+          handlings,
+          `${one.service} ${input.topic}-${input.partition} ${input.offset}`,
+          handling,
+        );
+    }
+  const inputs = new Map<string, Input>();
+  const events = [...history.observed.of('delivery'), ...history.observed.of('commit')].filter(
+    (one) => one.topic === topic && processes.of(one) !== undefined,
+  );
+  for (const [reader, own] of groupBy(
+    events,
+    (one) => `${processes.of(one)!.service} ${one.partition}`,
+  )) {
+    const [{ partition }, { service }] = [own[0]!, observer.processes.of(own[0]!)!];
+    const { records } = context.logs()(partition);
+    const indexOf = (offset: number): number => prefixLength(records, (one) => one.offset < offset);
+    const byIndex = new Map<number, Input>();
+    const inputAt = (at: number): Input => {
+      const { write, content, offset } = records[at]!;
+      const number = numbers.get(`${partition} ${offset}`);
+      const [text, label] = [`${content.key} ${content.value}`, labelOf(content)];
+      const tell = (story: Story): void => {
+        tellProduce(story, write, label, offset, 'committed');
+        const trail = new RecordTrail(context, service, partition, offset);
+        for (const one of trail.deliveries.slice(-3)) trail.tellDelivery(story, one);
+      };
+      const input = getOrCreate(inputs, `${service} ${number ?? text}`, () => {
+        return { service, number, label, text, tell, receipts: [], handlings: [], attempts: [] };
+      });
+      input.handlings.push(...(handlings.get(`${reader} ${offset}`) ?? []));
+      return input;
+    };
+    let released = 0;
+    for (const event of own) {
+      if (event.is === 'delivery') {
+        for (let at = indexOf(event.from), end = indexOf(event.to); at < end; at++) {
+          const { write, content, offset } = records[at]!;
+          if (!messaging.spoiled(flowRecordOf(write, content, offset), write.atUs))
+            getOrCreate(byIndex, at, () => inputAt(at)).receipts.push(event);
+        }
+      } else if (tookEffect(context, event)) {
+        for (const end = indexOf(event.offset); released < end; released++) {
+          const input = byIndex.get(released);
+          if (input) input.release ??= { origin: event, tell: (story) => tellCommit(story, event) };
+        }
+      }
+    }
+  }
+  return [...inputs.values()].sort((a, b) => a.receipts[0]!.atUs - b.receipts[0]!.atUs);
+}
+
+export function requestsOf({ history, loads, processes }: KafkaContext, url: string): Input[] {
+  const all = history.observed
+    .of('request')
+    .filter((one) => loads[one.load ?? -1]?.http === url && processes.of(one));
+  return [...groupBy(all, ({ load, number }) => `${load}/${number}`)].map(([number, tries]) => {
+    const last = tries.at(-1)!;
+    const { method, body, response, respondedUs } = last;
+    const label = labelOf({ value: body || last.url });
+    const origin = { ...last, atUs: respondedUs < 0 ? last.atUs : respondedUs };
+    const request = `${method} ${new URL(last.url).pathname}`;
+    const tell: Tellable['tell'] = (story) =>
+      story.add<DependencyFacts>(origin, {
+        did: 'respond',
+        record: label,
+        request,
+        status: response!.status,
+      });
+    return {
+      service: processes.of(last)!.service,
+      number,
+      label,
+      text: `${last.url} ${body} ${response?.body}`,
+      receipts: tries.map((one) => ({ ...one, atUs: one.sentUs })),
+      handlings: tries.flatMap((one) => one[doneFor]?.handlings ?? []),
+      attempts: [],
+      release: isFulfilled({ call: last, response }) ? { origin, tell } : undefined,
+    };
+  });
+}

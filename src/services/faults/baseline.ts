@@ -1,0 +1,68 @@
+/** The effects that services have without faults, each with the places that cause it. */
+
+import * as z from 'zod';
+import { getOrCreate, groupBy } from '../../base/collections.ts';
+import type { Micros } from '../../base/ids.ts';
+import { microsToMs } from '../../base/time.ts';
+import { type Effect, effects } from '../explore/point.ts';
+
+export const mostKnownEffects = 100;
+/** Of one operation. The rarer ones count as its usual place. */
+const mostPlaces = 6;
+
+export const knownEffectSchema = z.strictObject({
+  effect: z.enum([...effects, 'fetch']),
+  operation: z.string().max(300),
+  /** Its line, or the write before it. Missing for the operation's most frequent place. */
+  place: z.string().max(500).optional(),
+  /** The longest time that it took to come under the full load; 0 if it is not part of the work. */
+  withinMs: z.int().min(0).max(86_400_000).default(0),
+  /** It came only once, so a fault does not wait for it again. */
+  isSingle: z.boolean().optional(),
+});
+
+export type KnownEffect = z.output<typeof knownEffectSchema>;
+
+interface Visits extends Effect {
+  readonly service: string;
+  readonly place: string;
+  count: number;
+  longestUs: Micros;
+  lastUs: Micros;
+}
+
+export class Baseline {
+  readonly #visits = new Map<string, Visits>();
+
+  /** `workUs` is the time under load; null before that, and at shutdown. */
+  add(service: string, effect: Effect, place: string, workUs: Micros | null): void {
+    const key = JSON.stringify([service, effect.effect, effect.operation, place]);
+    if (this.#visits.size >= 20 * mostKnownEffects && !this.#visits.has(key)) return;
+    const visits = getOrCreate(this.#visits, key, () => {
+      return { ...effect, service, place, count: 0, longestUs: 0, lastUs: 0 };
+    });
+    if (workUs === null) return;
+    visits.count++;
+    visits.longestUs = Math.max(visits.longestUs, workUs - visits.lastUs);
+    visits.lastUs = workUs;
+  }
+
+  effectsOf(service: string): KnownEffect[] {
+    const own = [...this.#visits.values()].filter((one) => one.service === service);
+    return [...groupBy(own, ({ effect, operation }) => `${effect} ${operation}`).values()]
+      .flatMap((same) =>
+        same
+          .sort((a, b) => b.count - a.count)
+          .filter(({ place, count }, at) => at === 0 || (place !== '' && count > 0))
+          .slice(0, mostPlaces)
+          .map(({ effect, operation, place, count, longestUs }, at) => ({
+            effect,
+            operation,
+            ...(at > 0 && { place }),
+            withinMs: Math.ceil(microsToMs(longestUs)),
+            ...(count === 1 && { isSingle: true }),
+          })),
+      )
+      .slice(0, mostKnownEffects);
+  }
+}

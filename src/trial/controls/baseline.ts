@@ -1,0 +1,51 @@
+/** Gives the faults of a seed the list of effects that the scenario has without faults. */
+
+import type { Baseline } from '../../services/faults/baseline.ts';
+import type { KafkaOptions } from '../run/experiment.ts';
+import type { Plan } from '../scenario/plan.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { type Run, withoutFaults } from './control.ts';
+
+/** A worker loads a scenario again for each trial, so the key is its content. */
+const baselines = new Map<string, Baseline>();
+const mostKept = 16;
+const functionIds = new WeakMap<object, number>();
+let functions = 0;
+
+const keyOf = (scenario: Scenario): string =>
+  JSON.stringify(scenario, (_, value: unknown) => {
+    if (typeof value !== 'function') return typeof value === 'bigint' ? String(value) : value;
+    return functionIds.get(value) ?? functionIds.set(value, ++functions).get(value);
+  });
+
+/** Seeds 1 and 3 do without it, so that a plain bug is reported at once. */
+export const needsBaseline = ({ faults }: Plan): boolean =>
+  faults.some((one) => one.kind === 'at-each-effect' && one.once);
+
+/** The baseline has a seed of its own, so it is the same for every seed and every worker. */
+export async function withBaseline(
+  scenario: Scenario,
+  plan: Plan,
+  options: KafkaOptions,
+  run: Run,
+): Promise<Plan> {
+  const key = keyOf(scenario);
+  if (!baselines.has(key)) {
+    const phases = { ...plan.phases!, chaosMs: scenario.phases.chaosMs };
+    const whole = { ...plan, seed: 'baseline', phases };
+    const { experiment } = await withoutFaults(scenario, whole, options, run, {
+      findsPoints: true,
+      shortWait: true,
+    });
+    if (baselines.size === mostKept) baselines.clear();
+    baselines.set(key, experiment.arena.faultPoints.baseline);
+  }
+  const services = Object.keys(scenario.machines);
+  const faults = plan.faults.map((one) => {
+    const service = services.find((name) => one.target === `every ${name}`);
+    return one.kind === 'at-each-effect'
+      ? { ...one, effects: baselines.get(key)!.effectsOf(service!) }
+      : one;
+  });
+  return { ...plan, faults };
+}

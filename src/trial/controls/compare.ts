@@ -1,0 +1,64 @@
+/** Adds the facts that only the control of a trial can give. It runs only if they are needed. */
+
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { lacksOfServices } from '../../services/checks/works.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { controlOf, type Run } from './control.ts';
+import { guessBehind, hasGuesses, recursIn } from './guesses.ts';
+
+/** With `explains`, a failure gets a control even if its verdict does not depend on one. */
+export async function compared(
+  scenario: Scenario,
+  done: FinishedTrial,
+  run: Run,
+  explains = false,
+): Promise<FinishedTrial> {
+  const { services } = done.experiment;
+  if (services === null || done.measured.needsFault !== undefined) return done;
+  const { findings } = services.context;
+  const failures = (): typeof done.trial.checks.violations =>
+    done.trial.checks.violations.filter(
+      (one) => one.services.length > 0 && !scenario.mayBreak.some((name) => name === one.property),
+    );
+  const isOpen = services.handled.some((one) => one.needsControl);
+  if (!isOpen && (failures().length === 0 || !(explains || hasGuesses(scenario)))) return done;
+  let control: FinishedTrial;
+  try {
+    control = await controlOf(scenario, done, run);
+  } catch (error) {
+    // A replay from stored responses may have no server for it.
+    if (!(error instanceof InvalidInputError)) throw error;
+    const unchecked = `the run without faults could not start: ${error.message}`;
+    return isOpen ? { ...done, facts: { ...done.facts, unchecked } } : done;
+  }
+  const known = findings.warnings.all.length;
+  for (const [at, check] of services.handled.entries())
+    if (check.needsControl) check.compare(control.experiment.services!.handled[at]);
+  const guessed = new Map(
+    failures().flatMap((one) => {
+      const guess = guessBehind(control, one);
+      return guess === null ? [] : [[one, guess] as const];
+    }),
+  );
+  const counted = failures().filter((one) => !guessed.has(one));
+  const recurs = counted.some((one) => recursIn(control, one));
+  const isKnown =
+    recurs || (counted.length > 0 && !(control.facts.unfinished ?? control.facts.unchecked));
+  const { facts, measured } = done;
+  return {
+    ...done,
+    facts: {
+      ...facts,
+      violations: [...done.trial.checks.violations],
+      unchecked: facts.unchecked ?? findings.inconclusive[0] ?? null,
+      lacks: facts.lacks ?? lacksOfServices(services.context),
+      guessed,
+    },
+    measured: {
+      ...measured,
+      warnings: [...(measured.warnings ?? []), ...findings.warnings.all.slice(known)],
+      ...(isKnown && { needsFault: !recurs }),
+    },
+  };
+}

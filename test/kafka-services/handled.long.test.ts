@@ -1,0 +1,184 @@
+import { symlinkSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { flow, handled, trial } from '../../src/index.ts';
+import { writePackage } from '../node-runtime/stage.ts';
+import { base, id, topics } from './kit.ts';
+
+const source = (each, before) => `import * as fs from 'node:fs';
+import { Kafka } from 'kafkajs';
+const kafka = new Kafka({ brokers: process.env.BROKERS.split(','), logLevel: 0 });
+const producer = kafka.producer();
+const consumer = kafka.consumer({ groupId: 'billing', sessionTimeout: 6000, heartbeatInterval: 1000 });
+await Promise.all([producer.connect(), consumer.connect()]);
+await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
+${before}
+await consumer.run({ autoCommit: false, async eachMessage({ topic, partition, message }) {
+  const { value, offset, key } = message;
+  const n = Number(JSON.parse(value).id.slice(1));
+  const send = (to) => producer.send({ topic: to, messages: [{ value }] });
+  const commit = () => consumer.commitOffsets([{ topic, partition, offset: String(+offset + 1) }]);
+  ${each}
+} });`;
+
+async function run(each, { before = '', seed = 1, ...more } = {}) {
+  const folder = writePackage({ 'main.mjs': source(each, before) });
+  symlinkSync(resolve(import.meta.dirname, '../../node_modules'), `${folder}/node_modules`);
+  const { faults: _, phases: __, ...rest } = base;
+  const billing = { entry: pathToFileURL(`${folder}/main.mjs`), catchUpWithinMs: 40_000 };
+  const given = {
+    ...rest,
+    topics: topics('orders', 'payments', 'other'),
+    machines: { billing },
+    expect: [handled({ from: 'orders' })],
+    ...more,
+  };
+  const { result, plan } = await trial(given, { seed });
+  const { violations, warnings = [] } = result;
+  return {
+    ...result,
+    given,
+    plan,
+    found: violations.map(({ property }) => property),
+    about: violations[0]?.about,
+    warned: warnings.map(({ rule }) => rule),
+  };
+}
+
+const pays = "await send('payments'); await commit();";
+const calm = { faults: {}, phases: base.phases };
+const lost = (to) => ({
+  verdict: 'fail',
+  found: ['input-handled'],
+  about: { to },
+  needsFault: true,
+});
+
+describe('handled', () => {
+  it.each([
+    ['sends before it commits', pays],
+    ['filters', "if (n % 3 === 0) await send('payments'); await commit();"],
+    ['routes', "await send(n % 2 ? 'payments' : 'other'); await commit();"],
+    [
+      'sends batches',
+      `const all = (held[partition] ??= []);
+      if (all.push({ value }) < 3) return;
+      await producer.send({ topic: 'payments', messages: all.splice(0) });
+      await commit();`,
+    ],
+  ])('passes a service that %s', async (_, each) => {
+    const { verdict, found, exercised } = await run(each, { before: 'const held = {};' });
+    expect([verdict, found]).toEqual(['pass', []]);
+    expect(exercised).toHaveProperty('input-handled');
+  });
+
+  it('fails a service that commits first', async () => {
+    expect(await run("await commit(); await send('payments');")).toMatchObject(
+      lost('topic payments'),
+    );
+  });
+
+  it('fails the loss of a second write, unless except names it', async () => {
+    const each = `${pays} await send('other');`;
+    expect(await run(each)).toMatchObject(lost('topic other'));
+    const except = [handled({ from: 'orders', except: ['topic other'] })];
+    expect((await run(each, { expect: except })).verdict).toBe('pass');
+  });
+
+  it('excuses a result that depends on order', async () => {
+    const each = "if (seen++ % 7 === 0) await send('payments'); await commit();";
+    const { verdict, warned } = await run(each, { before: 'let seen = 0;' });
+    expect([verdict, warned]).toEqual(['pass', expect.arrayContaining(['depends-on-order'])]);
+  });
+
+  it('excuses a file beside another write, and not one that is the only write', async () => {
+    const logs = "fs.appendFileSync('orders.txt', value + '\\n');";
+    const { verdict, warned } = await run(pays + logs);
+    expect([verdict, warned]).toEqual(['pass', expect.arrayContaining(['secondary-write'])]);
+    expect(await run(`await commit(); ${logs}`)).toMatchObject(
+      lost(expect.stringContaining('orders.txt')),
+    );
+  });
+
+  it('excuses an input that goes to a dead-letter topic, and not one that is dropped', async () => {
+    const each = (
+      onError,
+    ) => `const response = await fetch('http://bank/pay', { method: 'POST', body: value }).catch(() => null);
+      if (!response?.ok) { ${onError} }
+      await commit();`;
+    const fault = {
+      kind: 'at-effect',
+      target: 'billing',
+      operation: 'POST bank/pay',
+      actions: ['retriable-error'],
+      atMs: 1000,
+      durationMs: 3000,
+    };
+    const more = { ...calm, stubs: { 'http://bank': {} }, faults: { script: [fault] } };
+    const { verdict, reason, warned } = await run(each("await send('other');"), more);
+    expect([verdict, warned], reason).toEqual([
+      'pass',
+      expect.arrayContaining(['handled-otherwise']),
+    ]);
+    expect(await run(each(''), more)).toMatchObject(lost(expect.stringContaining('bank/pay')));
+  });
+
+  it('is inconclusive for a service that writes nothing', async () => {
+    expect(await run('await commit();', calm)).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('no input caused a write'),
+    });
+  });
+});
+
+describe('the baseline', () => {
+  it('leads a fault to a rare branch, with a plan that replays as JSON', async () => {
+    const each = `if (n % 20 === 19) {
+      await consumer.commitOffsets([{ topic, partition, offset: String(+offset + 1) }]);
+      return await producer.send({ topic: 'payments', messages: [{ value }] });
+    }
+    ${pays}`;
+    const { given, plan, ...result } = await run(each, { seed: 9 });
+    expect(result).toMatchObject(lost('topic payments'));
+    const again = await trial(given, { seed: 9, plan: JSON.parse(JSON.stringify(plan)) });
+    expect(again.result.digest).toBe(result.digest);
+  });
+});
+
+describe('a guessed value', () => {
+  const stubs = (guessed) => ({ 'http://bank': { body: {}, guessed } });
+  const asks = "const body = await (await fetch('http://bank/rate')).json();";
+
+  it('makes a failure without faults inconclusive, until it is confirmed', async () => {
+    const each = `${asks} body.rate.toFixed(); ${pays}`;
+    expect(await run(each, { ...calm, stubs: stubs(true) })).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('the response of http://bank'),
+    });
+    expect(await run(each, { ...calm, stubs: stubs(false) })).toMatchObject({
+      verdict: 'fail',
+      needsFault: false,
+    });
+  });
+
+  it('does not excuse a failure that needs a fault', async () => {
+    const each = `${asks} await commit(); await send('payments');`;
+    expect(await run(each, { stubs: stubs(true) })).toMatchObject(lost('topic payments'));
+  });
+});
+
+describe('a flow that ends in files', () => {
+  it.each([
+    ['', { verdict: 'fail', about: { cause: 'write-lost' } }],
+    ['fs.fsyncSync(file);', { verdict: 'pass' }],
+  ])('reads what a power loss has left after `%s`', async (sync, expected) => {
+    const result = await run(`fs.writeSync(file, value + '\\n'); ${sync} await commit();`, {
+      ...calm,
+      before: "const file = fs.openSync('out.jsonl', 'a'); fs.fsyncSync(fs.openSync('.', 'r'));",
+      expect: [flow({ from: 'orders', to: { file: 'out.jsonl' }, id })],
+      faults: { script: [{ kind: 'power-loss', target: 'billing', atMs: 3000, durationMs: 500 }] },
+    });
+    expect(result, result.reason).toMatchObject(expected);
+  });
+});
