@@ -2,10 +2,10 @@
  * The command line: reads flags, calls one command, turns its outcome into an exit code. A command
  * is loaded when it is called: `run` needs a quarter of all modules, and is ready sooner.
  */
-import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+
+import { Command, CommanderError, Option } from 'commander';
 import { NewerFormatError } from '../base/format-version.ts';
 import { traceSorts } from '../harness/trace/record.ts';
-import type { InitFlags } from '../init/init.ts';
 import { packageVersion } from '../sweep/about.ts';
 import { exitCode, UsageError } from '../sweep/exit.ts';
 import { reporterNames } from '../sweep/results/reporter-names.ts';
@@ -13,7 +13,6 @@ import type { RunFlags } from '../sweep/run/settings.ts';
 import type { AuditFlags } from './commands/audit.ts';
 import type { BugsFlags } from './commands/bugs.ts';
 import type { ControlFlags } from './commands/control.ts';
-import { docs } from './commands/docs.ts';
 import type { ExplainFlags } from './commands/explain.ts';
 import type { ExploreFlags } from './commands/explore.ts';
 import type { HuntFlags } from './commands/hunt.ts';
@@ -25,7 +24,9 @@ import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TraceFlags } from './commands/trace.ts';
 import type { TriageFlags } from './commands/triage.ts';
 import type { WorkerFlags } from './commands/worker.ts';
+import { addFirstSteps } from './first-steps.ts';
 import { arrangeHelp } from './help.ts';
+import { collect, type Done, single } from './options.ts';
 import type { ServeFlags } from './serve/flags.ts';
 
 /** The command tree. The CLI reference is generated from it. */
@@ -61,8 +62,6 @@ and the same seed always gives the same run. Start with: ordeal init
 
 Exit codes: 0 pass, 1 property violated, 2 inconclusive, 3 not deterministic, 64 usage error,
 70 internal error, 130 interrupted.`;
-
-type Done = (code: number) => void;
 
 const reporterHelp = `output format, optionally to a file; can be repeated: ${reporterNames.join(', ')}`;
 
@@ -479,72 +478,6 @@ function addControl(ordeal: Command, done: Done): void {
       const { control } = await import('./commands/control.ts');
       done(await control(action, broker, flags));
     });
-}
-
-function addFirstSteps(ordeal: Command, done: Done): void {
-  const say = (text: string): void => {
-    process.stdout.write(text);
-    done(exitCode.ok);
-  };
-  ordeal
-    .command('init')
-    .description(
-      'write a scenario for the services of this project, or an example if it has none, with a test and a CI workflow; never overwrites your edits',
-    )
-    .argument('[folder]', 'project directory', '.')
-    .addOption(
-      new Option(
-        '--example',
-        'write the example service, also in a project that has its own',
-      ).conflicts(['entry', 'env', 'sql']),
-    )
-    .addOption(single('--entry <file>', 'write the scenario for this service alone'))
-    .addOption(
-      single(
-        '--command <line>',
-        'start this command as a real process, and write the scenario for it',
-      ).conflicts(['example', 'entry']),
-    )
-    .addOption(
-      new Option(
-        '--real',
-        'start the Java, Python and Go services that it finds as real processes, without asking',
-      ).conflicts(['example', 'entry']),
-    )
-    .option(
-      '--env <NAME=value>',
-      'an environment variable for the services (repeatable)',
-      (pair: string, before: string[] = []) => [...before, pair],
-    )
-    .addOption(single('--sql <path>', 'a .sql file or folder that creates their tables'))
-    .option(
-      '--scenario-only',
-      'write no workflow, test or AGENTS.md; on a terminal, init asks for each',
-    )
-    .action(async (folder: string, flags: InitFlags) => {
-      const { initCommand } = await import('../init/init.ts');
-      await initCommand(folder, flags, say);
-    });
-
-  ordeal
-    .command('docs')
-    .description('print a page of the manual, or list the pages')
-    .argument('[page]', 'page name')
-    .action((page: string | undefined) => say(docs(page)));
-}
-
-/** An option that may be given once: of two values one would go unheard. */
-function single(flags: string, description: string): Option {
-  let isGiven = false;
-  return new Option(flags, description).argParser((value: string) => {
-    if (isGiven) throw new InvalidArgumentError('This option can be given only once.');
-    isGiven = true;
-    return value;
-  });
-}
-
-function collect(value: string, previous: string[] | undefined): string[] {
-  return [...(previous ?? []), value];
 }
 
 /** Carries out one command and gives its exit code; what went wrong is said on standard error. */

@@ -3,6 +3,7 @@
 import { addressName, addressSchema, parseAddress } from '../services/machines/router.ts';
 import { isReservedName } from '../services/machines/schema.ts';
 import type { Obstacle, Project, ProjectServer, ProjectService } from './read/project.ts';
+import type { Capture } from './samples/captures.ts';
 
 export interface DraftService extends ProjectService {
   isSetup: boolean;
@@ -33,6 +34,8 @@ export interface DraftLoad {
   /** The source of the object that `request` or `record` returns. */
   readonly source: string;
   readonly needsSetUp: boolean;
+  /** It comes from `--sample`, so it is no guess. */
+  readonly isCaptured?: boolean;
   readonly perSecond: number;
   /** What the user must check or fill in. */
   readonly todo: string | null;
@@ -41,6 +44,8 @@ export interface DraftLoad {
 /** `from` and `to` are source text. */
 export interface DraftFlow {
   readonly name: string;
+  /** The topic, or the method and the URL. */
+  readonly input: string;
   readonly from: string;
   readonly to: string;
   readonly id: string;
@@ -59,13 +64,25 @@ export interface DraftTopic {
   createdByService?: true;
 }
 
+export interface DraftStub {
+  readonly url: string;
+  readonly status: number;
+  body: unknown;
+  readonly guessed?: true;
+}
+
 export interface Draft {
   readonly project: Project;
   readonly services: DraftService[];
   readonly servers: DraftServer[];
   /** As in a scenario. */
   readonly addresses: Record<string, string[]>;
-  readonly stubs: string[];
+  readonly stubs: DraftStub[];
+  /** Whether a stub gets the fields that a service reads. Set when `{}` was not enough. */
+  learnsResponses?: boolean;
+  readonly captures: readonly Capture[];
+  /** The files of `captures` of which something was used. */
+  readonly usedFiles: string[];
   readonly createsTopics: boolean;
   readonly topics: DraftTopic[];
   reads: string[];
@@ -76,16 +93,20 @@ export interface Draft {
   /** Guesses that a service failed on. They would fail every run, so they are not sent. */
   failedLoads: DraftLoad[];
   flows: DraftFlow[];
+  /** The topics and URLs that get a `handled` check, each with where it is known to write. */
+  handled: Record<string, readonly string[]>;
+  /** Why a route or topic would not be checked. It never quotes a service. */
+  reasons: Record<string, string>;
   readonly obstacles: Obstacle[];
   /** A service needs something that the scenario lacks, so no run can pass. */
   isBlocked?: boolean;
 }
 
-/** A program that does not start, and may be no service, does not keep the others from a run. */
-export const isLeftOut = (
-  { reads, writes }: Draft,
-  { isOptional, problem }: DraftService,
-): boolean => isOptional === true && problem !== undefined && reads.length + writes.length > 0;
+/** A program that cannot run does not keep the others from being checked. */
+export const isLeftOut = ({ reads, writes, services }: Draft, { problem }: DraftService): boolean =>
+  problem !== undefined &&
+  reads.length + writes.length > 0 &&
+  services.some((one) => one.problem === undefined && !one.isSetup);
 
 /** A name that a scenario and a machine can have. */
 export function usableName(wanted: string): string {
@@ -95,7 +116,7 @@ export function usableName(wanted: string): string {
   return isTaken ? `${name}-service` : name;
 }
 
-export function draftOf(project: Project): Draft {
+export function draftOf(project: Project, captures: readonly Capture[] = []): Draft {
   const brokers = project.servers.find(({ kind }) => kind === 'kafka');
   const isUsed = ({ kind }: ProjectServer): boolean =>
     kind !== 'kafka' && project.services.some(({ uses }) => uses?.includes(kind));
@@ -111,6 +132,10 @@ export function draftOf(project: Project): Draft {
     })),
     addresses: {},
     stubs: [],
+    captures,
+    usedFiles: [],
+    handled: {},
+    reasons: {},
     createsTopics: !Object.entries(brokers?.env ?? {}).some(
       ([name, value]) => name.endsWith('AUTO_CREATE_TOPICS_ENABLE') && /^false$/i.test(value),
     ),

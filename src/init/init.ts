@@ -10,12 +10,14 @@ import { signsOf } from '../dependencies/registry.ts';
 import { packageAround } from '../node-runtime/loader/resolve.ts';
 import { isUserFile } from '../node-runtime/source/sites.ts';
 import { UsageError } from '../sweep/exit.ts';
-import { commandWords, runtime } from '../sweep/self.ts';
 import { Workers } from '../sweep/workers/workers.ts';
 import { addObstacle, type Draft, draftOf, isLeftOut, usableName } from './draft.ts';
 import type { Project } from './read/project.ts';
 import { readProject } from './read/read-project.ts';
 import { commandOf, prepareRealServices } from './real-services.ts';
+import { runWithoutFaults } from './run/first-run.ts';
+import { readCapture } from './samples/captures.ts';
+import { ordeal } from './steps.ts';
 import { exclusions, linterComments } from './write/exclusions.ts';
 import { type Extra, extrasOf, wanted } from './write/extras.ts';
 import { obstaclesOf, summaryOf } from './write/findings.ts';
@@ -28,12 +30,11 @@ export interface InitFlags {
   readonly command?: string;
   readonly real?: boolean;
   readonly sql?: string;
+  readonly sample?: readonly string[];
   readonly scenarioOnly?: boolean;
   /** `NAME=value`. */
   readonly env?: readonly string[];
 }
-
-const ordeal = commandWords[runtime].join(' ');
 
 /** Prints with `say`. If no service runs, it writes the scenario and then throws a UsageError. */
 export async function initCommand(
@@ -47,7 +48,7 @@ export async function initCommand(
     const extras = await wanted(extrasOf(folder, manifestOf(folder), 'orders', []), flags);
     return say(init(folder, extras));
   }
-  const first = draftOf(found);
+  const first = draftOf(found, flags.sample?.map(readCapture));
   await prepareRealServices(first, flags, say);
   const draft = await completed(first);
   const { project, services, reads, writes, loads } = draft;
@@ -61,20 +62,16 @@ export async function initCommand(
     .map((one) => relative(project.root, one));
   const isReal = services.some(({ command }) => command !== undefined);
   const isEmpty = reads.length + writes.length + loads.length === 0;
-  const canRun =
-    !isEmpty &&
-    !draft.isBlocked &&
-    services.every((one) => one.problem === undefined || isLeftOut(draft, one));
-  say(`${summaryOf(draft)}\n`);
+  const isComplete =
+    !isEmpty && services.every((one) => one.problem === undefined || isLeftOut(draft, one));
+  const verdict = isComplete ? await runWithoutFaults(name, draft) : null;
+  const canRun = isComplete && !draft.isBlocked;
+  say(`${summaryOf(draft, verdict)}\n`);
   const extras = canRun
-    ? await wanted(extrasOf(folder, manifest, name, folders, isReal), flags)
+    ? await wanted(extrasOf(folder, manifest, name, folders, draft), flags)
     : [];
   const steps = canRun
-    ? [
-        `# read ${path}, and complete the lines that it marks`,
-        ...(isReal ? ['# add the steps that build the service to the workflow'] : []),
-        `${ordeal} run`,
-      ]
+    ? [`# read ${path}, and complete the lines that it marks`, `${ordeal} run`]
     : [`# remove the obstacles and run init again, or complete ${path} by hand`];
   steps.push(`${ordeal} docs ${isReal ? 'real-processes' : 'simulate-your-service'}`);
   removeUnedited(join(folder, path));
@@ -141,8 +138,9 @@ function projectOf(folder: string, flags: InitFlags): Project | null {
     if (project.obstacles.length > 0) return project;
     if (flags.real)
       throw new UsageError("--real: no Java, Python or Go service was found: use --command '…'");
-    if ((flags.env ?? flags.sql) === undefined) return null;
-    throw new UsageError(`${flags.env ? '--env' : '--sql'}: it needs --entry, the file to run`);
+    const flag = (['env', 'sql', 'sample'] as const).find((one) => flags[one] !== undefined);
+    if (flag === undefined) return null;
+    throw new UsageError(`--${flag}: it needs --entry, the file to run`);
   }
   const database = project.servers.find((one) => signsOf(one)?.sqlLogin);
   if (flags.sql !== undefined && database === undefined)

@@ -43,16 +43,15 @@ export async function prepareRealServices(
   say: (text: string) => void,
 ): Promise<void> {
   const real = draft.services.filter(({ command }) => command !== undefined);
-  const hasOthers = real.length < draft.services.length;
   for (const service of real) {
-    const { build, command, cwd } = service;
+    const { command, cwd } = service;
+    const build = service.build?.isDone ? undefined : service.build;
     const place = build && (relative(draft.project.root, build.folder) || "the project's root");
     const problem = build
       ? `It is not built: ${command!.join(' ')}`
       : whyNotStartable(command!, cwd);
     if (problem === null) continue;
     service.problem = problem;
-    service.isOptional ||= hasOthers;
     if (build) service.remedy = `Run \`${build.command}\` in ${place}, and then init --real.`;
   }
   const ready = real.filter(({ problem }) => problem === undefined);
@@ -70,7 +69,6 @@ export async function prepareRealServices(
     for (const service of ready) {
       service.problem = 'It is a real process, and was not started.';
       service.remedy = 'Run init --real, which starts it to find its topics, inputs and flows.';
-      service.isOptional ||= hasOthers;
     }
     return;
   }

@@ -16,13 +16,13 @@ const read = (file: string): string => readFileSync(join(project, file), 'utf8')
 
 describe('ordeal init', () => {
   it('writes a scenario, a test, a workflow and a section for agents', () => {
-    writeFileSync(join(project, 'package.json'), '{}');
+    writeFileSync(join(project, 'package.json'), '{ "devDependencies": { "vitest": "4" } }');
     const said = init(project);
     for (const file of ['.github/workflows/ordeal.yml', 'AGENTS.md', 'test/orders.test.ts']) {
       expect(said).toMatch(new RegExp(`^written +${file}$`, 'm'));
     }
     expect(read('scenarios/orders.ts')).toContain("name: 'orders'");
-    expect(said).toContain('npm install --save-dev vitest');
+    expect(said).toContain('npx vitest run');
   });
 
   it('overwrites nothing, and adds its section once to an AGENTS.md that is there', () => {
@@ -32,7 +32,6 @@ describe('ordeal init', () => {
     writeFileSync(join(project, 'scenarios/orders.ts'), 'mine');
     const said = init(project);
     expect(said).toMatch(/^left as it is +scenarios\/orders.ts$/m);
-    expect(said).not.toContain('install --save-dev vitest');
     expect(read('scenarios/orders.ts')).toBe('mine');
     expect(read('AGENTS.md')).toMatch(/^# My project\n\n## Ordeal: /);
     const before = read('AGENTS.md');

@@ -12,7 +12,10 @@ const read = (file) => readFileSync(at(file), 'utf8');
 
 symlinkSync(resolve(import.meta.dirname, '../../node_modules'), at('node_modules'));
 mkdirSync(at('src'));
-writeFileSync(at('package.json'), '{ "name": "@shop/Pay", "type": "module" }');
+writeFileSync(
+  at('package.json'),
+  '{ "name": "@shop/Pay", "type": "module", "scripts": { "test": "vitest" } }',
+);
 writeFileSync(
   at('src/main.mjs'),
   `import { Kafka, logLevel } from 'kafkajs';
@@ -36,8 +39,8 @@ describe('init --entry', () => {
     const flags = ['--entry', 'src/main.mjs', '--env', "A='\n"];
     const { code, stdout } = await captured('init', project, ...flags);
     expect(code).toBe(64);
-    expect(stdout).toMatch(/pay: It fails at start-up: TypeError.*\n.*--env NAME=value/);
-    expect(read('scenarios/pay.ts')).toContain("  //     to: 'your-output-topic',");
+    expect(stdout).toMatch(/pay: It fails at start-up: TypeError.*\n.*--env SERVERS=value/);
+    expect(read('scenarios/pay.ts')).toContain('guessed: true');
     expect(read('scenarios/pay.ts')).toContain("A: '\\'\\n',");
   });
 
@@ -58,6 +61,7 @@ describe('init --entry', () => {
     expect(read('test/pay.test.ts')).toContain("from '../scenarios/pay.ts'");
 
     const short = written
+      .replace('guessed: true,', '')
       .replace('count: 2', 'catchUpWithinMs: 1_000')
       .replace(/\}\);\n$/, 'faults: {}, phases: { chaosMs: 0, calmMs: 0 } });\n');
     writeFileSync(at('scenarios/pay.ts'), short);

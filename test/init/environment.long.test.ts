@@ -149,6 +149,21 @@ spec:
     expect(env).toEqual({ NODE: 'events', AT: 'events:09', SAME: 'events' });
   });
 
+  it('takes those of the main container of a pod, and names the manifests that it skips', () => {
+    const { services, skipped } = projectOf({
+      'package.json': '{ "name": "billing", "scripts": { "start": "node index.js" } }',
+      'index.js': kafka,
+      'k8s/billing.yaml': `kind: Deployment
+metadata: { name: billing }
+spec: { template: { spec: { containers: [
+  { name: proxy, env: [{ name: A, value: a }] }, { name: app, env: [{ name: B, value: b }] } ] } } }`,
+      'k8s/broken.yaml': 'kind: ConfigMap\ndata: [',
+      'k8s/chart.yaml': 'kind: ConfigMap\ndata: {{ .Values }}',
+    });
+    expect(services[0].env).toEqual({ B: 'b' });
+    expect(skipped).toEqual(['k8s/broken.yaml is not valid YAML', 'k8s/chart.yaml is a template']);
+  });
+
   it('refers to no env file that git ignores', () => {
     const files = {
       '.gitignore': '.env',

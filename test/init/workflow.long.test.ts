@@ -5,7 +5,9 @@ import { dirname, join } from 'node:path';
 import { parse as parseJson } from 'jsonc-parser';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import { draftOf } from '../../src/init/draft.ts';
 import { init, initCommand } from '../../src/init/init.ts';
+import { readProject } from '../../src/init/read/read-project.ts';
 import { workflowFiles } from '../../src/init/write/project-files.ts';
 
 function projectWith(files) {
@@ -18,8 +20,8 @@ function projectWith(files) {
   return project;
 }
 
-const installs = (project, folders = []) =>
-  parse(workflowFiles(project, folders).get('.github/workflows/ordeal.yml'))
+const installs = (project, folders = [], draft = undefined) =>
+  parse(workflowFiles(project, folders, draft).get('.github/workflows/ordeal.yml'))
     .jobs.trials.steps.slice(2, -2)
     .map((step) => Object.values(step).join(' in '));
 
@@ -41,6 +43,20 @@ it('installs each package with the manager of its lock file', () => {
     'npx --yes yarn@1 install --frozen-lockfile in b',
     'npm install in c',
     'bun install --frozen-lockfile in d',
+  ]);
+});
+
+it('installs the real servers and builds the real processes of the scenario', () => {
+  const project = projectWith({
+    'worker/requirements.txt': 'confluent-kafka\npymongo',
+    'worker/main.py': 'import confluent_kafka, pymongo\nif __name__ == "__main__":\n  pass',
+    'worker/venv/bin/python3': '',
+  });
+  expect(installs(project, [], draftOf(readProject(project)))).toEqual([
+    'npm install',
+    expect.stringMatching(/conda-forge mongodb && echo ORDEAL_MONGOD=/),
+    expect.stringMatching(/ venv\/bin\/pip install -r requirements.txt in worker$/),
+    expect.stringContaining('sysctl'),
   ]);
 });
 
@@ -77,7 +93,8 @@ it('puts the workflow of a subfolder at the root of the repository', () => {
 
 it('keeps its files out of the build, the linter, the formatter and git', () => {
   const project = projectWith({
-    'package.json': '{ "devDependencies": { "eslint": "8", "prettier": "3" } }',
+    'package.json': '{ "devDependencies": { "eslint": "8", "prettier": "3", "vitest": "4" } }',
+    'node_modules/a/index.js': '',
     'tsconfig.json': '\ufeff{\n  // é\n  "compilerOptions": { "outDir": "dist" }\n}\n',
     'tsconfig.build.json': '{ "extends": "./tsconfig.json", "exclude": ["test"] }',
     'tsconfig.app.json': '{ "include": ["src"] }',
@@ -95,7 +112,7 @@ it('keeps its files out of the build, the linter, the formatter and git', () => 
   ]);
   expect(parseJson(read(project, 'tsconfig.build.json')).exclude).toEqual(['test', ...own]);
   expect(read(project, 'tsconfig.app.json')).toBe('{ "include": ["src"] }');
-  expect(read(project, '.gitignore')).toBe('dist\r\n.env\r\n/reports/\r\n');
+  expect(read(project, '.gitignore')).toBe('dist\r\n.env\r\nnode_modules\r\n/reports/\r\n');
   for (const file of ['.eslintignore', '.prettierignore'])
     expect(read(project, file)).toContain('/scenarios\n');
   expect(init(project)).not.toMatch(/^(written|added to)/m);

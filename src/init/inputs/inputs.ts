@@ -8,14 +8,16 @@ import { placesOf } from '../run/outputs.ts';
 import type { Session } from '../run/session.ts';
 import { createTopics, errorAfterRecord } from '../run/start-up.ts';
 import type { Samples } from '../samples/samples.ts';
+import { addToken, captureRequest } from '../steps.ts';
 import { filled, written } from '../template.ts';
+import { capturedFor } from './captured.ts';
+import { explainRoutes, isHashed } from './reasons.ts';
 import { sendRecords } from './records.ts';
 import { Requests, type Tried } from './requests.ts';
-import { logsIn, signsUp } from './routes.ts';
+import { logsIn } from './routes.ts';
 import { type Candidate, findMarking, type Marked, sendRequests, seriesLength } from './series.ts';
 
 const mostSeries = 8;
-const mostRequestLoads = 3;
 const mostPerSecond = { http: 5, topic: 10 };
 /** A password hash takes about 0.2 s of real time. */
 const mostSignUpsPerSecond = 0.5;
@@ -49,13 +51,18 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
   }
   const candidates = await sendToRoutes(session, requests, accepted);
   let busySeconds = candidates.length === 0 ? 0 : await settle(session);
-  const topics = unfedTopics(session);
-  for (const [index, topic] of topics.entries())
-    candidates.push(await sendRecords(session, samples, topic, index));
+  const unfed = unfedTopics(session);
+  const topics = session.topicsRead
+    .map((topic) => [topic, capturedFor(draft, topic, String(unfed) === topic)] as const)
+    .filter(([topic, captured]) => unfed.includes(topic) || captured.length > 0);
+  for (const [index, [topic, captured]] of topics.entries())
+    candidates.push(await sendRecords(session, samples, topic, index, captured));
   if (topics.length > 0) busySeconds = Math.max(busySeconds, await settle(session));
   if (candidates.length === 0) await awaitOwnRecords(session);
   await createTopics(session);
-  const failed = candidates.filter(({ load }) => hasFailedOn(session, load.target));
+  const failed = candidates.filter(
+    ({ load }) => !load.isCaptured && hasFailedOn(session, load.target),
+  );
   draft.failedLoads = failed.map(({ load }) => ({ ...load, perSecond: 5, todo: failedGuess }));
   const chosen = await choose(
     session,
@@ -65,10 +72,10 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
   const sustained = seriesLength / busySeconds / 3;
   draft.loads = chosen.map(({ load }) => {
     const rate = Math.min(mostPerSecond[load.kind], sustained) / chosen.length;
-    const isHashed = signsUp.test(load.target) && /password/i.test(load.source);
-    const perSecond = Math.min(rate, isHashed ? mostSignUpsPerSecond : rate);
+    const perSecond = Math.min(rate, isHashed(load) ? mostSignUpsPerSecond : rate);
     return { ...load, perSecond: Number(perSecond.toPrecision(1)) };
   });
+  explainRoutes(draft, requests, candidates);
   const steps = Math.max(0, ...chosen.map((one) => one.steps));
   if (chosen.some(({ load }) => load.needsSetUp)) draft.setUp = requests.setUp(steps);
   if (chosen.some(({ load }) => load.kind === 'http')) return true;
@@ -87,7 +94,7 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
       draft,
       new URL(request.path).hostname,
       problem,
-      'Put a request that it accepts into load.',
+      [401, 403].includes(outcome.response?.status ?? 0) ? addToken : captureRequest,
     );
     if (draft.loads.length > 0) continue;
     const { path: target, method, body } = request;
@@ -126,17 +133,17 @@ async function choose(session: Session, candidates: readonly Candidate[]): Promi
     const added = flows.filter(
       ({ from, to }) => !session.draft.flows.some((old) => old.from === from && old.to === to),
     );
-    const isFull = chosen.filter(({ load }) => load.kind === 'http').length === mostRequestLoads;
     const isUseful =
       flowsOf(one, writes.length > 0 ? topics : places, reads).length > 0 || one.reachesKafka;
     const isTaken = chosen.some(({ load }) => load.target === one.load.target);
-    if (one.load.kind === 'http' && (isFull || isTaken || !isUseful)) continue;
+    const isWorthIt = isUseful || (one.writes && !isHashed(one.load));
+    if (one.load.kind === 'http' && (isTaken || !isWorthIt)) continue;
     // A topic that the services fill themselves is a step, not an input.
-    const isStep = writes.some(({ topic }) => topic === one.name);
+    const isStep = !one.load.isCaptured && writes.some(({ topic }) => topic === one.name);
     if (isStep && candidates.some(({ name }) => !writes.some(({ topic }) => topic === name)))
       continue;
     chosen.push(one);
-    session.draft.flows.push(...added);
+    if (isUseful) session.draft.flows.push(...added);
   }
   // A service may make up the ids, or the whole input. Then only later steps can be followed.
   for (const series of session.draft.flows.length === 0 ? ownSeriesOf(topics) : []) {

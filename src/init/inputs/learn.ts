@@ -1,6 +1,6 @@
 /** Searches for an input that a service acts on, guided by how it reads each attempt. */
 
-import { outletsOf } from '../../services/flow/outlets.ts';
+import { attemptsOf } from '../../kafka-services/handled/writes.ts';
 import { isFields } from '../read/repository.ts';
 import type { Session } from '../run/session.ts';
 import { filled, marked, markings, type Path, valueAt, withValue, written } from '../template.ts';
@@ -100,14 +100,8 @@ function guessesFor(
   ];
 }
 
-function writesOf({ experiment, services }: Session): number {
-  const { observed } = experiment.history;
-  const changes = observed
-    .of('sql')
-    .filter(({ text, error }) => !error && /\b(insert|update)\b/i.test(text));
-  const others = outletsOf(services.context).flatMap(({ entries }) => entries);
-  return observed.of('produce').length + changes.length + others.length;
-}
+export const writesOf = ({ services }: Session): number =>
+  attemptsOf(services.context).filter(({ isDone }) => isDone).length;
 
 /** The processes share this class with Ordeal, so it is changed only while a request is sent. */
 async function watchingSearch<T>(reads: Reads, send: () => Promise<T>): Promise<T> {

@@ -7,11 +7,13 @@ import { fields } from '../read/repository.ts';
 import { valuesOf } from '../run/outputs.ts';
 import type { Session } from '../run/session.ts';
 import { errorAfterRecord } from '../run/start-up.ts';
+import type { CapturedRecord } from '../samples/captures.ts';
 import { recordIn } from '../samples/handlers.ts';
 import type { Samples } from '../samples/samples.ts';
 import { typesIn } from '../samples/types.ts';
 import { valueFor } from '../samples/values.ts';
 import { filled, marked, markings, Slot, written } from '../template.ts';
+import { inTurn } from './captured.ts';
 import { learn } from './learn.ts';
 import type { InputTemplate } from './reads.ts';
 import { type Candidate, seriesLength } from './series.ts';
@@ -25,6 +27,7 @@ export async function sendRecords(
   { shapes }: Samples,
   topic: string,
   index: number,
+  captured: readonly CapturedRecord[],
 ): Promise<Candidate> {
   const { watcher, experiment } = session;
   const spelling = (name: string): string => name.toLowerCase().replace(/[^a-z]|s$/g, '');
@@ -41,7 +44,9 @@ export async function sendRecords(
   };
   const inputOf = (record: { key: string; value: unknown }): Candidate['inputs'][number] => ({
     key: record.key,
-    values: valuesOf(JSON.stringify(record.value)),
+    values: valuesOf(
+      typeof record.value === 'string' ? record.value : JSON.stringify(record.value),
+    ),
     respondedUs: 0,
   });
   const send = (records: { key: string; value: unknown }[]): Promise<unknown> =>
@@ -67,47 +72,61 @@ export async function sendRecords(
   let learned: { input: InputTemplate } = { input: start };
   const latest = (): string => JSON.stringify(filled(learned.input.body, 0));
   const attempts: Candidate['inputs'][number][] = [];
-  learned = await learn(session, [start], valueFor, async (reads) => {
-    learned = reads;
-    const sinceUs = session.now;
-    if (hasFailed) await restart();
-    const sentUs = session.now;
-    const record = { key: '100', headers, value: filled(reads.input.body, 0) };
-    watcher.corrected.set(JSON.stringify(record.value), latest);
-    await send([record]);
-    await waitUntil(({ deliveredUs, end }) => deliveredUs >= sentUs || end !== null);
-    await session.wait(2);
-    attempts.push(inputOf({ ...record, value: filled(reads.input.body, 0) }));
-    const errors = readers.flatMap((one) =>
-      session.processesOf(one).flatMap((own) => errorAfterRecord(own, sinceUs) ?? []),
-    );
-    const statements = experiment.history.observed.of('sql').filter(({ atUs }) => atUs >= sinceUs);
-    // Class 22 is invalid data, and 23502 a missing value.
-    errors.push(
-      ...statements.flatMap(({ error }) => (/^(22|23502)/.test(error ?? '') ? error! : [])),
-    );
-    // A consumer that parses no JSON shows nothing that another attempt could use.
-    hasFailed = errors.length > 0 && reads.wasParsed;
-    return { isAccepted: !hasFailed, error: errors.join('\n') };
-  });
+  const isCaptured = captured.length > 0;
+  if (!isCaptured)
+    learned = await learn(session, [start], valueFor, async (reads) => {
+      learned = reads;
+      const sinceUs = session.now;
+      if (hasFailed) await restart();
+      const sentUs = session.now;
+      const record = { key: '100', headers, value: filled(reads.input.body, 0) };
+      watcher.corrected.set(JSON.stringify(record.value), latest);
+      await send([record]);
+      await waitUntil(({ deliveredUs, end }) => deliveredUs >= sentUs || end !== null);
+      await session.wait(2);
+      attempts.push(inputOf({ ...record, value: filled(reads.input.body, 0) }));
+      const errors = readers.flatMap((one) =>
+        session.processesOf(one).flatMap((own) => errorAfterRecord(own, sinceUs) ?? []),
+      );
+      const statements = experiment.history.observed
+        .of('sql')
+        .filter(({ atUs }) => atUs >= sinceUs);
+      // Class 22 is invalid data, and 23502 a missing value.
+      errors.push(
+        ...statements.flatMap(({ error }) => (/^(22|23502)/.test(error ?? '') ? error! : [])),
+      );
+      // A consumer that parses no JSON shows nothing that another attempt could use.
+      hasFailed = errors.length > 0 && reads.wasParsed;
+      return { isAccepted: !hasFailed, error: errors.join('\n') };
+    });
   const { input } = learned;
   if (hasFailed) await restart();
   session.learnedUs = session.now;
-  const template = templateOf(input.body);
+  const template = isCaptured ? inTurn(captured, 800 + index) : templateOf(input.body);
   // The attempts have used the number 0.
   const records = Array.from({ length: seriesLength }, (_, n) =>
     filled<{ key: string; value: object }>(template, n + 1),
   );
   await send(records);
   const inputs = records.map(inputOf);
-  const todo = 'This record has the fields that the service read. Check their values.';
+  const todo = isCaptured
+    ? null
+    : 'This record has the fields that the service read. Check their values.';
   return {
     name: topic,
     end: { topic },
     inputs,
     all: [...attempts, ...inputs],
-    load: { kind: 'topic', target: topic, source: written(template), needsSetUp: false, todo },
+    load: {
+      kind: 'topic',
+      target: topic,
+      source: written(template),
+      needsSetUp: false,
+      isCaptured,
+      todo,
+    },
     steps: 0,
     reachesKafka: true,
+    writes: true,
   };
 }

@@ -21,6 +21,7 @@ export const logsIn = /log-?in|sign-?in|auth$|token$/i;
 const harmful =
   /log-?out|sign-?out|reset|clear|delete|stop|pause|shutdown|crash|fail|chaos|refresh|consum/i;
 const notForGet = /health|metrics|docs|swagger|start|subscribe|listen|seed/i;
+export const onlyReads = 'it is taken to only read';
 const mostRoutes = 40;
 /** Most are paths with a wrong prefix, which take one request each. */
 const mostRealRoutes = 300;
@@ -52,7 +53,7 @@ export async function routesOf(session: Session, samples: Samples): Promise<Rout
       }
       continue;
     }
-    const listed = session.watcher.routesOf(server);
+    const listed = session.watcher.routesOf(server).filter(({ path }) => path.startsWith('/'));
     const known = listed.length > 0 ? listed : guessedRoutes(session.sourceOf(service), own);
     const routes = known
       .filter(({ path }) => !/graphi?ql/i.test(path))
@@ -64,6 +65,14 @@ export async function routesOf(session: Session, samples: Samples): Promise<Rout
     // The query gives each mutation its own URL, by which a flow names it.
     for (const [name, body] of mutationsIn(response?.body ?? ''))
       routes.push({ method: 'POST', path: `${endpoint}?op=${name}`, bodies: [body] });
+    for (const { method, path } of listed.filter(
+      (one) => /^(GET|POST|PUT|PATCH|DELETE)$/.test(one.method) && !/graphi?ql/i.test(one.path),
+    ))
+      session.draft.reasons[`${method} http://${address}${path}`] = isUsable({ method, path })
+        ? 'it was not tried'
+        : method === 'GET'
+          ? onlyReads
+          : 'it was not tried, because it may delete or stop something';
     for (const route of routes
       .filter(isUsable)
       .sort((a, b) => rank(a) - rank(b))
@@ -101,8 +110,17 @@ function bodiesFor(
   if (method === 'GET') return [undefined];
   const noun = /([a-z]{3,}?)s?$/i.exec(path)?.[1]?.toLowerCase();
   const fitting = [
-    ...[...own, ...requests].filter((one) => one.method === method && path.endsWith(one.path)),
+    ...[...own, ...requests].filter((one) => one.method === method && isPathOf(path, one.path)),
     ...shapes.filter(({ name }) => noun && name.toLowerCase().includes(noun)),
   ];
   return [...[...new Set(fitting.map(({ body }) => body))].slice(0, 2), traced];
+}
+
+/** A sample may lack the prefix of a router, and has values where a route has parameters. */
+export function isPathOf(route: string, sample: string): boolean {
+  const [parts, given] = [route.split('/'), sample.split('/')];
+  return (
+    route.endsWith(sample) ||
+    (parts.length === given.length && parts.every((one, at) => one[0] === ':' || one === given[at]))
+  );
 }

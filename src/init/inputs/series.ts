@@ -6,7 +6,9 @@ import type { Input, Series } from '../run/flows.ts';
 import type { Session } from '../run/session.ts';
 import { createTopics } from '../run/start-up.ts';
 import { mapLeaves, marked, markings, markNumber, written } from '../template.ts';
+import { writesOf } from './learn.ts';
 import { type Request, type Requests, type Tried, urlOf } from './requests.ts';
+import { isPathOf } from './routes.ts';
 
 export interface Candidate extends Series {
   readonly load: Omit<DraftLoad, 'perSecond'>;
@@ -14,6 +16,10 @@ export interface Candidate extends Series {
   readonly steps: number;
   /** Records were written while it was sent. */
   readonly reachesKafka: boolean;
+  /** Something was written while it was sent. */
+  readonly writes: boolean;
+  /** What its service logged as an error while it was sent. */
+  readonly error?: string | undefined;
 }
 
 /** Enough to see an outcome that one input in ten has. */
@@ -105,12 +111,19 @@ export async function sendRequests(
   const { needsSetUp } = tried;
   const produced = (): number => session.experiment.history.observed.of('produce').length;
   const [before, inputs] = [produced(), [] as Input[]];
+  const [startUs, writesBefore] = [session.now, writesOf(session)];
   for (let n = 0; n < seriesLength; n++) {
     if (!isFulfilled(await requests.send(request, n))) return undefined;
     inputs.push(requests.sent.at(-1)!);
   }
   await createTopics(session);
   await session.wait(2);
+  const { hostname, pathname } = new URL(path);
+  const logged = session.experiment.observer.processes.on(hostname).at(-1)?.loggedError;
+  const capture = session.draft.captures.find(({ exchanges }) =>
+    exchanges.some((one) => one.method === method && isPathOf(pathname, new URL(one.url).pathname)),
+  );
+  if (capture) session.draft.usedFiles.push(capture.file);
   const url = urlOf(request);
   const source = written({ path: url === path ? undefined : url, headers, body });
   return {
@@ -119,6 +132,8 @@ export async function sendRequests(
     inputs,
     all: requests.sent.filter((one) => one.url === path),
     load: { kind: 'http', target: path, method, source, needsSetUp, todo: null },
+    writes: writesOf(session) - writesBefore >= seriesLength / 2,
+    error: logged && logged.atUs >= startUs ? logged.text : undefined,
     steps: needsSetUp ? requests.tried.indexOf(tried) : 0,
     reachesKafka: produced() - before >= seriesLength,
   };

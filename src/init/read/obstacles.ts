@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
-import { commandAdvice } from '../../services/commands/advice.ts';
+import { asRealProcess } from '../steps.ts';
 import type { Container } from './containers/container.ts';
 import { prismaProblem } from './prisma.ts';
 import { installedAt } from './programs/code.ts';
@@ -61,7 +61,7 @@ export function checkProgram(repository: Repository, program: Program): void {
     : [];
   const text = [code.text, ...schemas.map((file) => repository.text(file))].join('\n');
   const selected = [...text.matchAll(selection)].map((match) => match[1] ?? match[2]!);
-  const asCommand = commandAdvice(program.entry, repository.root);
+  const asCommand = asRealProcess(program.entry, repository.root);
   const imported = [...code.imported];
   for (const [system, packages, selector] of systems) {
     const hasDriver = hasPrisma || [...code.listed].some((one) => packages.test(one));
@@ -71,13 +71,13 @@ export function checkProgram(repository: Repository, program: Program): void {
     )
       repository.report(
         `${system} cannot be simulated.`,
-        `Run the service and its server as real processes (ordeal docs real-processes): ${asCommand}. Or replace its client in the machine's \`modules\`.`,
+        `Run the service as a real process, and then add its server (ordeal docs real-processes): ${asCommand}`,
         name,
         true,
       );
   }
   const problem = prismaProblem(repository, program);
-  if (problem) repository.report(problem, `Run it as a real process: ${asCommand}.`, name);
+  if (problem) repository.report(problem, `Run it as a real process: ${asCommand}`, name);
 }
 
 function checkInstalled(

@@ -15,6 +15,8 @@ export interface Project {
   readonly obstacles: readonly Obstacle[];
   /** The env files that git ignores. No service refers to them. */
   readonly ignored: readonly string[];
+  /** What may hold variables and was not read, each with why. */
+  readonly skipped: readonly string[];
 }
 
 export interface ProjectService {
@@ -24,8 +26,10 @@ export interface ProjectService {
   readonly entry: string;
   /** Set for a real process. */
   readonly command?: string[];
-  /** The command that builds or installs a real process, if that is still to be done. */
-  readonly build?: { readonly command: string; readonly folder: string } | undefined;
+  /** The command that builds or installs a real process, and where to run it. */
+  readonly build?:
+    | { readonly command: string; readonly folder: string; readonly isDone: boolean }
+    | undefined;
   /** The manifest, configuration and source files of a real process. */
   readonly files?: readonly string[];
   readonly cwd: string;

@@ -29,6 +29,10 @@ export function readProject(root: string, entry?: string, command?: string[]): P
   const simulated = command ? [] : findPrograms(repository, others);
   const left = others.filter((one) => !simulated.some(({ container }) => container === one));
   const realOnes = entry === undefined ? findRealPrograms(repository, left) : [];
+  // A service that the simulation cannot host keeps its variables and servers as a real process.
+  const isNamed = (one: Program): boolean =>
+    command!.some((word) => resolve(repository.root, word) === one.entry);
+  if (command) realOnes.unshift(...findPrograms(repository, others).filter(isNamed));
   const found = [...simulated, ...(command ? programFor(repository, realOnes, command) : realOnes)];
   const programs =
     entry === undefined ? found : only(repository, found, real(resolve(root, entry)));
@@ -77,6 +81,7 @@ export function readProject(root: string, entry?: string, command?: string[]): P
       migrations: server.migrations,
     })),
     obstacles: repository.obstacles,
+    skipped: [...repository.skipped],
     ignored: unique(all.flatMap(({ environment }) => environment.ignored)),
   };
 }

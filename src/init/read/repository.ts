@@ -26,6 +26,8 @@ export class Repository {
   /** The shallowest first. Links are not followed. */
   readonly files: string[] = [];
   readonly obstacles: Obstacle[] = [];
+  /** What may hold variables and was not read, each with why. */
+  readonly skipped = new Set<string>();
   readonly secrets = new Secrets();
   readonly #parsed = new Map<string, Fields>();
 

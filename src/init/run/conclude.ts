@@ -1,7 +1,10 @@
 /** What the last session shows about the topics and the services. */
 
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import { failingOperations, unreachedBy } from '../../services/checks/works.ts';
-import { addAddress, addObstacle, type DraftService } from '../draft.ts';
+import { addAddress, addObstacle, type DraftService, isLeftOut } from '../draft.ts';
+import { asRealProcess, captureRecords, initWith } from '../steps.ts';
+import { written } from '../template.ts';
 import { addDeadLetters } from './dead-letters.ts';
 import type { Session } from './session.ts';
 import { consumes, errorAfterRecord } from './start-up.ts';
@@ -13,6 +16,7 @@ export function conclude(session: Session): void {
   const writes = experiment.history.observed.of('produce');
   draft.writes = [...new Set(writes.map(({ topic }) => topic))].sort();
   draft.reads = session.topicsRead;
+  addUsedTopics(session);
   addDeadLetters(session);
   const isLoaded = ({ name }: DraftService): boolean =>
     draft.loads.some(({ target }) => target.startsWith(`http://${name}:`));
@@ -34,20 +38,30 @@ export function conclude(session: Session): void {
     const failing = failingOperations(context, name).filter(
       (one) => one.isDecisive && !wasOnlyTried,
     );
-    draft.isBlocked ||= unreached !== '' || failing.length > 0;
+    draft.isBlocked ||= !isLeftOut(draft, service) && (unreached !== '' || failing.length > 0);
     if (unreached !== '')
       addObstacle(
         draft,
         name,
         `Nothing listens at ${unreached}.`,
-        'Add that server as a machine. If the service works without it, list it in mayNotReach.',
+        `Add that server as a machine. If the service works without it, add this to the service: mayNotReach: ${written(unreachedBy(context, name))},`,
       );
     for (const { message } of failing)
-      addObstacle(draft, name, message, 'Check the migrations in init, and the input in load.');
+      addObstacle(
+        draft,
+        name,
+        message,
+        `Check the input in load, or give it the SQL that creates its tables: ${initWith('--sql', 'schema.sql')}`,
+      );
   }
   for (const { rule, subject, message } of context.findings.warnings.all)
     if (rule === 'refused-call')
-      addObstacle(draft, subject, message, 'A package can be replaced in modules.');
+      addObstacle(
+        draft,
+        subject,
+        message,
+        `Run it as a real process: ${asRealProcess(draft.services.find(({ name }) => name === subject)!.entry, draft.project.root)}`,
+      );
   for (const service of session.running) {
     const { name } = service;
     const all = session.processesOf(service);
@@ -66,7 +80,7 @@ export function conclude(session: Session): void {
         draft,
         name,
         `After a sample record it reported: ${error}`,
-        'If the sample is wrong, correct it in load.',
+        captureRecords(draft.failedLoads[0]?.target ?? session.topicsReadBy(service)[0]!),
       );
     // A consumer that has failed to subscribe is idle too, and that must not pass.
     const logged = all.at(-1)?.loggedError?.text ?? '';
@@ -82,9 +96,39 @@ export function conclude(session: Session): void {
         draft,
         name,
         `It used no topic, and read variables that are not set: ${unset}.`,
-        'Set one with --env NAME=value.',
+        `Set one: ${initWith('--env', `${unset.split(',')[0]}=value`)}`,
       );
   }
+}
+
+/** Adds each topic that was used, and a `handled` check for each input that gets records. */
+function addUsedTopics(session: Session): void {
+  const { draft, services, experiment } = session;
+  const { topics, reads, writes, loads, failedLoads } = draft;
+  // A consumer without a group may read only the partitions that it has met.
+  const assigned = services.readers.flatMap(({ group, partitions }) =>
+    group === null ? partitions.map(topicOf) : [],
+  );
+  for (const name of [...reads, ...writes].filter((one) => !/^(__|ordeal\.init$)/.test(one))) {
+    if (!topics.some((one) => one.name === name)) topics.push({ name, partitions: null });
+    if (assigned.includes(name) || experiment.observer.requestedTopics.has(name))
+      topics.find((one) => one.name === name)!.partitions ??=
+        experiment.observer.requestedTopics.get(name)?.partitions ?? 1;
+  }
+  const served = session.running.flatMap((one) => session.topicsReadBy(one));
+  for (const topic of reads) {
+    const hasFailed = failedLoads.some(({ target }) => target === topic);
+    draft.reasons[topic] = hasFailed
+      ? 'its consumer failed on the guessed record'
+      : served.includes(topic)
+        ? 'no sample led to a record in it'
+        : 'its consumer did not run';
+  }
+  for (const input of [
+    ...loads.map(({ target }) => target),
+    ...served.filter((one) => writes.includes(one)),
+  ].slice(0, 80))
+    draft.handled[input] = [];
 }
 
 /** A client tries the other brokers of its list only when the first fails. */

@@ -3,13 +3,14 @@
  * appears to open, and its first bytes show which server the service expects there.
  */
 
-import { dependencySigns, startEndpoint } from '../../dependencies/registry.ts';
+import { dependencySigns } from '../../dependencies/registry.ts';
 import type { Host } from '../../host/host.ts';
 import type { Address, Connection, ConnectionHandler } from '../../host/network.ts';
 import { addressName, parseAddress } from '../../services/machines/router.ts';
-import { addAddress, addObstacle } from '../draft.ts';
+import { addAddress } from '../draft.ts';
 import { signs } from '../signs.ts';
 import type { Session } from './session.ts';
+import { stub } from './stubs.ts';
 
 /** A client that says nothing for this long waits for a greeting, as one of SMTP or MySQL does. */
 const speaksWithinUs = 1_000_000;
@@ -73,18 +74,6 @@ function httpServerAt({ draft, watcher }: Session, name: string): string | null 
   }
   const own = servers.filter((one) => parseAddress(one).host === owner.name);
   return own.find(onPort) ?? own[0];
-}
-
-function stub({ draft, experiment, services }: Session, { host, port }: Address): void {
-  const given = `${port === 443 ? 'https' : 'http'}://${host}:${port}`;
-  if (!URL.canParse(given)) return;
-  const { origin } = new URL(given);
-  if (!draft.stubs.includes(origin)) draft.stubs.push(origin);
-  const remedy =
-    'It has a stub that responds 200 {}. Give the stub the response that the code expects.';
-  addObstacle(draft, null, `${origin} is an outside HTTP service.`, remedy);
-  const name = `stub_${experiment.world.machines.length}`;
-  startEndpoint(experiment.world, services.context, name, [{ name: origin }]);
 }
 
 function lazyConnection(

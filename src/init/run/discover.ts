@@ -27,7 +27,7 @@ const say = (text: string): unknown => writeSync(2, printableLines(`${text}\n`))
 
 /** What goes wrong in the project becomes an obstacle. */
 export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
-  const samples = readSamples({ ...draft.project, services: draft.services });
+  const samples = readSamples({ ...draft.project, services: draft.services }, draft.captures);
   checkFiles(draft);
   let redact: Redact = (value) => value;
   for (let left = mostSessions; left > 0; left--) {
@@ -57,7 +57,8 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
         if (layoutOf(session) !== before || mustRepeat) return;
         say('Learning their inputs, and following them…');
         const isComplete = await proposeInputs(session, samples);
-        mustRepeat = left > 1 && (supplyMissing(session, true) || !isComplete);
+        mustRepeat =
+          left > 1 && (supplyMissing(session, true) || needsResponses(session) || !isComplete);
       };
       await (session.experiment.commands ? run() : guarded(run));
       isDone = true;
@@ -65,6 +66,8 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
       isDone = !explainFailure(session, error, left > 1);
     } finally {
       await session.dispose();
+      for (const { stub, reads } of session.watcher.responses.values())
+        stub.body = reads.input.body;
       redact = redactFor(session.experiment.scenario);
     }
     if (layoutOf(session) !== before || mustRepeat) {
@@ -75,7 +78,7 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
       draft.obstacles.push(
         ...draft.obstacles.splice(knownObstacles).filter(({ service }) => service === null),
       );
-      Object.assign(draft, { loads: [], failedLoads: [], flows: [], setUp: [] });
+      Object.assign(draft, { loads: [], failedLoads: [], flows: [], setUp: [], reasons: {} });
     } else if (isDone) {
       conclude(session);
       break;
@@ -84,6 +87,19 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
   // These quote what the services logged.
   for (const service of draft.services) service.problem &&= redact(service.problem);
   return { ...draft, obstacles: redact(draft.obstacles) };
+}
+
+/** A field that is missing often means "no", so fields are added only if `{}` was not enough. */
+function needsResponses({ draft, experiment }: Session): boolean {
+  const hasErrors = experiment.observer.processes.all.some(
+    (one) => one.hasFailed || one.loggedError,
+  );
+  const isNeeded =
+    !draft.learnsResponses &&
+    draft.stubs.some(({ guessed }) => guessed) &&
+    (hasErrors || draft.flows.length === 0);
+  draft.learnsResponses ||= isNeeded;
+  return isNeeded;
 }
 
 function checkFiles(draft: Draft): void {

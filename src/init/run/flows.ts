@@ -131,6 +131,7 @@ function flowOf(from: Side, to: readonly Match[]): DraftFlow {
     outputs.every(({ values, key }) => key !== null && keys.get(values.get(id)) === key);
   return {
     name: `${from.name} -> ${to.map(({ name }) => name).join(' or ')}`,
+    input: from.name,
     from: written(endOf(from)),
     to: written(to.length === 1 ? endOf(to[0]!) : { anyOf: to.map(endOf) }),
     id: callbackOf(from),

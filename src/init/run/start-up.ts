@@ -6,12 +6,15 @@ import { KafkaClient } from '../../kafka/client/client.ts';
 import type { KafkaProcess } from '../../kafka-services/observe/process-state.ts';
 import { mostTopics } from '../../kafka-suite/config/size.ts';
 import { userFiles } from '../../node-runtime/runtimes/user-files.ts';
-import { isUnconnected, unconnectedHint } from '../../services/commands/start-up.ts';
+import {
+  isUnconnected,
+  startsWithinUs,
+  unconnectedHint,
+} from '../../services/commands/start-up.ts';
 import type { DraftService } from '../draft.ts';
 import type { Session } from './session.ts';
 import { supplyVariables } from './variables.ts';
 
-const startsWithinUs = secondsToMicros(130);
 /** For a service that does something, but not yet all that its code suggests. */
 const completesWithinUs = secondsToMicros(50);
 /** The load of a trial waits this long without being told. */
@@ -24,8 +27,7 @@ export const consumes = (session: Session, service: DraftService): boolean =>
   !service.command &&
   /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(session.sourceOf(service));
 
-const isActive = (one: KafkaProcess): boolean =>
-  one.ports.size > 0 || one.isConsumer || one.workedUs >= 0;
+const isActive = (one: KafkaProcess): boolean => one.isReady || one.isConsumer || one.workedUs >= 0;
 
 export async function awaitStartUp(session: Session): Promise<void> {
   const { observer, cluster, history } = session.experiment;
@@ -83,13 +85,7 @@ export async function awaitStartUp(session: Session): Promise<void> {
     // A real process that still prints may be about to start more of its parts.
     const settlesMs = service.command ? (silentUs < 4_000_000 ? 20_000 : 4_000) : 2_000;
     if (isUp) return microsToMs(ageUs) < service.startUpMs! + settlesMs;
-    return (
-      ageUs <
-      ((service.command ? silentUs > 10_000_000 || last.ports.size > 0 : isActive(last)) &&
-      !last.isJoining
-        ? completesWithinUs
-        : startsWithinUs)
-    );
+    return ageUs < (isActive(last) && !last.isJoining ? completesWithinUs : startsWithinUs);
   };
   do {
     await session.wait(1);
@@ -132,7 +128,7 @@ export async function awaitStartUp(session: Session): Promise<void> {
     const words = (loggedError ?? output.at(-1))?.text;
     session.giveUp(
       service,
-      `It neither listens nor uses a topic${isUnconnected(all.at(-1)!) && session.experiment.commands?.shared.has(service.name) ? ` (${unconnectedHint})` : ''}.${words ? ` It logged: ${words}` : ''}`,
+      `It neither listens nor uses a topic${last.end ? '' : ` after ${startsWithinUs / 1e6} s`}${isUnconnected(all.at(-1)!) && session.experiment.commands?.shared.has(service.name) ? ` (${unconnectedHint})` : ''}.${words ? ` It logged: ${words}` : ''}`,
     );
   }
 }
@@ -165,7 +161,7 @@ export async function createTopics(session: Session): Promise<void> {
   };
   for (const { change } of history.observed.of('admin'))
     if (change.does === 'create')
-      add(change.topic, change.partitions > 1 ? change.partitions : null);
+      add(change.topic, observer.requestedTopics.has(change.topic) ? change.partitions : null);
   for (const names of observer.unknownTopics.values()) for (const name of names) add(name, null);
   for (const topic of isReal ? draft.topics : []) {
     const requested = observer.requestedTopics.get(topic.name);

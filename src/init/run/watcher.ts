@@ -6,8 +6,9 @@ import { type HttpRoute, routesOfServer } from '../../dependencies/registry.ts';
 import type { Env } from '../../formats/shell.ts';
 import { isSecretName } from '../../services/secret-names.ts';
 import type { ProcessWatcher } from '../../services/services.ts';
-import type { Draft } from '../draft.ts';
+import type { Draft, DraftStub } from '../draft.ts';
 import { plain, type Reads } from '../inputs/reads.ts';
+import { fields } from '../read/repository.ts';
 
 interface Fastify {
   readonly server: object;
@@ -22,6 +23,8 @@ export class Watcher {
   reads: Reads | null = null;
   /** Records that a consumer may have failed on, and what it parses in their place. */
   readonly corrected = new Map<string, () => string>();
+  /** By origin, the stubs whose responses are being learned. Each wraps its body to show that. */
+  readonly responses = new Map<unknown, { stub: DraftStub; reads: Reads }>();
   readonly #draft: Draft;
   readonly #environments = new Map<string, Env>();
   readonly #unset = new Map<string, Set<string>>();
@@ -97,9 +100,19 @@ export class Watcher {
     const parse: typeof JSON.parse = (given, reviver) => {
       const corrected = this.corrected.get(String(given))?.();
       const value: unknown = JSON.parse(corrected ?? given, reviver);
+      const response = this.responses.get(fields(value).stubOf);
+      if (response) return response.reads.watched(fields(value).body, ['body']);
       return this.reads === null ? value : this.reads.parsed(corrected ?? String(given), value);
     };
     global.JSON = Object.assign(Object.create(JSON), { parse });
+    const request = global.fetch as typeof fetch;
+    if (this.#draft.learnsResponses)
+      global.fetch = async (...given: Parameters<typeof fetch>): Promise<Response> => {
+        const response = await request(...given);
+        return Object.defineProperty(response, 'json', {
+          value: async () => parse(await response.text()),
+        });
+      };
     const clone = global.structuredClone as (...given: unknown[]) => unknown;
     global.structuredClone = (value: unknown, options: unknown) => clone(plain(value), options);
     global.__compared = (value: unknown, isRight = false): unknown => {

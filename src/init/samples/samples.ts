@@ -1,8 +1,10 @@
 /** Collects sample payloads from a project's documents. */
+
 import { isCredential } from '../../services/secret-names.ts';
 import type { Project, ProjectService } from '../read/project.ts';
 import { attempt, isFields, isInside, Repository } from '../read/repository.ts';
 import type { Secrets } from '../read/variables/secrets.ts';
+import type { Capture } from './captures.ts';
 import { type Request, readDocument, type Shape } from './documents.ts';
 import { password, token, valueFor } from './values.ts';
 
@@ -20,7 +22,7 @@ const maxFiles = 1000;
 const documents = [/\.(http|rest)$/, /(?<!lock)\.(json|ya?ml|avsc)$/, /\.(md|sh)$/i];
 
 /** A file that cannot be understood gives no samples. */
-export function readSamples(project: Project): Samples {
+export function readSamples(project: Project, captures: readonly Capture[] = []): Samples {
   const repository = new Repository(project.root);
   const { secrets } = repository;
   const services = project.services.filter((one) => !one.isSetup);
@@ -29,6 +31,15 @@ export function readSamples(project: Project): Samples {
   const found = documents
     .flatMap((pattern) => repository.files.filter((file) => pattern.test(file)).slice(0, maxFiles))
     .map((file) => ({ file, ...attempt(() => readDocument(repository, file)) }));
+  for (const { file, exchanges } of captures)
+    found.unshift({
+      file,
+      requests: exchanges.map(({ method, url, body }) => ({
+        method,
+        path: url,
+        body: attempt(() => JSON.parse(body)),
+      })),
+    });
   return {
     requests: found.flatMap(({ file, requests = [] }) =>
       requests.filter(hasBody).map(({ method, path, body }) => ({

@@ -35,11 +35,15 @@ export function exclusions(project: string, manifest: string, written: readonly 
   const code = own.filter((path) => /^scenarios$|\.[jt]s$/.test(path));
   const reports = resolve(project, 'reports');
   // A folder of that name may be the project's own.
-  if (
-    !isIgnored(join(project, 'reports/')) &&
-    (!existsSync(reports) || existsSync(join(reports, 'latest')))
-  )
-    addLines('.gitignore', ['/reports/']);
+  const isOurs = !existsSync(reports) || existsSync(join(reports, 'latest'));
+  const hasPackages =
+    names.includes('node_modules') && !textOf('.gitignore').includes('node_modules');
+  addLines(
+    '.gitignore',
+    [...(hasPackages ? ['node_modules'] : []), ...(isOurs ? ['/reports/'] : [])].filter(
+      (one) => !isIgnored(join(project, one, '/')),
+    ),
+  );
   if (manifest.includes('"prettier"'))
     addLines(
       '.prettierignore',

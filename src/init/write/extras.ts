@@ -1,7 +1,9 @@
 /** What `init` offers beside the scenario. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import type { Draft } from '../draft.ts';
 import { linterComments } from './exclusions.ts';
 import { type Files, template, workflowFiles } from './project-files.ts';
 import { runnerTest } from './runner-test.ts';
@@ -20,7 +22,7 @@ export function extrasOf(
   manifest: string,
   name: string,
   folders: readonly string[],
-  isReal = false,
+  draft?: Draft,
 ): Extra[] {
   const test = runnerTest(manifest, name);
   const offer = (what: string, files: Files): Extra => {
@@ -33,14 +35,18 @@ export function extrasOf(
     return { files, question: isThere ? null : `Write ${what} (${paths.join('; ')})?` };
   };
   return [
-    offer('a GitHub workflow', workflowFiles(project, folders, isReal)),
-    {
-      ...offer(
-        'a test that runs the scenario',
-        new Map([[test.path, linterComments(manifest) + test.text]]),
-      ),
-      step: `${test.command}   # the same scenario as a test`,
-    },
+    offer('a GitHub workflow', workflowFiles(project, folders, draft)),
+    ...(test === null
+      ? []
+      : [
+          {
+            ...offer(
+              'a test that runs the scenario',
+              new Map([[test.path, linterComments(manifest) + test.text]]),
+            ),
+            step: `${test.command}   # the same scenario as a test`,
+          },
+        ]),
     offer('a section for coding agents', new Map([['AGENTS.md', template('AGENTS.md')]])),
   ];
 }

@@ -1,19 +1,19 @@
 /** What `init` prints about a project. */
+
 import { relative } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
+import { shellWord } from '../../base/shell-word.ts';
+import { firstFew } from '../../report/format.ts';
 import { printableLines } from '../../report/printable.ts';
-import { type Draft, isLeftOut, usableName } from '../draft.ts';
+import { type Draft, type DraftService, isLeftOut, usableName } from '../draft.ts';
 import type { Obstacle } from '../read/project.ts';
+import { templatesOf } from '../read/variables/env-file.ts';
+import { asRealProcess, initWith, ordeal } from '../steps.ts';
+import { checkedIn, leftOutOf } from './inventory.ts';
 
-export function summaryOf({
-  reads,
-  writes,
-  services,
-  servers,
-  loads,
-  flows,
-  project,
-}: Draft): string {
+export function summaryOf(draft: Draft, verdict: string | null): string {
+  const { reads, writes, services, servers, loads, flows, project } = draft;
+  const [checked, leftOut] = [[...checkedIn(draft)], leftOutOf(draft)];
   const running = services.filter(({ problem }) => problem === undefined);
   const lines = [
     `reads:  ${reads.join(', ') || 'no topic'}`,
@@ -26,11 +26,25 @@ export function summaryOf({
       (file) =>
         `git ignores ${relative(project.root, file)}, so the scenario has its variables, without secrets.`,
     ),
+    ...project.skipped.map((why) => `skipped: ${why}`),
+    ...draft.captures
+      .filter(({ file }) => !draft.usedFiles.includes(file))
+      .map(
+        ({ file }) => `skipped: ${file} fits no input or stub. Name it after its topic or host.`,
+      ),
+    ...(checked.length + leftOut.length > 0
+      ? [
+          '',
+          `${checked.length} of ${checked.length + leftOut.length} routes, topics and programs are checked${verdict === null || draft.isBlocked ? ' once the scenario runs' : ''}:`,
+        ]
+      : []),
+    ...checked.map(
+      ([name, to]) =>
+        `  checked      ${name}${to.length > 0 ? `: writes to ${firstFew([...to], 4)}` : ''}`,
+    ),
+    ...leftOut.map(([name, why]) => `  not checked  ${name}: ${why}`),
+    ...(verdict === null ? [] : ['', `Without faults: ${verdict}`]),
   ];
-  if (flows.length === 0)
-    lines.push(
-      'No flow could be derived, so a run checks that records are delivered, but not their outputs.',
-    );
   return printableLines(`${lines.join('\n')}\n`);
 }
 
@@ -38,15 +52,10 @@ export function summaryOf({
 export function obstaclesOf(draft: Draft): string {
   const { obstacles, project } = draft;
   const failed = draft.services.flatMap((service): Obstacle[] => {
-    const { name, problem, unset = [] } = service;
-    const variables =
-      unset.length > 0
-        ? ` It read variables that are not set: ${unset.slice(0, 12).join(', ')}. Set one with --env NAME=value.`
-        : '';
-    const remedy =
-      service.remedy ??
-      `Fix that and run init again${isLeftOut(draft, service) ? '. Until then, the scenario runs without it' : ', or remove it from machines'}.${variables}`;
-    return problem === undefined ? [] : [{ service: name, problem, remedy }];
+    const { name, problem } = service;
+    return problem === undefined
+      ? []
+      : [{ service: name, problem, remedy: service.remedy ?? remedyFor(draft, service) }];
   });
   const observed = obstacles.slice(project.obstacles.length);
   const isUnreached = ({ problem }: Obstacle): boolean => problem.startsWith('Nothing listens');
@@ -82,4 +91,20 @@ export function obstaclesOf(draft: Draft): string {
     );
   });
   return entries.length === 0 ? '' : printableLines(`\nObstacles:\n${entries.join('\n')}\n`);
+}
+
+function remedyFor(draft: Draft, service: DraftService): string {
+  const { problem = '', unset = [], command, entry } = service;
+  const until = isLeftOut(draft, service) ? 'The scenario runs without it. ' : '';
+  const missing = /ENOENT.* '([^']*\.env[^/']*)'/.exec(problem)?.[1];
+  const example = missing && templatesOf(missing)[0];
+  const word = (path: string): string => shellWord(relative(draft.project.root, path));
+  if (example)
+    return `${until}Create the file: cp ${word(example)} ${word(missing)} && ${ordeal} init`;
+  const named = unset.find((name) => problem.includes(name));
+  const isUnhosted = !command && /cannot be loaded|simulat|native|real process/i.test(problem);
+  if (!isUnhosted && unset.length > 0)
+    return `${until}It read variables that are not set: ${unset.slice(0, 12).join(', ')}. Set one: ${initWith('--env', `${named ?? unset[0]}=value`)}`;
+  if (command) return `${until}Fix that and run init again.`;
+  return `${until}If it works outside the simulation, run it as a real process: ${asRealProcess(entry, draft.project.root)}`;
 }

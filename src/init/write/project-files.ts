@@ -1,27 +1,25 @@
 /** Writes files into a project. It never overwrites one, but it adds a section to AGENTS.md. */
+
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { foldersAbove } from '../../node-runtime/runtimes/markers.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { packageRoot } from '../../sweep/self.ts';
+import type { Draft } from '../draft.ts';
 import { isIgnored } from '../read/repository.ts';
 import { installSteps, keptTarball, outsidePackage } from './install-steps.ts';
+import { programSteps } from './program-steps.ts';
 
 export type Files = Map<string, string | Uint8Array>;
 
 export const template = (path: string): string =>
   readFileSync(join(packageRoot, 'templates', path), 'utf8');
 
-const allowNamespaces = [
-  '# Lets Ordeal isolate each real process.',
-  '- run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0',
-];
-
 /**
  * The workflow, by its path from `project`. GitHub reads it at the root of the repository. It also
  * installs the packages of `folders`, and needs a copy of a tarball from outside the project.
  */
-export function workflowFiles(project: string, folders: readonly string[], isReal = false): Files {
+export function workflowFiles(project: string, folders: readonly string[], draft?: Draft): Files {
   const above = foldersAbove(resolve(project, 'package.json')).find((one) =>
     existsSync(join(one, '.git')),
   );
@@ -36,9 +34,10 @@ export function workflowFiles(project: string, folders: readonly string[], isRea
     .replace(/(?<=path: )\w+/g, inFolder)
     .replaceAll(', cache: npm', () => (existsSync(join(project, 'package-lock.json')) ? lock : ''))
     .replaceAll('- run: npm ci', () =>
-      [...installSteps(project, folders, folder), ...(isReal ? allowNamespaces : [])].join(
-        '\n      ',
-      ),
+      [
+        ...installSteps(project, folders, folder),
+        ...(draft ? programSteps(draft, folder) : []),
+      ].join('\n      '),
     );
   const name = ['ordeal', ...(folder.match(/\w+/g) ?? [])].join('-');
   const path = relative(project, join(root, `.github/workflows/${name}.yml`)).replaceAll('\\', '/');

@@ -18,8 +18,8 @@ interface Manifest {
   readonly jest?: { readonly rootDir?: string; readonly testRegex?: unknown };
 }
 
-/** A project without a runner gets a test for Vitest. */
-export function runnerTest(manifestText: string, name: string): RunnerTest {
+/** Null for a project without a runner. */
+export function runnerTest(manifestText: string, name: string): RunnerTest | null {
   const manifest: Manifest = parse(manifestText) ?? {};
   const isModule = manifest.type === 'module';
   const importOf = (member: string, from: string): string =>
@@ -51,15 +51,14 @@ export function runnerTest(manifestText: string, name: string): RunnerTest {
         text: `${importOf('it', 'node:test')}${start}, ${body});\n`,
         command: `node --test ${path}`,
       };
+    case undefined:
+      return null;
     default: {
       const text = template('test/orders.test.ts').replace('orders.ts', `${name}.ts`);
-      const install = manifestText.includes('"vitest"')
-        ? ''
-        : 'npm install --save-dev vitest   # for the test\n  ';
       return {
         path: `test/${name}.test.ts`,
         text: name === 'orders' ? text : text.replace(/\borders\b(?= from|,)/g, 'service'),
-        command: `${install}npx vitest run test/${name}.test.ts`,
+        command: `npx vitest run test/${name}.test.ts`,
       };
     }
   }

@@ -14,6 +14,7 @@ import {
 } from '../draft.ts';
 import { realNetworkWarning } from '../real-services.ts';
 import { keyOf, quoted, Slot, written } from '../template.ts';
+import { leftOutOf } from './inventory.ts';
 
 type FileOf = (path: string) => Slot;
 
@@ -31,15 +32,24 @@ const fields = (values: object): string[] =>
     .filter(([, value]) => value !== undefined && written(value) !== '[]')
     .map(([name, value]) => `${keyOf(name)}: ${written(value)},`);
 
-export function scenarioText(name: string, draft: Draft): string {
+/** With `calmMs`, the load runs for that time, and there are no faults. */
+export function scenarioText(name: string, draft: Draft, calmMs?: number): string {
   const { servers, services, loads, flows, setUp } = draft;
   const file: FileOf = (path) => {
     const parts = relative(resolve(draft.project.root, 'scenarios'), path).split(/[\\/]/);
     const url = parts.map((part) => part.replace(/[%#?]/g, encodeURIComponent)).join('/');
     return new Slot(`new URL(${quoted(url)}, import.meta.url)`);
   };
+  const handled = Object.keys(draft.handled).map(
+    (from) => `handled(${written({ from: from.includes('://') ? { http: from } : from })}),`,
+  );
+  const expected = [...flows.flatMap(flowLines), ...handled];
+  const isGone = (key: string): boolean =>
+    services.some((one) => one.name === key.split(':')[0] && isLeftOut(draft, one));
+  const addresses = Object.entries(draft.addresses).filter(([key]) => !isGone(key));
   const imports = [
     ...(flows.length > 0 ? ['flow'] : []),
+    ...(handled.length > 0 ? ['handled'] : []),
     'scenario',
     ...(setUp.length > 0 ? ['type SetUp'] : []),
   ];
@@ -49,9 +59,9 @@ export function scenarioText(name: string, draft: Draft): string {
     ...servers.flatMap((server) => serverLines(server, file)),
     ...services.flatMap((service) => serviceLines(draft, service, file)),
   ];
-  const stubs = draft.stubs.map(
-    (url) => `${quoted(url)}: { status: 200, body: {} }, ${todo('Check this response.')}`,
-  );
+  const stubs = draft.stubs
+    .toSorted((a, b) => b.url.length - a.url.length)
+    .map(({ url, ...response }) => `${quoted(url)}: ${written(response)},`);
   const failed = draft.failedLoads.flatMap(loadLines);
   const body = [
     ...fields({
@@ -65,13 +75,17 @@ export function scenarioText(name: string, draft: Draft): string {
       '],',
     ),
     ...block('machines: {', machines, '},'),
-    ...block('addresses: {', fields(draft.addresses), '},'),
+    ...block('addresses: {', fields(Object.fromEntries(addresses)), '},'),
     ...block('stubs: {', stubs, '},'),
     ...block('load: [', [...loads.flatMap(loadLines), ...commented(failed)], '],'),
     ...(loads.length === 0 ? withoutLoad : []),
-    ...(flows.length === 0
-      ? withoutFlow(draft)
-      : block('expect: [', flows.flatMap(flowLines), '],')),
+    ...(calmMs === undefined
+      ? fields({ faults: loads.length === 0 ? { service: {} } : undefined })
+      : fields({ faults: {}, phases: { chaosMs: calmMs, calmMs: 0 } })),
+    ...(expected.length === 0
+      ? [todo('No input caused a write, so loss is not checked.')]
+      : block('expect: [', expected, '],')),
+    ...block('leftOut: {', fields(Object.fromEntries(leftOutOf(draft))), '},'),
   ];
   const lines = [
     `import { ${imports.join(', ')} } from 'ordeal';`,
@@ -105,10 +119,6 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
     draft.services.length === 1 &&
     draft.loads.length > 0 &&
     draft.loads.every(({ kind }) => kind === 'topic');
-  const variables = Object.entries(env).map(
-    ([key, value]) =>
-      `${keyOf(key)}: ${quoted(value)},${guessed.includes(key) ? ' // Guessed from its name.' : ''}`,
-  );
   const settings = [
     ...commented(command ? [realNetworkWarning] : []),
     ...fields({
@@ -121,7 +131,9 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
       startUpMs,
       envFiles: service.envFiles.map(file),
     }),
-    ...block('env: {', variables, '},'),
+    ...block('env: {', fields(env), '},'),
+    // If it did not start, what was read about it may be wrong.
+    ...fields({ guessed: problem !== undefined || guessed }),
     ...(service.mayIdle
       ? [`mayIdle: true, ${todo('No load makes this service use a topic.')}`]
       : []),
@@ -138,14 +150,18 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
 const withoutLoad = [
   todo('No input was found. Add a `load`, unless a service creates the input itself.'),
   'workload: { producers: 0, consumers: 0 },',
-  'faults: { service: {} },',
 ];
 
 function loadLines(load: DraftLoad): string[] {
   const { kind, target, method, perSecond, source } = load;
   const parameters = /\bstate\./.test(source) ? 'n, { state }' : 'n';
   const lines = [
-    ...fields({ [kind]: target, method: method === 'POST' ? undefined : method, perSecond }),
+    ...fields({
+      [kind]: target,
+      method: method === 'POST' ? undefined : method,
+      perSecond,
+      guessed: !load.isCaptured || undefined,
+    }),
     ...(load.needsSetUp ? ['setUp,'] : []),
     ...(load.todo === null ? [] : [todo(load.todo)]),
     `${kind === 'http' ? 'request' : 'record'}: (${parameters}) => (${source}),`,
@@ -153,7 +169,7 @@ function loadLines(load: DraftLoad): string[] {
   return block('{', lines, '},');
 }
 
-function flowLines(flow: Omit<DraftFlow, 'name' | 'consumer'>): string[] {
+function flowLines(flow: DraftFlow): string[] {
   const { from, to, id, isOrdered, isShared, deadLetter } = flow;
   // A dead letter may wrap its input in any way, so each of its words may be the id.
   const words = new Slot('(record) => record.value.match(/[\\w@.-]+/g)');
@@ -163,14 +179,4 @@ function flowLines(flow: Omit<DraftFlow, 'name' | 'consumer'>): string[] {
     sharedOutput: isShared || deadLetter !== undefined || undefined,
   };
   return block('flow({', [`from: ${from},`, `to: ${to},`, `id: ${id},`, ...fields(options)], '}),');
-}
-
-function withoutFlow({ loads: [load], writes: [to = 'your-output-topic'] }: Draft): string[] {
-  const from = load?.kind === 'http' ? { http: load.target } : (load?.target ?? 'your-input-topic');
-  const id = '(record) => JSON.parse(record.value).id';
-  const flow = { from: written(from), to: quoted(to), id, isOrdered: false, isShared: false };
-  return [
-    todo('No output had the id of its input. Import `flow`, and say what matches the two:'),
-    ...commented(block('expect: [', flowLines(flow), '],')),
-  ];
 }

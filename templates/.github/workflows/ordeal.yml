@@ -18,8 +18,8 @@ jobs:
       - uses: actions/setup-node@v6
         with: { node-version: 24, cache: npm }
       - run: npm ci
-      # The scenarios in scenarios/ on 20 seeds, and each saved regression once.
-      - run: npx ordeal run --runs 20
+      # The scenarios in scenarios/ on 20 seeds or for 8 minutes, and each saved regression once.
+      - run: npx ordeal run --runs 20 --budget 8m
       - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: reports, path: reports }

@@ -19,7 +19,11 @@ await consumer.subscribe({ topics: ['${topic}'], fromBeginning: true });
 await consumer.run({ async eachMessage({ message }) { ${each} } }); }`;
 
 /** Runs `init` on a project whose start script runs `source`. `run` runs its scenario without faults. */
-export async function initOf(source: string, files: Record<string, string> = {}) {
+export async function initOf(
+  source: string,
+  files: Record<string, string> = {},
+  samples: string[] = [],
+) {
   const manifest = { name: 'shop', scripts: { start: 'node main.mjs' } };
   const project = writePackage({
     'package.json': JSON.stringify(manifest),
@@ -27,7 +31,11 @@ export async function initOf(source: string, files: Record<string, string> = {})
     ...files,
   });
   symlinkSync(resolve(import.meta.dirname, '../../../node_modules'), join(project, 'node_modules'));
-  const { stdout, code } = await captured('init', project);
+  const { stdout, code } = await captured(
+    'init',
+    project,
+    ...samples.flatMap((one) => ['--sample', join(project, one)]),
+  );
   const file = join(project, 'scenarios/shop.ts');
   const written = readFileSync(file, 'utf8');
   const run = async () => {

@@ -18,7 +18,7 @@ it('sets the variables without which a service fails, and keeps its defaults', a
     await consumer.subscribe({ topic: 'carts', fromBeginning: true });
     await consumer.run({ eachMessage: ({ message }) => send(out, message.value) });`);
   expect(stdout).toContain('flow:   carts -> bills');
-  expect(written.match(/\w+(?=: .*Guessed)/g)).toEqual([
+  expect(/guessed: \[(.*)\]/.exec(written)[1].match(/\w+/g)).toEqual([
     'SITE_CODE',
     'JWT_SECRET',
     'KAFKA_GROUP_ID',

@@ -4,18 +4,16 @@ import type { Env } from '../../../formats/shell.ts';
 import { attempt, type Fields, fields, list, type Repository, string } from '../repository.ts';
 
 export interface Workload {
-  /** Of the workload, the container and the image. */
+  /** Of the container and the image. */
   readonly names: readonly string[];
+  readonly workload: string;
+  /** Its pod has no other container. */
+  readonly isAlone: boolean;
   readonly env: Env;
 }
 
 export function readWorkloads(repository: Repository): Workload[] {
-  const objects = repository
-    .find(/\.ya?ml$/)
-    .map((file) => repository.text(file))
-    .filter((text) => /^kind:/m.test(text) && !text.includes('{{'))
-    .flatMap((text) => parseAllDocuments(text, { schema: 'failsafe', logLevel: 'silent' }))
-    .map((one) => fields(attempt(() => one.toJS({ maxAliasCount: 1000 }))));
+  const objects = repository.find(/\.ya?ml$/).flatMap((file) => objectsIn(repository, file));
   const nameOf = ({ metadata }: Fields): string => string(fields(metadata).name);
   // The values of a Secret are not read. Its variables get placeholders if the service needs them.
   const configMap = (reference: unknown): Fields =>
@@ -26,22 +24,47 @@ export function readWorkloads(repository: Repository): Workload[] {
   return objects
     .filter(({ kind }) => /^(Deployment|StatefulSet|DaemonSet)$/.test(string(kind)))
     .flatMap((workload) =>
-      list(fields(fields(fields(workload.spec).template).spec).containers).map((container) => {
-        const { name, image, env: own, envFrom } = fields(container);
-        const env: Env = {};
-        for (const { prefix, configMapRef } of list(envFrom).map(fields))
-          for (const [key, value] of Object.entries(configMap(configMapRef)))
-            env[string(prefix) + key] = string(value);
-        for (const { name: key, value, valueFrom } of list(own).map(fields)) {
-          const from = fields(valueFrom).configMapKeyRef;
-          const given = value ?? configMap(from)[string(fields(from).key)];
-          if (given === undefined) continue;
-          env[string(key)] = string(given).replace(/\$\((\w+)\)/g, (all, other: string) =>
-            Object.hasOwn(env, other) ? repository.secrets.hide(other, env[other]!) : all,
-          );
-        }
-        const imageName = string(image).replace(/^.*\/|[:@].*$/g, '');
-        return { names: [nameOf(workload), string(name), imageName], env };
-      }),
+      list(fields(fields(fields(workload.spec).template).spec).containers).map(
+        (container, _, all) => {
+          const { name, image, env: own, envFrom } = fields(container);
+          const env: Env = {};
+          for (const { prefix, configMapRef } of list(envFrom).map(fields))
+            for (const [key, value] of Object.entries(configMap(configMapRef)))
+              env[string(prefix) + key] = string(value);
+          for (const { name: key, value, valueFrom } of list(own).map(fields)) {
+            const from = fields(valueFrom).configMapKeyRef;
+            const given = value ?? configMap(from)[string(fields(from).key)];
+            if (given === undefined) continue;
+            env[string(key)] = string(given).replace(/\$\((\w+)\)/g, (all, other: string) =>
+              Object.hasOwn(env, other) ? repository.secrets.hide(other, env[other]!) : all,
+            );
+          }
+          const imageName = string(image).replace(/^.*\/|[:@].*$/g, '');
+          return {
+            names: [string(name), imageName],
+            workload: nameOf(workload),
+            isAlone: all.length === 1,
+            env,
+          };
+        },
+      ),
     );
+}
+
+function objectsIn(repository: Repository, file: string): Fields[] {
+  const text = repository.text(file);
+  if (!/^kind:/m.test(text)) return [];
+  const documents = parseAllDocuments(text, { schema: 'failsafe', logLevel: 'silent' });
+  const objects = documents.map((one) => fields(attempt(() => one.toJS({ maxAliasCount: 1000 }))));
+  const isTemplate = text.includes('{{') || objects.some(({ kind }) => kind === 'Template');
+  const isBroken = documents.some(({ errors }) => errors.length > 0);
+  if ((isTemplate || isBroken) && /^\s*(env|envFrom|data):/m.test(text))
+    repository.skipped.add(
+      `${repository.relative(file)} ${isTemplate ? 'is a template' : 'is not valid YAML'}`,
+    );
+  return isTemplate
+    ? []
+    : objects
+        .filter((_, at) => documents[at]!.errors.length === 0)
+        .flatMap((one) => (one.kind === 'List' ? list(one.items).map(fields) : [one]));
 }

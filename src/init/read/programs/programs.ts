@@ -76,7 +76,19 @@ export function findPrograms(repository: Repository, containers: readonly Contai
       const packageName = basename(string(repository.manifest(one.cwd).name));
       const keys = [one.name, nameOf(one.entry), packageName].map(keywordsOf).filter(Boolean);
       const own = keys
-        .map((key) => workloads.find(({ names }) => isOnly || names.map(keywordsOf).includes(key)))
+        .map((key) => {
+          const pod = workloads.filter(({ workload }) => keywordsOf(workload) === key);
+          const named = [...pod, ...workloads].find(
+            ({ names }) => isOnly || names.map(keywordsOf).includes(key),
+          );
+          // A name such as `app` has no keyword.
+          const main = pod.find(({ isAlone, names }) => isAlone || keywordsOf(names[0]!) === '');
+          if (pod.length > 0 && !(named ?? main))
+            repository.skipped.add(
+              `no container of ${pod[0]!.workload} has the name of ${one.name}`,
+            );
+          return named && pod.includes(named) ? named : (main ?? named);
+        })
         .find(Boolean);
       return one.container === null && own ? { ...one, manifestEnv: own.env } : one;
     });

@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix, relative } from 'node:path';
+import { shellWord } from '../../../base/shell-word.ts';
 import { commandsIn } from '../../../formats/shell.ts';
 import { attempt, isInside, type Repository, unique } from '../repository.ts';
 import type { Language, RealLaunch } from './language.ts';
@@ -82,13 +83,13 @@ function programOf(
   const parts = (hasSiblings ? entry.slice(0, -3) : dirname(entry)).split('/');
   const name = parts.findLast((part) => !/^(cmd|main|src|app)$/.test(part))!;
   const binary = binaryOf(repository, module, entry, posix.join(modulePath, target));
-  const command = `go build -o bin/${name} ./${target}`;
+  const command = `go build -o ${shellWord(binary ? relative(module, binary) : `bin/${name}`)} ./${target}`;
   return {
     entry,
     name,
     cwd: module,
     command: [commandPath(module, binary ?? join(module, 'bin', name))],
-    build: binary === undefined ? { command, folder: module } : undefined,
+    build: { command, folder: module, isDone: binary !== undefined },
     files: [...files],
     isOptional: true,
   };

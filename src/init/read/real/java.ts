@@ -78,7 +78,7 @@ function programIn(repository: Repository, cwd: string, manifests: string[]): Re
       cwd,
       name: basename(cwd),
       command: [...java, '-jar', relative(cwd, jar ?? expected)],
-      build: jar === undefined ? { command, folder } : undefined,
+      build: { command, folder, isDone: jar !== undefined },
       files: unique([...above, ...sources, ...modules.flatMap(sourcesIn)]),
     },
   ];

@@ -1,6 +1,7 @@
 /** What `init` must know of a language whose services run as real processes. */
 
 import type { Container } from '../containers/container.ts';
+import type { ProjectService } from '../project.ts';
 import type { Repository } from '../repository.ts';
 
 /** One program of a build. */
@@ -9,8 +10,7 @@ export interface RealLaunch {
   readonly entry: string;
   readonly cwd: string;
   readonly command: readonly string[];
-  /** The command that builds or installs it, if that is still to be done, and where to run it. */
-  readonly build?: { readonly command: string; readonly folder: string } | undefined;
+  readonly build?: ProjectService['build'];
   /** Its manifest, configuration and source files. */
   readonly files: readonly string[];
   readonly name: string;

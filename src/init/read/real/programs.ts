@@ -88,7 +88,7 @@ export function programFor(
       (word) =>
         /[./]/.test(word) &&
         !/python/.test(basename(word)) &&
-        [one.entry, ...one.command!].some((own) => basename(own) === basename(word)),
+        [one.entry, ...(one.command ?? [])].some((own) => basename(own) === basename(word)),
     ),
   );
   const [known] = named.length > 0 || services.length > 1 ? named : services;
@@ -100,7 +100,15 @@ export function programFor(
     files: [],
   };
   const program = known ?? programOf(repository, plain, null);
-  return [{ ...program, cwd: root, command, build: undefined, isOptional: false }];
+  return [
+    {
+      ...program,
+      cwd: root,
+      command,
+      build: program.build && { ...program.build, isDone: true },
+      isOptional: false,
+    },
+  ];
 }
 
 function programOf(

@@ -1,6 +1,7 @@
 /** Python programs. Each runs with the nearest virtual environment, or else from the PATH. */
 
 import { basename, dirname, join, relative } from 'node:path';
+import { shellWord } from '../../../base/shell-word.ts';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
 import { findProgram } from '../../../processes/launch.ts';
 import { isInside, type Repository, unique } from '../repository.ts';
@@ -137,7 +138,13 @@ function launchOf(
     cwd,
     name: parts.findLast((part) => !/^(main|app|src|run|__\w+__)$/.test(part))!,
     command: [program === undefined ? name : commandPath(cwd, program), ...args],
-    build: installed === undefined && !isOnPath ? { command, folder: home } : undefined,
+    build: {
+      command: installed
+        ? command.replaceAll('.venv', () => shellWord(relative(home, join(installed, '../..'))))
+        : command,
+      folder: home,
+      isDone: installed !== undefined || isOnPath,
+    },
     files: unique([
       entry,
       ...(manifest ? [join(home, manifest)] : []),

@@ -1,29 +1,30 @@
 /** Replaces the secrets in a project's files by placeholders. */
-import { isSecretName, knownLook } from '../../../services/secret-names.ts';
+import { replaceSecrets } from '../../../services/redact.ts';
+import { isSecretName } from '../../../services/secret-names.ts';
 
 const looksRandom = (word: string): boolean => (word.match(/\d[a-z]/gi) ?? []).length >= 3;
+
+const isSwitch = /^(|true|false|yes|no|none|on|off|(dis|en)abled|required|optional|\d{1,2})$/i;
 
 export class Secrets {
   readonly #placeholders = new Map<string, string>();
 
   /** `value` without secrets. Equal secrets get equal placeholders. */
   hide(name: string, value: string): string {
-    const isSwitch =
-      /^(|true|false|yes|no|none|on|off|(dis|en)abled|required|optional|\d{1,2})$/i.test(value);
-    if (isSecretName(name) && !isSwitch) return this.placeholder(value);
-    return value
-      .replace(
-        /(:\/\/[^\s:/]*:)((?:(?!:\/\/)\S)+)@/g,
-        (_, start, secret) => `${start}${this.placeholder(secret)}@`,
-      )
-      .replace(/(?<=https?:\/\/)[^\s:/@]+(?=@)/g, (secret) => this.placeholder(secret))
-      .replace(/\b([\w.-]{1,60})(=["']?|":\s*")([^\s&;"']+)/g, (all, key, sign, secret) =>
-        isSecretName(key) ? key + sign + this.hide(key, secret) : all,
-      )
-      .replace(knownLook, (secret) => this.placeholder(secret))
+    if (isSecretName(name) && !isSwitch.test(value)) return this.placeholder(value);
+    // A variable holds no ids of records, so these can only be keys.
+    return this.hideIn(value)
+      .replace(/(?<=[?&;]key=)[^\s&;"']+/gi, (key) => this.placeholder(key))
       .replace(/[a-z\d+]{24,}={0,2}/gi, (word) =>
         looksRandom(word) ? this.placeholder(word) : word,
       );
+  }
+
+  /** Replaces what a report would redact. */
+  hideIn(text: string): string {
+    return replaceSecrets(text, (secret) =>
+      isSwitch.test(secret) ? secret : this.placeholder(secret),
+    );
   }
 
   hideAll(env: Readonly<Record<string, string>>): Record<string, string> {
