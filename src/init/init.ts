@@ -64,12 +64,14 @@ export async function initCommand(
   const isEmpty = reads.length + writes.length + loads.length === 0;
   const isComplete =
     !isEmpty && services.every((one) => one.problem === undefined || isLeftOut(draft, one));
+  const hasAllItNeeds = isComplete && !draft.isBlocked;
   const verdict = isComplete ? await runWithoutFaults(name, draft) : null;
   const canRun = isComplete && !draft.isBlocked;
   say(`${summaryOf(draft, verdict)}\n`);
-  const extras = canRun
-    ? await wanted(extrasOf(folder, manifest, name, folders, draft), flags)
-    : [];
+  const extras =
+    canRun || hasAllItNeeds
+      ? await wanted(extrasOf(folder, manifest, name, folders, draft), flags)
+      : [];
   const steps = canRun
     ? [`# read ${path}, and complete the lines that it marks`, `${ordeal} run`]
     : [`# remove the obstacles and run init again, or complete ${path} by hand`];

@@ -43,7 +43,7 @@ describe('Java', () => {
     ]);
     const [api, billing] = project.services;
     expect(api.env).toEqual({ KAFKA: 'kafka:9092', DB_PASSWORD: expect.stringMatching(/^place/) });
-    expect([api.build, billing.build.command]).toEqual([undefined, 'mvn -DskipTests package']);
+    expect([api.build.isDone, billing.build.command]).toEqual([true, 'mvn -DskipTests package']);
     expect(project.obstacles).toEqual([]);
   });
 
@@ -143,7 +143,7 @@ describe('Go', () => {
     expect([front.command, back.command, back.build]).toEqual([
       ['bin/api', '-verbose'],
       ['./any-name', '-verbose'],
-      undefined,
+      expect.objectContaining({ command: 'go build -o any-name ./cmd/worker', isDone: true }),
     ]);
   });
 

@@ -70,7 +70,9 @@ export class HandledCheck {
   /** It waits while writes still arrive, and for as long as it may if an input was interrupted. */
   isWaiting(): boolean {
     const readUs = this.#context.now();
-    if (readUs - this.#last.readUs < readEveryUs) return this.#last.isWaiting;
+    // Reading takes every event, so it becomes rarer while nothing changes.
+    const everyUs = Math.max(readEveryUs, this.#last.readUs - this.#last.changedUs);
+    if (readUs - this.#last.readUs < everyUs) return this.#last.isWaiting;
     this.#read();
     const lacking = this.#lacking();
     const changedUs = lacking.length === this.#last.lacking ? this.#last.changedUs : readUs;

@@ -23,7 +23,7 @@ it('finds inputs in a path, in a query and in a nested number', async () => {
   expect(stdout).toMatch(/flow: +GET .*\/say\/:message -> said/);
   expect(stdout).toMatch(/flow: +GET .*\/find -> found/);
   expect(stdout).toMatch(/flow: +POST .*\/carts -> sums/);
-  expect(stdout).not.toContain('/count');
+  expect(stdout).toMatch(/not checked +GET \S+\/count/);
   expect(code, output).toBe(0);
 });
 
