@@ -42,3 +42,15 @@ it('takes time, and throws when the disk fails', async () => {
   await stage.run(1);
   expect(stage.lines.m).toEqual(['EIO fsync true']);
 });
+
+it('makes the path of a new file durable with its first sync', async () => {
+  const stage = new Stage();
+  const start = `const fs = require('fs'), all = Array.from({ length: 20 }, (_, n) => '/d' + n);`;
+  const write = `fs.mkdirSync(one); fs.writeFileSync(one + '/f', 'x', { flush: true });`;
+  const machine = stage.start('m', `${start} for (const one of all) { ${write} }`);
+  await stage.run(1);
+  machine.powerLoss();
+  stage.start('m', `${start} console.log(all.filter((one) => fs.existsSync(one + '/f')).length)`);
+  await stage.run(1);
+  expect(stage.lines.m).toEqual(['20']);
+});

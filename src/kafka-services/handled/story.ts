@@ -31,12 +31,10 @@ export function storyOf(
     );
   const released = tell(story);
   if (interruption === 'error') {
-    const fault = faultsReaching(
-      context,
-      [origin.machine],
-      input.receipts[0]!.atUs,
-      origin.atUs,
-    ).at(-1);
+    const until = (toUs: number): ReturnType<typeof faultsReaching> =>
+      faultsReaching(context, [origin.machine], input.receipts[0]!.atUs, toUs);
+    // A write can fail, or be undone, after its input was released.
+    const fault = until(origin.atUs).at(-1) ?? until(context.now())[0];
     if (fault !== undefined) story.fault(fault);
   }
   story.endAt(interruption === 'error' ? (told.at(-1) ?? released) : story.end(interruption!));

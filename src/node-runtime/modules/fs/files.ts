@@ -248,6 +248,7 @@ export class Files {
     await done.catch((error: unknown) => {
       throw asFileError(error, 'fsync', '');
     });
+    this.#project.markSynced(opened.path);
   }
 
   syncNow(descriptor: number): void {
@@ -259,6 +260,7 @@ export class Files {
       this.#inodeOf(opened)?.syncNow();
       for (const parent of this.#project.parentsToSync(opened.path))
         this.#disk.inode?.(parent)?.syncNow();
+      this.#project.markSynced(opened.path);
     });
   }
 

@@ -14,6 +14,8 @@ import { isWithin, repositoryOf } from '../../process/project.ts';
 /** Holds an empty file for each project path that was removed, so that it stays removed. */
 const removals = '.ordeal-removed';
 
+const synced = new WeakSet<object>();
+
 export class ProjectFiles {
   readonly #disk: Disk;
   readonly #root: string;
@@ -95,11 +97,25 @@ export class ProjectFiles {
     this.#disk.open(this.#marker(absolute), true).close();
   }
 
-  /** A program takes the project's paths for durable, so it never syncs the directories above. */
+  /**
+   * The first sync of a new file or directory makes its path durable too, as on ext4, XFS and
+   * Btrfs. A later rename still needs a sync of its directory.
+   */
   parentsToSync(absolute: string): string[] {
-    if (isWithin(absolute, this.#root) || !this.owns(absolute) || !this.has(absolute)) return [];
-    const parent = posix.dirname(absolute);
-    return [this.onDisk(parent), ...this.parentsToSync(parent)];
+    return this.#newAlong(absolute).map(([parent]) => parent);
+  }
+
+  /** Call it when the syncs of `parentsToSync` have succeeded. */
+  markSynced(absolute: string): void {
+    for (const [, identity] of this.#newAlong(absolute)) synced.add(identity);
+  }
+
+  #newAlong(absolute: string): [parent: string, identity: object][] {
+    const parts = this.onDisk(absolute).split('/').filter(Boolean);
+    return parts.flatMap((_, at): [string, object][] => {
+      const identity = this.#disk.inode?.(parts.slice(0, at + 1).join('/'))?.identity;
+      return identity && !synced.has(identity) ? [[parts.slice(0, at).join('/'), identity]] : [];
+    });
   }
 
   #isRemoved(absolute: string): boolean {
