@@ -86,7 +86,10 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
   }
   // These quote what the services logged.
   for (const service of draft.services) service.problem &&= redact(service.problem);
-  return { ...draft, obstacles: redact(draft.obstacles) };
+  return {
+    ...draft,
+    obstacles: draft.obstacles.map((one) => ({ ...one, problem: redact(one.problem) })),
+  };
 }
 
 /** A field that is missing often means "no", so fields are added only if `{}` was not enough. */
