@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { recordOf, traceVersion } from '../../harness/trace/record.ts';
+import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { realServers } from '../../processes/lock-step/servers.ts';
 import { traceLine } from '../../report/trace.ts';
 import type { TraceSink } from '../../sim/trace.ts';
@@ -17,7 +18,7 @@ import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
 import { inFile, loadScenario, nameToGive } from '../scenarios.ts';
 import { candidateOptions } from '../shrink/start.ts';
 import type { AnyOptions, AnyScenario } from '../systems.ts';
-import { anyScenario, checkTrial, systemOf } from '../systems.ts';
+import { anyScenario, checkTrial, isKafka, systemOf } from '../systems.ts';
 import { advisedTrial } from './advised-trial.ts';
 import { type Fact, type FinishedTrial, factsOf, failureIn } from './facts.ts';
 import { injectedRules, shadowRules } from './injected-bugs.ts';
@@ -81,12 +82,20 @@ async function scenarioOf({
 
 /** Null if the seed generates the plan. */
 async function planOf(request: TrialRequest, scenario: AnyScenario): Promise<BasePlan | null> {
-  const { seed, planFile, explores } = request;
+  const { seed, explores } = request;
+  const planFile = request.planFile ?? savedPlanOf(request, scenario);
   if (explores) return explorationPlan(scenario, seed, explores);
   if (planFile == null) return request.plan ?? null;
   const plan = loadPlan(planFile, scenario.name, seed);
   await inFile(`--plan: ${planFile}`, async () => checkTrial(scenario, seed, { plan }));
   return plan;
+}
+
+/** A replay from stored responses may lack the server for the baseline, which its plan holds. */
+function savedPlanOf({ plan, files }: TrialRequest, scenario: AnyScenario): string | null {
+  if (plan || files?.trace === undefined || !isKafka(scenario)) return null;
+  const saved = join(files.folder, '..', planName);
+  return missingServer(scenario) !== null && readResponses([saved]) ? saved : null;
 }
 
 function optionsOf(
