@@ -88,5 +88,5 @@ export const dependsOnOrder: Excuse = {
   name: 'depends-on-order',
   reason: 'Whether an input causes this write depends on the order, the time or its batch.',
   scope:
-    'A destination of `handled` for which an input that nothing interrupted differs from the run without faults.',
+    'An input of `handled` that nothing interrupted. Interrupted inputs only if at least as many others differ at that destination, and a failed write only if as many others wrote in its place.',
 };

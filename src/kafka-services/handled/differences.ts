@@ -48,11 +48,14 @@ export function differencesOf(
       const missing = twin && !writeTo(input, to) && writeTo(twin, to);
       return missing ? { input, twin, missing, interruption: interruptionOf(input, delayUs) } : [];
     });
-    const varies =
-      found.some(({ input, interruption }) => interruption === null && here.has(input)) ||
-      inputs.some(
-        (one) => there.has(twinOf(one)) && writeTo(one, to) && !writeTo(twinOf(one)!, to),
-      );
+    const gained = inputs.filter(
+      (one) => there.has(twinOf(one)) && writeTo(one, to) && !writeTo(twinOf(one)!, to),
+    ).length;
+    const skipped = found.filter((one) => one.interruption === null && here.has(one.input)).length;
+    const interrupted = found.filter(({ interruption }) => interruption !== null).length;
+    // An input that attempted the write did not skip it. Only another input can have made it up.
+    const varies = ({ attempts }: Input): boolean =>
+      interrupted <= gained + (attempts.some((one) => one.to === to) ? 0 : skipped);
     return found.map(({ twin, ...difference }): Difference => {
       const { input, missing, interruption } = difference;
       const isOther = (one: Attempt): boolean =>
@@ -64,7 +67,7 @@ export function differencesOf(
           secondaryWrite,
         ],
         [writesOf(input).some(isOther), handledOtherwise],
-        [varies || interruption === null, dependsOnOrder],
+        [interruption === null || varies(input), dependsOnOrder],
       ];
       return { ...difference, excuse: excuses.find(([applies]) => applies)?.[1] ?? null };
     });
