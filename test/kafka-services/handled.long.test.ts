@@ -1,3 +1,4 @@
+import { redis } from '../../src/redis.ts';
 import { symlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -22,7 +23,7 @@ await consumer.run({ autoCommit: false, async eachMessage({ topic, partition, me
   ${each}
 } });`;
 
-async function run(each, { before = '', seed = 1, ...more } = {}) {
+async function run(each, { before = '', seed = 1, machines = {}, ...more } = {}) {
   const folder = writePackage({ 'main.mjs': source(each, before) });
   symlinkSync(resolve(import.meta.dirname, '../../node_modules'), `${folder}/node_modules`);
   const { faults: _, phases: __, ...rest } = base;
@@ -30,7 +31,7 @@ async function run(each, { before = '', seed = 1, ...more } = {}) {
   const given = {
     ...rest,
     topics: topics('orders', 'payments', 'other'),
-    machines: { billing },
+    machines: { billing, ...machines },
     expect: [handled({ from: 'orders' })],
     ...more,
   };
@@ -178,6 +179,22 @@ describe('a flow that ends in files', () => {
       before: "const file = fs.openSync('out.jsonl', 'a'); fs.fsyncSync(fs.openSync('.', 'r'));",
       expect: [flow({ from: 'orders', to: { file: 'out.jsonl' }, id })],
       faults: { script: [{ kind: 'power-loss', target: 'billing', atMs: 3000, durationMs: 500 }] },
+    });
+    expect(result, result.reason).toMatchObject(expected);
+  });
+});
+
+describe('a flow that ends in Redis', () => {
+  it.each([
+    ['crash', { verdict: 'fail', about: { cause: 'write-lost' } }],
+    ['pause', { verdict: 'pass' }],
+  ])('reads what a %s has left', async (kind, expected) => {
+    const result = await run("await cache.set('order:' + n, value); await commit();", {
+      ...calm,
+      before: "import { Redis } from 'ioredis'; const cache = new Redis(process.env.REDIS_URL);",
+      machines: { cache: redis() },
+      expect: [flow({ from: 'orders', to: { dependency: 'cache' }, id })],
+      faults: { script: [{ kind, target: 'cache', atMs: 3000, durationMs: 500 }] },
     });
     expect(result, result.reason).toMatchObject(expected);
   });
