@@ -14,7 +14,7 @@ import { typesIn } from '../samples/types.ts';
 import { valueFor } from '../samples/values.ts';
 import { filled, marked, markings, Slot, written } from '../template.ts';
 import { inTurn } from './captured.ts';
-import { learn } from './learn.ts';
+import { learn, writesOf } from './learn.ts';
 import type { InputTemplate } from './reads.ts';
 import { type Candidate, seriesLength } from './series.ts';
 
@@ -78,7 +78,7 @@ export async function sendRecords(
       learned = reads;
       const sinceUs = session.now;
       if (hasFailed) await restart();
-      const sentUs = session.now;
+      const [sentUs, writes] = [session.now, writesOf(session)];
       const record = { key: '100', headers, value: filled(reads.input.body, 0) };
       watcher.corrected.set(JSON.stringify(record.value), latest);
       await send([record]);
@@ -97,7 +97,9 @@ export async function sendRecords(
       );
       // A consumer that parses no JSON shows nothing that another attempt could use.
       hasFailed = errors.length > 0 && reads.wasParsed;
-      return { isAccepted: !hasFailed, error: errors.join('\n') };
+      // A consumer may drop what its validator rejects, without an error.
+      const isDropped = reads.wasParsed && writesOf(session) === writes;
+      return { isAccepted: !hasFailed && !isDropped, error: errors.join('\n') };
     });
   const { input } = learned;
   if (hasFailed) await restart();

@@ -85,7 +85,8 @@ export function conclude(session: Session): void {
     // A consumer that has failed to subscribe is idle too, and that must not pass.
     const logged = all.at(-1)?.loggedError?.text ?? '';
     const unset = unsetOf(session, service).slice(0, 12).join(', ');
-    if (consumes(session, service) && session.topicsReadBy(service).length === 0) {
+    const isConsumer = consumes(session, service) || all.some((one) => one.isConsumer);
+    if (isConsumer && session.topicsReadBy(service).length === 0) {
       const problem = `It has a consumer, but reads no topic. ${logged}`.trim();
       addObstacle(draft, name, problem, 'If it never starts that consumer, set mayIdle.');
     } else if (isLoaded(service) || usesKafka) continue;
@@ -96,7 +97,7 @@ export function conclude(session: Session): void {
         draft,
         name,
         `It used no topic, and read variables that are not set: ${unset}.`,
-        `Set one: ${initWith('--env', `${unset.split(',')[0]}=value`)}`,
+        `Set those that it needs, as in: ${initWith('--env', `${unset.split(',')[0]}=value`)}`,
       );
   }
 }

@@ -27,11 +27,18 @@ export function supplyMissing(session: Session, hasHadInputs: boolean): boolean 
       ...session.topicsReadBy(service),
       ...(session.experiment.observer.unknownTopics.get(service.name) ?? []),
     ];
-    const isCutOff =
-      !service.isSetup && consumes(session, service) && session.topicsReadBy(service).length === 0;
     const writes = session.experiment.history.observed
       .of('produce')
       .filter(({ machine }) => machine === service.name);
+    const { brokers } = session.experiment.cluster.roster;
+    const hasFailedAtBroker =
+      writes.length === 0 &&
+      last.loggedError !== null &&
+      brokers.some((one) => last.peers.has(one));
+    const isCutOff =
+      !service.isSetup &&
+      (consumes(session, service) || hasFailedAtBroker) &&
+      session.topicsReadBy(service).length === 0;
     // A timer without a delay fires each millisecond.
     const floods = !hasHadInputs && writes.length > (session.now - last.startedUs) / 10_000;
     const symptoms = [
