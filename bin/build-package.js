@@ -1,6 +1,6 @@
-// Builds the contents of the package into `dist/`. It uses no shell commands, so it runs on Windows.
+// Builds the contents of the package into `dist/`. It runs on Windows too.
 // With --prepare it builds only when a package manager is installing Ordeal from a git URL.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -51,5 +51,14 @@ async function build() {
   const redisServer = 'src/dependencies/redis/server.mjs';
   cpSync(join(root, redisServer), join(root, 'dist', redisServer));
   copyPrivatePackages(root);
+  buildSupervisor();
   run('dist/src/sweep/results/pages/build.js');
+}
+
+/** A package without it compiles it on first use. */
+function buildSupervisor() {
+  const canBuild = process.platform === 'linux' && process.arch === 'x64';
+  const words = ['native/build.sh', 'dist/supervisor'];
+  if (!canBuild || spawnSync('sh', words, { cwd: root, stdio: 'inherit' }).status !== 0)
+    console.error('The package has no supervisor: building one needs cc on Linux x86-64.');
 }

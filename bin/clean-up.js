@@ -1,5 +1,6 @@
 // Ends the real processes of a trial and removes its directory, once standard input closes. Each
 // line of the input adds (`+id`) or removes (`-id`) a process group.
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import process from 'node:process';
 
@@ -19,6 +20,8 @@ for (const id of attempt(() => readdirSync('/proc'))?.filter(Number) ?? [])
     if (readFileSync(`/proc/${id}/environ`).includes(`ORDEAL_TRIAL=${directory}\0`))
       process.kill(Number(id), 'SIGKILL');
   });
+// An overlay leaves a folder without permissions, and so can a process.
+attempt(() => execFileSync('chmod', ['-R', 'u+rwX', directory], { stdio: 'ignore' }));
 rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
 process.exit(0);
 

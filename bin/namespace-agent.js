@@ -1,18 +1,17 @@
 // Runs in a network namespace, and relays its TCP connections to and from Ordeal over Unix sockets.
 // Each of those starts with a header of `host port`. It ends when standard input closes.
 // A line of the input is `listen <port>` or `allow <port>`, and is acknowledged with a line.
-import { Buffer } from 'node:buffer';
 import { spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
+import { NameServer } from './name-server.js';
 
 const [role, ip, outbound, inbound] = process.argv.slice(2);
 const isGateway = role === 'gateway';
 const headerBytes = 300;
-/** The gateway gives each host name that is looked up an address of its own. */
-const [addresses, names] = [new Map(), new Map()];
+const names = new NameServer();
 
 function relay(one, other) {
   for (const [from, to] of [
@@ -29,7 +28,7 @@ function listen(port, host) {
   const server = createServer((socket) => {
     const { localAddress } = socket;
     const ordeal = connect(outbound);
-    ordeal.write(`${names.get(localAddress) ?? localAddress} ${port}`.padEnd(headerBytes));
+    ordeal.write(`${names.nameOf(localAddress)} ${port}`.padEnd(headerBytes));
     relay(socket, ordeal);
   });
   // A host need not have IPv6.
@@ -47,29 +46,9 @@ function acceptInbound(socket) {
   socket.on('error', () => {}).on('readable', readHeader);
 }
 
-/** Every name has an IPv4 address, and no other record (RFC 1035). */
-function dnsResponse(query) {
-  const labels = [];
-  let at = 12;
-  for (; query[at] > 0; at += query[at] + 1)
-    labels.push(query.toString('latin1', at + 1, at + 1 + query[at]));
-  if (at + 5 > query.length) return null;
-  const name = labels.join('.').toLowerCase();
-  const isAddress = query.readUInt16BE(at + 1) === 1 && /^[\w.-]{1,253}$/.test(name);
-  if (isAddress && !addresses.has(name) && addresses.size < 60_000) {
-    const bytes = [198, 18, 1 + Math.floor(addresses.size / 250), 1 + (addresses.size % 250)];
-    addresses.set(name, bytes);
-    names.set(bytes.join('.'), name);
-  }
-  const bytes = isAddress ? addresses.get(name) : undefined;
-  const header = [query[0], query[1], 0x85, 0x80, 0, 1, 0, bytes ? 1 : 0, 0, 0, 0, 0];
-  const answer = bytes ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 14, 16, 0, 4, ...bytes] : [];
-  return Buffer.from([...header, ...query.subarray(12, at + 5), ...answer]);
-}
-
 if (isGateway) {
   const dns = createSocket('udp4').on('message', (query, { port, address }) => {
-    const response = dnsResponse(query);
+    const response = names.respond(query);
     if (response !== null) dns.send(response, port, address, () => {});
   });
   await new Promise((done) => dns.bind(53, inbound, done));

@@ -45,7 +45,7 @@ export async function runLocated(
   given: KafkaOptions,
 ): Promise<TrialOutcome> {
   // A trial in real time cannot be run again, so its only run records the source lines.
-  const options = given.commands ? { ...given, callSites: true } : given;
+  const options = given.isRealTime ? { ...given, callSites: true } : given;
   const done = await finishRegression(scenario, seed, options);
   const { survey, ...bare } = withStories(done, options);
   const outcome = survey && !bare.result.regression ? { ...bare, survey } : bare;
@@ -53,7 +53,7 @@ export async function runLocated(
   const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
   const lacksLines = hasCode && result.violations.some(isOfService) && survey === undefined;
   const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
-  if (options.commands || !(lacksLines || lacksChecks)) return outcome;
+  if (options.isRealTime || options.apache || !(lacksLines || lacksChecks)) return outcome;
   const plain = { ...options, trace: null, coverage: null, recordDigests: false, callSites: false };
   const pruned = async (told: TrialResult): Promise<TrialResult> =>
     explained(

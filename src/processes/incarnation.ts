@@ -7,6 +7,7 @@ import type { RealMachine } from '../services/commands/fields.ts';
 import type { OwnMachine } from '../services/machines/schema.ts';
 import { bridge } from './bridge.ts';
 import type { ProcessNetwork } from './network/network.ts';
+import { exitReason } from './output.ts';
 import type { Pacer } from './pacer.ts';
 import type { ProcessGroup } from './process-group.ts';
 
@@ -49,8 +50,7 @@ export class Incarnation {
         return 126;
       })
       .then((code) => {
-        const reason =
-          this.#isStopping && [0, 143].includes(code) ? 'SIGTERM' : `exit code ${code}`;
+        const reason = exitReason(code, this.#isStopping);
         // Its last output and bytes come first.
         this.#post(() => host.timers.after(1_000, () => host.exit(code, reason)));
       });

@@ -1,11 +1,14 @@
-/** The directory, program and inherited variables of a `command`. */
+/** The directory, program and variables of a `command`. */
 
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import type { CommandMachine } from '../services/commands/runner.ts';
 import { type Launch, launchOf } from '../services/commands/wiring.ts';
 import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
+import { isWithin, upFrom } from './files/root.ts';
+import { loopback } from './ports.ts';
 
 /** What finds a toolchain. Any other variable of the shell could lead to production. */
 const inherited = [
@@ -36,8 +39,6 @@ export function findProgram(
 
 /** The texts in which a launch can name a file, and where the links among its files lead. */
 export function pathsOf({ words, env }: Launch, cwd: string): string[] {
-  const upFrom = (folder: string): string[] =>
-    folder === dirname(folder) ? [] : [folder, ...upFrom(dirname(folder))];
   const files = [
     ...upFrom(cwd),
     ...upFrom(findProgram(words[0]!, cwd, env.PATH) ?? cwd),
@@ -69,9 +70,14 @@ function* problemsOf(settings: OwnMachine, cwd: string): Iterable<string> {
   if (process.platform === 'win32') yield 'command: it needs POSIX signals: run Ordeal in WSL';
   if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
     yield `cwd: ${cwd} is not a directory: correct it`;
+  for (const [at, source] of Object.entries(settings.mounts ?? {}))
+    if (!existsSync(cwdOf({ cwd: source }, cwd)))
+      yield `mounts: ${cwdOf({ cwd: source }, cwd)} does not exist: correct or remove ${at}`;
+  const isMounted = (path: string): boolean =>
+    Object.keys(settings.mounts ?? {}).some((at) => isWithin(resolve(cwd, path), resolve(cwd, at)));
   const commands = { command: settings.command, 'server.prepare': settings.server?.prepare };
   for (const [field, [program, ...args] = []] of Object.entries(commands)) {
-    if (program === undefined || program.includes('{{')) continue;
+    if (program === undefined || program.includes('{{') || isMounted(program)) continue;
     if (findProgram(program, cwd, launchOf(settings).env.PATH) === undefined) {
       const place = program.includes('/') ? `an executable file in ${cwd}` : 'on the PATH';
       const remedy = program.includes(' ')
@@ -81,7 +87,44 @@ function* problemsOf(settings: OwnMachine, cwd: string): Iterable<string> {
     }
     const main = args[args.indexOf('-jar') + 1] ?? '';
     const isScript = /^[\w./][\w./-]*\.(jar|py|[cm]?[jt]s)$/.test(main);
-    if (isScript && !statSync(resolve(cwd, main), { throwIfNoEntry: false }))
+    if (isScript && !isMounted(main) && !statSync(resolve(cwd, main), { throwIfNoEntry: false }))
       yield `${field}: ${resolve(cwd, main)} does not exist: build it, or set cwd`;
   }
+}
+
+export const mapTexts = ({ words, env }: Launch, change: (text: string) => string): Launch => ({
+  words: words.map(change),
+  env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, change(value)])),
+});
+
+/**
+ * `server.prepare`, if there is one, and the command. Addresses are still the simulated ones. A
+ * process on the host's network cannot listen on the ports in `moved`; for another it is null.
+ */
+export function launchesOf(
+  { settings, defaultEnv }: CommandMachine,
+  moved: readonly number[] | null,
+): Launch[] {
+  const own = launchOf(settings);
+  const { MACHINE = '', INSTANCE = '' } = defaultEnv;
+  const hasDefaults = moved !== null || settings.defaultEnv !== false;
+  const listening = {
+    HOST: loopback,
+    SERVER_ADDRESS: loopback,
+    PORT: '{{port}}',
+    SERVER_PORT: '{{port}}',
+  };
+  const env: Record<string, string> = {
+    // Otherwise a crash loses the output that explains it.
+    PYTHONUNBUFFERED: '1',
+    ...(hasDefaults ? { ...listening, ...defaultEnv } : { MACHINE, INSTANCE }),
+    ...own.env,
+  };
+  for (const name of ['PORT', 'SERVER_PORT'])
+    if (moved?.includes(Number(env[name]))) env[name] = '{{port}}';
+  return [settings.server?.prepare, own.words]
+    .filter((words) => words !== undefined)
+    .map((words) =>
+      mapTexts({ words, env }, (text) => text.replaceAll('{{brokers}}', defaultEnv.BROKERS ?? '')),
+    );
 }

@@ -4,10 +4,10 @@ import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
 import type { Launch } from '../services/commands/wiring.ts';
+import { LineReader } from './output.ts';
 import type { Workspace } from './workspace.ts';
 
 const mostWaitingLines = 10_000;
-const mostColumns = 2_000;
 /** Only a child that has left the group keeps the pipes open for longer. */
 const closesWithinMs = 1_000;
 
@@ -62,14 +62,10 @@ export class ProcessGroup {
 }
 
 async function readLines(output: Readable, onLine: (line: string) => void): Promise<void> {
-  let rest = '';
-  output.setEncoding('utf8').on('data', (text: string) => {
-    const lines = (rest + text).split(/\r?\n/).map((line) => line.slice(0, mostColumns));
-    rest = lines.pop()!;
-    for (const line of lines) onLine(line);
-  });
+  const lines = new LineReader(onLine);
+  output.setEncoding('utf8').on('data', (text: string) => lines.add(text));
   await new Promise((resolve) => output.on('error', resolve).on('close', resolve));
-  if (rest !== '') onLine(rest);
+  lines.end();
 }
 
 /** Passes lines on in one event per batch. If they come faster than that, it drops the oldest. */

@@ -1,4 +1,4 @@
-/** Runs the `command` machines of one trial, each instance in its own network if the host allows. */
+/** Runs the `command` machines of one trial in real time, each isolated if the host allows. */
 
 import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -8,12 +8,14 @@ import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { Address } from '../host/network.ts';
 import { placeholder, type RealMachine } from '../services/commands/fields.ts';
 import type { CommandMachine, CommandRunner, RunningCommand } from '../services/commands/runner.ts';
-import { type Launch, launchOf, type Wiring } from '../services/commands/wiring.ts';
+import type { Launch, Wiring } from '../services/commands/wiring.ts';
 import { addressName } from '../services/machines/router.ts';
 import { servicesIn } from '../services/machines/schema.ts';
 import type { World } from '../sim/world.ts';
+import { InstanceFiles } from './files/instance-files.ts';
+import type { Root } from './files/root.ts';
 import { Incarnation, type IncarnationParts } from './incarnation.ts';
-import { checkCommands, cwdOf, findProgram, inheritedEnv, pathsOf } from './launch.ts';
+import { checkCommands, cwdOf, findProgram, inheritedEnv, launchesOf, mapTexts } from './launch.ts';
 import { type Isolation, isolation } from './network/availability.ts';
 import {
   awaitTurn,
@@ -23,6 +25,7 @@ import {
   servedLocally,
 } from './network/fixed-ports.ts';
 import { IsolatedNetwork } from './network/isolated.ts';
+import { gatewayAddress } from './network/namespace.ts';
 import type { NetworkParts, ProcessNetwork } from './network/network.ts';
 import { sharedNetwork } from './network/shared.ts';
 import { Pacer } from './pacer.ts';
@@ -32,11 +35,14 @@ import { Workspace } from './workspace.ts';
 
 /** The set-up of the cluster runs faster than real time, and no clock may step back after it. */
 const setUpMs = 60_000;
+const withoutOverlay = ". The kernel refused an overlay, so processes wrote to the host's files";
 
 export class RealProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};
   readonly shared = new Map<string, string>();
   readonly usedFixed = new Set<string>();
+  readonly isRealTime = true;
+  whyInexact: string;
   /** Grows while it waits for a fixed port, as a sign of life. */
   waits = 0;
   readonly #world: World;
@@ -44,13 +50,15 @@ export class RealProcesses implements CommandRunner {
   /** The latest one of each machine. */
   readonly #running = new Map<string, Incarnation>();
   readonly #networks: ProcessNetwork[] = [];
+  readonly #setUps: Root[] = [];
   #wiring!: Wiring;
   #isolation!: Isolation;
   #workspace: Workspace | undefined;
   #pacer: Pacer | undefined;
 
   /** It starts nothing. */
-  constructor(world: World) {
+  constructor(world: World, why: string) {
+    this.whyInexact = why;
     this.#world = world;
     world.network.kernel.epochMs = Date.now() - setUpMs;
   }
@@ -84,7 +92,9 @@ export class RealProcesses implements CommandRunner {
     const served = this.#wiring.portsOf(given.name);
     const launches = launchesOf(given, this.shared.has(given.name) ? served : null);
     const current = (): Incarnation | undefined => this.#running.get(machine.name);
-    const network = await this.#openNetwork(given, {
+    const files = this.#filesOf(given, launches);
+    files?.root.bind(scratch);
+    const network = await this.#openNetwork(files, {
       wiring: this.#wiring,
       ports: this.#ports,
       real,
@@ -98,9 +108,13 @@ export class RealProcesses implements CommandRunner {
     const cwd = cwdOf(settings);
     const base = { ...inheritedEnv(), TMPDIR: this.#workspace!.folder(`${machine.name}.tmp`) };
     const steps = launches.map((launch) => (onLine: (line: string) => void) => {
-      const { words, env } = mapTexts(network.wired(launch), fill);
-      const program = findProgram(words[0]!, cwd, env.PATH) ?? words[0]!;
-      const whole = { words: network.enter(words.with(0, program), cwd), env: { ...base, ...env } };
+      const filled = mapTexts(network.wired(launch), fill);
+      const program = findProgram(filled.words[0]!, cwd, filled.env.PATH) ?? filled.words[0]!;
+      const { words, env } = files?.placed(filled) ?? {
+        words: filled.words.with(0, program),
+        env: { ...base, ...filled.env },
+      };
+      const whole = { words: network.enter(words, files?.cwd ?? cwd), env };
       return new ProcessGroup(whole, cwd, this.#workspace!, onLine);
     });
     this.#pacer ??= new Pacer(world.network.kernel);
@@ -127,6 +141,10 @@ export class RealProcesses implements CommandRunner {
     };
   }
 
+  async outside<T>(call: () => T | Promise<T>): Promise<T> {
+    return call();
+  }
+
   strain(chaosUs: number): Strain | null {
     return this.#pacer?.strain(chaosUs) ?? null;
   }
@@ -141,16 +159,37 @@ export class RealProcesses implements CommandRunner {
     await this.#workspace?.close();
   }
 
-  async #openNetwork(given: CommandMachine, parts: NetworkParts): Promise<ProcessNetwork> {
-    if (this.shared.has(given.name) || 'whyNot' in this.#isolation) return sharedNetwork(parts);
+  #filesOf(
+    { machine, name, settings }: CommandMachine,
+    launches: readonly Launch[],
+  ): InstanceFiles | null {
+    if (this.shared.has(name)) return null;
+    const files = new InstanceFiles({
+      workspace: this.#workspace!,
+      machine: machine.name,
+      settings,
+      launches,
+      nameServer: gatewayAddress,
+      usesHostFiles: this.#wiring.usesHostFiles(name),
+      below: this.#setUps,
+      isSupervised: false,
+    });
+    if (settings.setUp) this.#setUps.push(files.root);
+    return files;
+  }
+
+  async #openNetwork(files: InstanceFiles | null, parts: NetworkParts): Promise<ProcessNetwork> {
+    if (files === null || 'whyNot' in this.#isolation) return sharedNetwork(parts);
+    const { privilege } = this.#isolation;
     const network = new IsolatedNetwork(parts, {
       workspace: this.#workspace!,
-      privilege: this.#isolation.privilege,
-      machine: given.machine.name,
-      texts: parts.launches.flatMap((launch) => pathsOf(launch, cwdOf(given.settings))),
+      privilege,
+      root: files.root,
     });
     this.#networks.push(network);
     await network.start();
+    if (network.lacksOverlay && !this.whyInexact.endsWith(withoutOverlay))
+      this.whyInexact += withoutOverlay;
     return network;
   }
 
@@ -204,41 +243,4 @@ export class RealProcesses implements CommandRunner {
 function hand(socket: Socket | null, owner: Incarnation | undefined, address: Address): void {
   if (owner === undefined) socket?.destroy();
   else owner.connect(socket, address);
-}
-
-const mapTexts = ({ words, env }: Launch, change: (text: string) => string): Launch => ({
-  words: words.map(change),
-  env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, change(value)])),
-});
-
-/**
- * `server.prepare`, if there is one, and the command. Addresses are still the simulated ones. A
- * process on the host's network cannot listen on the ports in `moved`; for another it is null.
- */
-function launchesOf(
-  { settings, defaultEnv }: CommandMachine,
-  moved: readonly number[] | null,
-): Launch[] {
-  const own = launchOf(settings);
-  const { MACHINE = '', INSTANCE = '' } = defaultEnv;
-  const hasDefaults = moved !== null || settings.defaultEnv !== false;
-  const listening = {
-    HOST: loopback,
-    SERVER_ADDRESS: loopback,
-    PORT: '{{port}}',
-    SERVER_PORT: '{{port}}',
-  };
-  const env: Record<string, string> = {
-    // Otherwise a crash loses the output that explains it.
-    PYTHONUNBUFFERED: '1',
-    ...(hasDefaults ? { ...listening, ...defaultEnv } : { MACHINE, INSTANCE }),
-    ...own.env,
-  };
-  for (const name of ['PORT', 'SERVER_PORT'])
-    if (moved?.includes(Number(env[name]))) env[name] = '{{port}}';
-  return [settings.server?.prepare, own.words]
-    .filter((words) => words !== undefined)
-    .map((words) =>
-      mapTexts({ words, env }, (text) => text.replaceAll('{{brokers}}', defaultEnv.BROKERS ?? '')),
-    );
 }

@@ -13,11 +13,14 @@ import { fileURLToPath } from 'node:url';
 const root = import.meta.url.endsWith('.js') ? '../../..' : '../..';
 const denoFlags = 'Deno' in globalThis ? ['run', '-A', '--no-config', '--no-lock'] : [];
 
+export const packageFile = (path: string): string =>
+  fileURLToPath(new URL(`${root}/${path}`, import.meta.url));
+
 /** The command line that runs a script of `bin` on this runtime. */
 export const scriptCommand = (name: string): string[] => [
   process.execPath,
   ...denoFlags,
-  fileURLToPath(new URL(`${root}/bin/${name}`, import.meta.url)),
+  packageFile(`bin/${name}`),
 ];
 
 export class Workspace {

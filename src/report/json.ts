@@ -82,6 +82,7 @@ function runOf(record: RunRecord) {
     failedChecks: record.failedChecks,
     cluster: record.cluster,
     realTime: record.realTime,
+    inexact: record.inexact,
     apacheKafka: record.apacheKafka,
     regression: record.regression,
     effects: record.effects,

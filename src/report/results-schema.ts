@@ -114,6 +114,7 @@ const run = z.looseObject({
     .optional()
     .describe('checks that threw; their properties are inconclusive'),
   cluster: z.literal(false).optional().describe('set if the scenario runs without Kafka'),
+  inexact: z.string().optional().describe('why it ran in real time, or why a replay may differ'),
   realTime: z
     .literal(true)
     .optional()

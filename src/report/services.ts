@@ -120,21 +120,23 @@ export function warningLines(records: readonly TrialResult[]): string {
   return lines.join('');
 }
 
-const inexact = 'ran in real time, and does not replay exactly';
+const inRealTime = 'ran in real time, and does not replay exactly';
 
-export const identityOf = ({ digest, realTime }: TrialResult): string =>
-  realTime ? inexact : `digest ${digest}`;
+export const identityOf = ({ digest, realTime, inexact }: TrialResult): string =>
+  realTime ? inRealTime : `digest ${digest}${inexact ? ', not exact' : ''}`;
 
 /** A line for each part that was not the real one, and for each scenario with real processes. */
 export function standInLines(records: readonly TrialResult[]): string {
   const all = records.flatMap(({ standIns = [] }) => standIns);
   const lines = all.map(({ name, message }) => printable(`stand-in: ${name}: ${message}`));
-  for (const { scenario, realTime, apacheKafka } of records) {
-    if (realTime && !apacheKafka) lines.push(`${scenario} ${inexact}`);
+  for (const { scenario, realTime, inexact, apacheKafka } of records) {
+    const how = realTime ? inRealTime : 'may not replay exactly';
+    if (realTime || inexact)
+      lines.push(printable(`${scenario} ${how}${inexact ? `: ${inexact}` : ''}`));
     if (apacheKafka === undefined) continue;
     const { version, notChecked, notInjected } = apacheKafka;
     lines.push(
-      `Apache Kafka ${version} ${inexact}. ${notChecked.length} properties need the simulation: results.json lists them`,
+      `Apache Kafka ${version} ran ${realTime ? 'in real time' : 'on the virtual clock'}. ${notChecked.length} properties need the simulation: results.json lists them`,
     );
     if (notInjected.length > 0) lines.push(`${scenario} left out: ${notInjected.join(', ')}`);
   }

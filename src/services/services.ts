@@ -50,7 +50,7 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   sourceOf(end: DeclaredEnd, commands: CommandRunner | null): EndSource {
     const { reports, dependencies, declared } = this.context;
     if (end.read !== undefined) {
-      this.readEnds.push(new ReadEnd(this.context, end, commands!.machines));
+      this.readEnds.push(new ReadEnd(this.context, end, commands!));
       return this.readEnds.at(-1)!;
     }
     if (end.kind === 'report') {

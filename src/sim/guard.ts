@@ -29,8 +29,11 @@ export class EscapeError extends Error {
   }
 }
 
-/** `loading`: modules are being loaded, which may read files. */
-export type GuardedPhase = 'trial' | 'loading';
+/**
+ * `loading`: modules are being loaded, which may read files. A function refuses nothing, and is told
+ * of each use of the clock, timers or chance in an event.
+ */
+export type GuardedPhase = 'trial' | 'loading' | ((call: string) => void);
 
 type AnyFunction = (...args: unknown[]) => unknown;
 type Target = Record<string, unknown>;
@@ -170,6 +173,11 @@ function guarded(original: AnyFunction, self: unknown, name: string, kind: Kind)
 /** A function that somebody kept from a guarded time checks nothing once the guard is gone. */
 function check(call: string, { isFiles, isSealed }: Kind): void {
   const phase = phases.at(-1);
+  if (typeof phase === 'function') {
+    if (isFiles || isSealed || !inSimulation() || isFree(nearestCaller(unmapped))) return;
+    if (!isFree(nearestCaller(Error.prepareStackTrace))) phase(call);
+    return;
+  }
   if (isSealed) checkSeal(call, phase);
   if (phase === undefined) return;
   if (isFiles && phase === 'loading' && !inSimulation()) return;

@@ -3,9 +3,13 @@
 import { packageAround } from '../node-runtime/loader/resolve.ts';
 import { cwdOf } from '../processes/launch.ts';
 import { RealProcesses } from '../processes/real-processes.ts';
+import { whyRealTime } from '../processes/virtual/availability.ts';
+import { VirtualProcesses } from '../processes/virtual/virtual-processes.ts';
 import type { HasMachines } from '../services/machines/schema.ts';
-import { sealProcess } from '../sim/guard.ts';
+import { installGuard, sealProcess } from '../sim/guard.ts';
+import { latestPumped } from '../sim/pump.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
+import { UsageError } from './exit.ts';
 
 /** Makes the `cwd` of each command absolute, from the project of the scenario's file. */
 export function placeCommands({ machines }: HasMachines, file: string): void {
@@ -13,16 +17,50 @@ export function placeCommands({ machines }: HasMachines, file: string): void {
     if (machine.command) machine.cwd = cwdOf(machine, packageAround(file)?.directory);
 }
 
-export function withRealProcesses(options: KafkaOptions): KafkaOptions {
+/** `why` is the reason for real time, or null for the virtual clock. */
+export function withRealProcesses(options: KafkaOptions, why: string | null): KafkaOptions {
   sealProcess(false);
+  if (why === null) return { ...options, commands: (world) => new VirtualProcesses(world) };
+  if (options.recordDigests)
+    throw new UsageError(
+      `--verify: the trial runs in real time and does not replay exactly, because ${why}: remove the option`,
+    );
   let runner: RealProcesses;
   return {
     ...options,
+    isRealTime: true,
     commands(world) {
-      runner = new RealProcesses(world);
+      runner = new RealProcesses(world, why);
       return runner;
     },
     // A trial that waits for its turn at a fixed port has not stalled.
     watch: (now, end) => options.watch?.(() => now() + runner.waits, end),
   };
+}
+
+/**
+ * Uses the virtual clock where it can. A scenario whose own code reads the real clock, as for a
+ * token's expiry, starts again in real time, so that its processes agree with it.
+ */
+export async function runWithProcesses<T>(
+  scenario: HasMachines,
+  options: KafkaOptions,
+  run: (options: KafkaOptions) => Promise<T>,
+): Promise<T> {
+  let why = whyRealTime(scenario);
+  if (why === null) {
+    const removeGuard = installGuard((call) => {
+      why ??= `the scenario's own code calls ${call}`;
+      latestPumped()?.fail(new Error(why));
+    });
+    try {
+      const outcome = await run(withRealProcesses(options, null));
+      if (why === null) return outcome;
+    } catch (error) {
+      if (why === null) throw error;
+    } finally {
+      removeGuard();
+    }
+  }
+  return run(withRealProcesses(options, why));
 }

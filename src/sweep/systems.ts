@@ -15,6 +15,7 @@ import type { System } from '../harness/system.ts';
 import type { TrialHistory } from '../kafka-services/history.ts';
 import { checkCommands } from '../processes/launch.ts';
 import { realServers } from '../processes/lock-step/servers.ts';
+import { whyRealTime } from '../processes/virtual/availability.ts';
 import type { Survey } from '../services/explore/experiments.ts';
 import type { ServerRunner } from '../services/lock-step/real-server.ts';
 import { hasCommands } from '../services/machines/schema.ts';
@@ -27,7 +28,7 @@ import type { Scenario, ScenarioInput } from '../trial/scenario/scenario.ts';
 import { scenario as kafkaScenario } from '../trial/scenario/validate.ts';
 import { kafka } from '../trial/system.ts';
 import { UsageError } from './exit.ts';
-import { withRealProcesses } from './real-time.ts';
+import { runWithProcesses } from './real-time.ts';
 
 export type AnyScenario = Scenario | SystemScenario;
 export type AnyScenarioInput =
@@ -42,8 +43,11 @@ const namesSystem = (given: unknown): boolean =>
 export const isKafka = (given: AnyScenario): given is Scenario => !namesSystem(given);
 export const isKafkaPlan = (plan: BasePlan): plan is Plan => !namesSystem(plan);
 
-export const isRealTime = (given: AnyScenario, { apache }: AnyOptions = {}): boolean =>
+export const hasProcesses = (given: AnyScenario, { apache }: AnyOptions = {}): boolean =>
   isKafka(given) && (hasCommands(given) || apache !== undefined);
+
+export const isRealTime = (given: AnyScenario, options: AnyOptions = {}): boolean =>
+  hasProcesses(given, options) && whyRealTime(given as Scenario) !== null;
 
 export const systemOf = (given: AnyScenario): System => (isKafka(given) ? kafka : given.system);
 
@@ -97,15 +101,13 @@ export function runAnyTrial(
     throw new UsageError('--bug: it applies to Kafka only');
   if (options.apache !== undefined && !(isKafka(given) && hasCluster(given)))
     throw new UsageError(`--kafka: ${given.name} has no Kafka cluster: remove the option`);
-  if (isRealTime(given) && options.recordDigests)
-    throw new UsageError(
-      `--verify: ${given.name} has a command, so it does not replay exactly: remove the option`,
-    );
   const strict = options.strict === true || process.env.ORDEAL_STRICT === '1';
   const own = { servers: realServers, ...options, strict } as KafkaOptions;
-  const all = isRealTime(given, options) ? withRealProcesses(own) : own;
-  if (isKafka(given)) return (locates ? runLocated : runTrial)(given, seed, all);
-  return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
+  if (!isKafka(given))
+    return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
+  const run = (all: KafkaOptions): Promise<AnyOutcome> =>
+    (locates ? runLocated : runTrial)(given, seed, all);
+  return hasProcesses(given, options) ? runWithProcesses(given, own, run) : run(own);
 }
 
 /** Throws InvalidInputError if the trial cannot run. Runs nothing. */

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { Root } from '../files/root.ts';
 import { Workspace } from '../workspace.ts';
 import { Namespace, type Privilege } from './namespace.ts';
 
@@ -23,8 +24,8 @@ async function probe(): Promise<Isolation> {
   let whyNot = '';
   try {
     for (const privilege of privileges) {
-      const parts = { workspace, privilege, machine: privilege, texts: [], onConnect() {} };
-      const namespace = new Namespace(parts);
+      const root = new Root(() => workspace.numberedFolder(), ['/tmp']);
+      const namespace = new Namespace({ workspace, privilege, root, onConnect() {} });
       try {
         await namespace.start();
         const [program, ...args] = namespace.enter(['/bin/sh', '-c', ':'], '/');

@@ -7,15 +7,17 @@
  * unexpected port therefore waits in the socket table, where it can be seen and then served.
  */
 
+import { existsSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Address } from '../../host/network.ts';
+import type { Root } from '../files/root.ts';
 import { findProgram } from '../launch.ts';
 import { scriptCommand, type Workspace } from '../workspace.ts';
 import { Agent } from './agent.ts';
-import { mountsOf } from './mounts.ts';
 
-const [gatewayAddress, ownAddress] = ['198.19.255.1', '198.19.255.2'];
+export const gatewayAddress = '198.19.255.1';
+const ownAddress = '198.19.255.2';
 /** The ports from here on are for outgoing connections. */
 export const firstClientPort = 61_000;
 const headerBytes = 300;
@@ -26,9 +28,7 @@ export type Privilege = 'root' | 'user';
 export interface NamespaceParts {
   readonly workspace: Workspace;
   readonly privilege: Privilege;
-  readonly machine: string;
-  /** The paths that the process needs, and settings that may contain some. */
-  readonly texts: readonly string[];
+  readonly root: Root;
   onConnect(address: Address, socket: Socket): void;
 }
 
@@ -48,7 +48,7 @@ export class Namespace {
 
   /** Throws the error of the command that failed. Call `close` in either case. */
   async start(): Promise<void> {
-    const { workspace, privilege, machine, texts } = this.#parts;
+    const { privilege } = this.#parts;
     const [outbound, inbound] = [join(this.#folder, 'out'), join(this.#folder, 'in')];
     await new Promise<void>((done, fail) => this.#server.on('error', fail).listen(outbound, done));
     const [ipPath, unshare] = [tool('ip'), tool('unshare')];
@@ -56,7 +56,9 @@ export class Namespace {
     const agent = scriptCommand('namespace-agent.js');
     const script = (lines: readonly string[], ...args: string[]): string[] => {
       const text = ['set -e', ip('link set lo up'), ...lines, `exec ${line([...agent, ...args])}`];
-      return ['/bin/sh', '-c', text.join('\n')];
+      const file = join(this.#folder, `${args[0]}.sh`);
+      writeFileSync(file, text.join('\n'));
+      return ['/bin/sh', file];
     };
     // A kernel without these rules refuses an unexpected port at once, and its name is not known.
     const silent = (family: string, lastPort: number): string =>
@@ -79,15 +81,6 @@ export class Namespace {
     ]);
     await this.gateway.acknowledged();
     const inGateway = (words: string): string => `${line(this.#entering('-n'))} ${ip(words)}`;
-    const [tmp, run, etc] = ['tmp', 'run', 'etc'].map((one) =>
-      workspace.folder(`${machine}.${one}`),
-    ) as [string, string, string];
-    const mounts = mountsOf({
-      folders: { tmp, run, etc },
-      machine,
-      nameServer: gatewayAddress,
-      texts: [...texts, ...agent, workspace.directory],
-    });
     const clientPorts = setting('ip_local_port_range', `${firstClientPort} 65534`);
     const inner = [
       ip(`link add eth0 type veth peer name eth0 netns ${this.gateway.pid}`),
@@ -100,7 +93,7 @@ export class Namespace {
       optional(setting('ip_unprivileged_port_start', '0')),
       optional(setting('tcp_tw_reuse', '1')),
       optional([clientPorts, ...['-4', '-6'].map((one) => silent(one, firstClientPort - 1))]),
-      ...mounts.map((words) => line([tool('mount'), '-n', ...words])),
+      ...this.#mounting(),
     ];
     this.inner = new Agent([
       ...this.#entering('-n', ...this.#user),
@@ -115,7 +108,8 @@ export class Namespace {
     const ids = [`--map-user=${process.getuid!()}`, `--map-group=${process.getgid!()}`];
     return [
       ...[tool('nsenter'), '-t', String(this.inner.pid), '-n', '-m', ...this.#user],
-      ...[tool('unshare'), ...(this.#user.length > 0 ? ids : []), `--wd=${cwd}`, '--'],
+      ...[tool('unshare'), ...(this.#user.length > 0 ? ids : [])],
+      ...[`--root=${this.#parts.root.path}`, `--wd=${cwd}`, '--'],
       ...words,
     ];
   }
@@ -131,6 +125,31 @@ export class Namespace {
     for (const socket of this.#sockets) socket.destroy();
     this.#server.close();
     await Promise.all([this.inner?.close(), this.gateway?.close()]);
+  }
+
+  /** Whether the kernel refused an overlay, so that the process writes to the host's folder. */
+  get lacksOverlay(): boolean {
+    return existsSync(join(this.#folder, 'no-overlay'));
+  }
+
+  #mounting(): string[] {
+    const { root } = this.#parts;
+    const [mount, mkdir] = [
+      [tool('mount'), '-n'],
+      [tool('mkdir'), '-p'],
+    ];
+    return root.mounts.flatMap(({ source, target, isFile, layers }) => {
+      const create = isFile
+        ? `${line([...mkdir, dirname(target)])}; : >${line([target])}`
+        : line([...mkdir, target]);
+      const bind = line([...mount, '--rbind', source, target]);
+      const overlay =
+        layers && line([...mount, '-t', 'overlay', '-o', root.optionsOf(layers), source, target]);
+      return [
+        `[ -e ${line([target])} ] || { ${create}; }`,
+        overlay ? `${overlay} || { ${bind}; : >${line([this.#folder])}/no-overlay; }` : bind,
+      ];
+    });
   }
 
   get #user(): string[] {

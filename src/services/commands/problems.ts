@@ -10,7 +10,14 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
   for (const [name, machine] of Object.entries(given.machines)) {
     const { command, args, env, server } = machine;
     if (command === undefined) {
-      for (const field of ['server', 'realNetwork', 'defaultEnv'] as const)
+      for (const field of [
+        'server',
+        'realNetwork',
+        'realTime',
+        'hostFiles',
+        'mounts',
+        'defaultEnv',
+      ] as const)
         if (machine[field] !== undefined)
           yield `machines.${name}.${field}: it needs a command: add one`;
       continue;
@@ -18,6 +25,14 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
     for (const field of ['nodeVersion', 'runtime', 'modules', 'previousEntry'] as const)
       if (machine[field] !== undefined)
         yield `machines.${name}.${field}: it applies to an entry, not to a command: remove it`;
+    const paths = Object.keys(machine.mounts ?? {});
+    if (
+      machine.realNetwork &&
+      (paths.length > 0 || machine.hostFiles === false || machine.realTime === false)
+    )
+      yield `machines.${name}.realNetwork: it runs in real time on the host's files: remove mounts, hostFiles and realTime`;
+    for (const path of paths.filter((one) => /^\/+((proc|sys|dev|ordeal)(\/|$)|$)|\0/.test(one)))
+      yield `machines.${name}.mounts: ${JSON.stringify(path)} cannot be replaced: choose another path`;
     const texts = { command, args, env: Object.entries(env), 'server.prepare': server?.prepare };
     for (const [field, text = []] of Object.entries(texts)) {
       if (text.join().includes('\0')) yield `machines.${name}.${field}: remove its NUL character`;

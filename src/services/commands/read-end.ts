@@ -25,15 +25,15 @@ export class ReadEnd implements EndSource {
   problem: string | null = null;
   readonly #context: ServiceContext;
   readonly #end: DeclaredEnd;
-  readonly #machines: CommandRunner['machines'];
+  readonly #commands: CommandRunner;
   #entries: readonly Entry[] = [];
   #failures = 0;
   #state: 'idle' | 'reading' | 'final' | 'located' = 'idle';
 
-  constructor(context: ServiceContext, end: DeclaredEnd, machines: CommandRunner['machines']) {
+  constructor(context: ServiceContext, end: DeclaredEnd, commands: CommandRunner) {
     this.#context = context;
     this.#end = end;
-    this.#machines = machines;
+    this.#commands = commands;
   }
 
   /** Until `finish`, it returns what the previous call has caused to be read. */
@@ -75,7 +75,7 @@ export class ReadEnd implements EndSource {
   }
 
   async #read(): Promise<Entry[]> {
-    const rows = await this.#end.read!(this.#machines);
+    const rows = await this.#commands.outside(() => this.#end.read!(this.#commands.machines));
     if (!Array.isArray(rows)) throw new Error('read must return an array of records');
     const origin = { machine: this.#end.name, incarnation: 0, atUs: this.#context.now() };
     const exact = (_: string, one: unknown): unknown => (typeof one === 'bigint' ? `${one}` : one);

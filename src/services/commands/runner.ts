@@ -36,10 +36,15 @@ export interface CommandRunner {
   readonly shared: ReadonlyMap<string, string>;
   /** The addresses of `Wiring.fixedOf` to which a process has connected. */
   readonly usedFixed: ReadonlySet<string>;
+  readonly isRealTime: boolean;
+  /** Why the seed does not determine the trial so far; null if it does. */
+  readonly whyInexact: string | null;
   /** Throws InvalidInputError if a process could reach a local server. The first call counts. */
   open(wiring: Wiring): Promise<void>;
-  /** From the first call on, virtual time follows the wall clock. */
+  /** In real time, from the first call on, virtual time follows the wall clock. */
   add(machine: CommandMachine): Promise<RunningCommand>;
+  /** Runs a function of the scenario that uses real files or sockets. */
+  outside<T>(call: () => T | Promise<T>): Promise<T>;
   /** Stalls before `chaosUs`, when code is loaded, weigh less. */
   strain(chaosUs: number): Strain | null;
   /** Ends all processes and frees their ports and files. Virtual time runs freely again. */

@@ -17,6 +17,8 @@ export interface Layout extends HasMachines {
   /** Stubs and the HTTP ends of flows. */
   readonly endpoints: readonly Address[];
   readonly loaded: readonly Address[];
+  /** The `read` functions of flows. */
+  readonly reads?: readonly ((...given: never[]) => unknown)[];
   /** In `init`, a connection to an unknown address opens, so that its first bytes can be read. */
   readonly learnsAddresses?: boolean;
 }
@@ -51,6 +53,16 @@ export class Wiring {
     );
     this.layout = layout;
     this.known = [...brokers, ...servers, ...endpoints, ...routes.map(({ address }) => address)];
+  }
+
+  /** A `read` that can use neither a server nor a `{{scratch}}` must get its records from files. */
+  usesHostFiles(name: string): boolean {
+    const { machines, reads = [] } = this.layout;
+    const hasOtherSource = Object.values(machines).some(
+      ({ server, command, args, env }) =>
+        server || JSON.stringify([command, args, env]).includes('{{scratch}}'),
+    );
+    return machines[name]!.hostFiles ?? reads.some(({ length }) => length === 0 || !hasOtherSource);
   }
 
   /** The ports at which a service may look for its brokers and dependencies without being told. */

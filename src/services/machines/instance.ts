@@ -97,6 +97,7 @@ export class Instance {
         context.now(),
       );
       if (this.#settings.command !== undefined) watched.log = [];
+      watched.isRealTime = watched.log !== null && trial.commands!.isRealTime;
       this.#current = watched;
       context.processes.add(watched);
       this.#record('start');

@@ -88,8 +88,10 @@ export abstract class ServiceProcess {
     return this.ports.size > 0;
   }
 
+  isRealTime = false;
+
   get isStartingInRealTime(): boolean {
-    return this.log !== null && this.deliveredUs < 0 && this.workedUs < 0;
+    return this.isRealTime && this.deliveredUs < 0 && this.workedUs < 0;
   }
 
   /** It exited with an error although nobody had asked it to stop. */

@@ -37,12 +37,18 @@ export const machineSchema = z.strictObject({
   entry: fileSchema.optional(),
   /** An older version. It runs until a `rolling-restart` deploys `entry`, if the plan has one. */
   previousEntry: fileSchema.optional(),
-  /** A program and its arguments, which run as a real process in real time, instead of `entry`. */
+  /** A program and its arguments, which run as a real process, instead of `entry`. */
   command: commandSchema.optional(),
   /** Makes the `command` a server that services depend on, such as a database. */
   server: serverSchema.optional(),
   /** If true, the `command` is not isolated: it uses the host's network, names and /tmp. */
   realNetwork: z.boolean().optional(),
+  /** If true, a trial with this `command` runs in real time, and does not replay exactly. */
+  realTime: z.boolean().optional(),
+  /** If true, the `command` writes to the host's project, HOME and /tmp, instead of to copies. */
+  hostFiles: z.boolean().optional(),
+  /** By path, the file or folder that a `command` finds there. Both can be relative to `cwd`. */
+  mounts: z.record(z.string().min(1), fileSchema).optional(),
   /** If false, an isolated `command` gets no variables for its servers and its port. */
   defaultEnv: z.boolean().optional(),
   /**
@@ -107,7 +113,6 @@ export interface HasMachines {
 export const servicesIn = ({ machines }: HasMachines): OwnMachines =>
   Object.fromEntries(Object.entries(machines).filter(([, one]) => !one.dependency && !one.server));
 
-/** Whether its trials run in real time. */
 export const hasCommands = ({ machines }: HasMachines): boolean =>
   Object.values(machines).some(({ command }) => command !== undefined);
 

@@ -73,7 +73,8 @@ export function runIn(folder: string): RecordedRun | null {
 
 export function compareRuns(recorded: RecordedRun, now: RunRecord, bug: string | null): Comparison {
   const { source, ordealVersion, digest } = recorded;
-  if (now.realTime) return { source, ordealVersion, digest, ...recurrence(recorded, now) };
+  if (now.realTime || (now.inexact && digest !== now.digest))
+    return { source, ordealVersion, digest, ...recurrence(recorded, now) };
   const matches = digest === now.digest;
   const message = matches
     ? `This run matches the one recorded in ${source}.`
@@ -82,7 +83,7 @@ export function compareRuns(recorded: RecordedRun, now: RunRecord, bug: string |
   return { source, ordealVersion, digest, matches, message };
 }
 
-/** In real time, two runs match if they violate the same property, or have the same verdict. */
+/** Without an exact replay, two runs match if they violate the same property, or have the same verdict. */
 function recurrence(
   { source, record }: RecordedRun,
   now: RunRecord,
@@ -93,7 +94,7 @@ function recurrence(
     return { matches: record.verdict === now.verdict, message };
   }
   const matches = now.violations.some((one) => one.property === (property ?? one.property));
-  const what = matches ? 'recurred' : 'did not recur. In real time, that can be chance';
+  const what = matches ? 'recurred' : 'did not recur. Without an exact replay, that can be chance';
   return { matches, message: `The failure recorded in ${source} ${what}.` };
 }
 

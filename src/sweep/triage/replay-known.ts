@@ -89,8 +89,8 @@ export async function replayKnown(
 export function outcomeOf({ record, atRisk, marks }: Replay, seen: Seen): Outcome {
   const violations = [...record.violations, ...(record.suspicions ?? [])];
   if (breaks({ violations }, seen)) return 'still fails';
-  // In real time, a failure can stay away by chance.
-  if (record.realTime) return 'no longer reached';
+  // Without an exact replay, a failure can stay away by chance.
+  if (record.realTime || record.inexact) return 'no longer reached';
   const effective = record.faults.filter(({ tookEffect }) => tookEffect).length;
   const passed = seen.marks.filter((mark) => marks.includes(mark)).length;
   const isReached =

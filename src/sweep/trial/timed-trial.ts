@@ -7,7 +7,7 @@ import { runRecord } from '../../trial/run/result.ts';
 import { type Redact, redactFor } from '../credentials.ts';
 import { workerFlag } from '../self.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
-import { isKafka, isRealTime, runAnyTrial } from '../systems.ts';
+import { hasProcesses, isKafka, runAnyTrial } from '../systems.ts';
 import { freeLargeTrials } from '../workers/engine-flags.ts';
 import { memoryGauge } from '../workers/memory-gauge.ts';
 
@@ -33,8 +33,8 @@ export async function timedTrial(
   const sourceRoot = process.cwd();
   const run = (): Promise<AnyOutcome> =>
     runAnyTrial(scenario, seed, { sourceRoot, memory: memoryGauge, ...options }, locates);
-  // In real time, the scenario's own functions use real drivers.
-  const raw = await (isRealTime(scenario, options) ? run() : guarded(run));
+  // Beside real processes, the scenario's own functions use real drivers.
+  const raw = await (hasProcesses(scenario, options) ? run() : guarded(run));
   const outcome = withoutCredentials(raw, redactFor(scenario));
   const wallMs = Math.round(performance.now() - startedMs);
   return { record: runRecord(outcome.result, wallMs), outcome };

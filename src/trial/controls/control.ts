@@ -14,7 +14,7 @@ export type Run = (
 export function withoutFaults(
   scenario: Scenario,
   { limp: _, points: __, ...plan }: Plan,
-  { sourceRoot, memory, commands, servers, watch }: KafkaOptions,
+  { sourceRoot, memory, commands, isRealTime = false, servers, watch }: KafkaOptions,
   run: Run,
   more: KafkaOptions = {},
 ): Promise<FinishedTrial> {
@@ -22,7 +22,7 @@ export function withoutFaults(
   return run({ ...scenario, judge, checks: undefined }, plan.seed, {
     ...(sourceRoot && { sourceRoot }),
     ...(memory && { memory }),
-    ...(commands && { commands }),
+    ...(commands && { commands, isRealTime }),
     ...(servers && { servers: { ...servers, recorded: undefined, compares: false } }),
     watch,
     plan: { ...plan, faults: [] },

@@ -44,6 +44,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly memory?: MemoryGauge;
   /** Required to run a scenario that has a `command`. */
   readonly commands?: (world: World) => CommandRunner;
+  /** Whether those commands run in real time. */
+  readonly isRealTime?: boolean;
   /** Required to run a scenario that has a real server in lock-step. */
   readonly servers?: ServerRunner;
   /** Runs the nodes as processes of Apache Kafka. It requires `commands`. */
@@ -78,6 +80,13 @@ export interface FinishedTrial extends Finished {
   readonly measured: Finished['measured'] &
     Pick<
       TrialResult,
-      'standIns' | 'realTime' | 'regression' | 'notChecked' | 'needsFault' | 'warnings' | 'found'
+      | 'standIns'
+      | 'realTime'
+      | 'inexact'
+      | 'regression'
+      | 'notChecked'
+      | 'needsFault'
+      | 'warnings'
+      | 'found'
     >;
 }

@@ -1,6 +1,9 @@
 /** What real processes add to a Kafka trial. */
 
 import { addressOfUrl } from '../../dependencies/registry.ts';
+import type { FaultRules } from '../../harness/faults/rules.ts';
+import { endsOfExpected } from '../../kafka-services/results/declare.ts';
+import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { brokersOf } from '../../kafka-suite/run/clients.ts';
 import { Wiring } from '../../services/commands/wiring.ts';
 import type { OwnMachines } from '../../services/machines/schema.ts';
@@ -16,10 +19,21 @@ export function wiringOf(experiment: Experiment, nodes: OwnMachines = {}): Wirin
     brokers: brokersOf(experiment).map(({ address }) => address),
     routes: routesOf(scenario),
     endpoints: [...endpointsOf(scenario).values()].flat().map(({ name }) => addressOfUrl(name)),
+    reads: scenario.expect.flatMap(endsOfExpected).flatMap(({ read }) => read ?? []),
     learnsAddresses: Boolean(experiment.services?.context.router.fallback),
     loaded: scenario.load.flatMap(({ http }) => (http === undefined ? [] : addressOfUrl(http))),
   });
 }
+
+/** A clock fault on a process in real time is reported as without effect. */
+export const withHostClocks = (rules: FaultRules, { commands }: Experiment): FaultRules => ({
+  ...rules,
+  place: (fault, machines) =>
+    currentName(fault.kind).startsWith('clock-') &&
+    machines.some((one) => one in commands!.machines)
+      ? { counted: [], injected: [], affected: [], reason: "in real time, it has the host's clock" }
+      : rules.place(fault, machines),
+});
 
 const mostEntries = 500_000;
 

@@ -46,6 +46,8 @@ export interface TrialResult extends BaseResult {
   readonly cluster?: false;
   /** Set if it ran real processes in real time. Such a trial does not replay exactly. */
   readonly realTime?: true;
+  /** Why it ran in real time, or why a replay of its real processes may differ. */
+  readonly inexact?: string;
   /** Set if its nodes were processes of Apache Kafka. */
   readonly apacheKafka?: ApacheReport;
   /** The processes of the scenario's `machines`. */

@@ -75,8 +75,7 @@ export function runOnce(
   options: KafkaOptions,
 ): Promise<FinishedTrial> {
   const isSkipped = options.apache !== undefined && whySimulatedOnly(scenario) !== null;
-  if (options.commands === undefined || isSkipped)
-    return finished(new Trial(kafka, scenario, seed, options));
+  if (!options.isRealTime || isSkipped) return finished(new Trial(kafka, scenario, seed, options));
   return withUsualAddress(scenario, async (given) => {
     const trace = options.trace || options.replayWith ? new KeptTrace() : null;
     const done = await finished(new Trial(kafka, given, seed, { ...options, trace }));
@@ -105,6 +104,7 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
   const unchecked = {
     notChecked: notChecked(experiment.scenario, measured.exercised),
     ...foundIn(experiment.scenario),
+    ...(commands?.whyInexact && { inexact: commands.whyInexact }),
   };
   return {
     trial,
@@ -128,7 +128,8 @@ export function outcomeOf(done: FinishedTrial): TrialOutcome {
     ...(trial.running instanceof ApacheRunning && { nodeLogs: trial.running.nodes.logs }),
     ...(services?.handled.length && { handled: services.handled.map((one) => one.summary) }),
     ...(flows?.size && { flowFailures: flows }),
-    ...(responses.length > 0 && !commands && { responses: Object.fromEntries(responses) }),
+    ...(responses.length > 0 &&
+      !commands?.whyInexact && { responses: Object.fromEntries(responses) }),
     ...(findsPoints && { survey: surveyOf(experiment, experiment.observer.processes) }),
   };
 }

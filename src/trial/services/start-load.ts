@@ -68,7 +68,7 @@ export async function startLoad(
   await pollWhile(experiment, () => true, msToMicros(startUpMs));
   await awaitCommands(experiment, context);
   // In real time, nobody should wait for services that all start late.
-  const awaited = experiment.commands ? context.processes.all : machines;
+  const awaited = experiment.commands?.isRealTime ? context.processes.all : machines;
   await pollWhile(experiment, () => awaited.length > 0 && !services.areListening, listenWithinUs);
   await pollWhile(
     experiment,

@@ -91,7 +91,7 @@ const removedAfterUs = 2_000_000;
 /** While faults take turns, a trial in real time does not wait for each session timeout. */
 function removeDeadMembers(experiment: Experiment, machine: string): void {
   const { world, cluster, observer, plan, commands, services } = experiment;
-  if (commands === null || !plan.faults.some(({ kind }) => kind === 'at-each-effect')) return;
+  if (!commands?.isRealTime || !plan.faults.some(({ kind }) => kind === 'at-each-effect')) return;
   const members = [...(observer.processes.on(machine).at(-1)?.groups ?? [])].flatMap(
     ([groupId, { memberIds, leftUs }]) =>
       leftUs === null ? [...memberIds].map((memberId) => ({ groupId, memberId })) : [],

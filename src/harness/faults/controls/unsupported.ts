@@ -3,7 +3,7 @@ import { isNode, type MachineProfile } from '../topology.ts';
 
 export const onRealProcess = (_: unknown, { name, isReal }: MachineProfile): string | null =>
   isReal
-    ? `${name} is a real process, and uses the disk and the clock of the host: use crash, pause or a network fault`
+    ? `${name} is a real process, and uses the disk of the host: use crash, pause or a network fault`
     : null;
 
 export function withoutDisk(fault: unknown, machine: MachineProfile): string | null {

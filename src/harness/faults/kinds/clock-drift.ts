@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { onRealProcess } from '../controls/unsupported.ts';
 import { baseKind } from '../kind.ts';
 
 export const clockDrift = baseKind({
@@ -10,7 +9,6 @@ export const clockDrift = baseKind({
   onClients: true,
   fields: { partsPerMillion: z.int().min(-200_000).max(200_000).default(50_000) },
   generate: (random) => ({ partsPerMillion: random.int(100_001) - 50_000 }),
-  unsupported: onRealProcess,
   inject({ fault: { partsPerMillion }, machine: { clock }, context: { clocks } }) {
     clocks.drift(clock, partsPerMillion);
     return {

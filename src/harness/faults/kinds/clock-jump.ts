@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import { mostJumpMs } from '../controls/clocks.ts';
-import { onRealProcess } from '../controls/unsupported.ts';
 import { baseKind } from '../kind.ts';
 
 export const clockJump = baseKind({
@@ -11,7 +10,6 @@ export const clockJump = baseKind({
   onClients: true,
   fields: { offsetMs: z.int().min(-mostJumpMs).max(mostJumpMs).default(60_000) },
   generate: (random) => ({ offsetMs: random.int(7_200_000) - 3_600_000 }),
-  unsupported: onRealProcess,
   inject({ fault: { offsetMs }, machine: { clock }, context: { clocks } }) {
     clocks.jump(clock, offsetMs);
     return { end: () => clocks.jump(clock, -offsetMs), effect: () => ({ movedMs: offsetMs }) };

@@ -1,0 +1,75 @@
+/* What every file of the supervisor uses. */
+#pragma once
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+typedef uint64_t u64;
+
+#define COUNT(array) (sizeof(array) / sizeof *(array))
+#define LEAST(a, b) ((a) < (b) ? (a) : (b))
+
+/* Reports a failure of the supervisor, with errno, and ends it and all its processes. */
+_Noreturn void fail(const char *what);
+
+static inline void *resize(void *memory, size_t size) {
+  void *resized = realloc(memory, size ? size : 1);
+  if (!resized) fail("realloc");
+  return resized;
+}
+
+#define NEW(type) ((type *)memset(resize(NULL, sizeof(type)), 0, sizeof(type)))
+
+static inline void close_scoped(const int *fd) {
+  if (*fd >= 0) close(*fd);
+}
+
+/* Declares a descriptor that is closed at the end of its block. */
+#define SCOPED_FD __attribute__((cleanup(close_scoped))) int
+
+typedef struct {
+  char *bytes;
+  size_t length, capacity;
+} Buffer;
+
+static inline void append(Buffer *buffer, const void *bytes, size_t length) {
+  if (length == 0) return;
+  if (!buffer->bytes || buffer->length + length > buffer->capacity) {
+    buffer->capacity = 2 * (buffer->length + length);
+    buffer->bytes = resize(buffer->bytes, buffer->capacity);
+  }
+  memcpy(buffer->bytes + buffer->length, bytes, length);
+  buffer->length += length;
+}
+
+/* Returns how many are ready, without waiting. */
+static inline int poll_now(struct pollfd *fds, size_t count) {
+  int ready = TEMP_FAILURE_RETRY(poll(fds, count, 0));
+  if (ready < 0) fail("poll");
+  return ready;
+}
+
+/* An error or a hang-up counts too, also without any `events`. */
+static inline bool is_ready(int fd, short events) {
+  return poll_now(&(struct pollfd){fd, events, 0}, 1) > 0;
+}
+
+/* SplitMix64. */
+static inline u64 random_next(u64 *state) {
+  u64 z = *state += 0x9e3779b97f4a7c15;
+  z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9;
+  z = (z ^ z >> 27) * 0x94d049bb133111eb;
+  return z ^ z >> 31;
+}

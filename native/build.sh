@@ -1,0 +1,18 @@
+#!/bin/sh
+# Usage: build.sh OUTPUT [FLAG...]. Compiles the supervisor, as a static program if no flag is given.
+set -eu
+native=$(cd "$(dirname "$0")" && pwd)
+mkdir -p "$(dirname "$1")"
+output=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
+shift
+[ $# -gt 0 ] || set -- -static -s
+# Several workers may build at once, so the result is renamed into place.
+work=$(mktemp -d "$output.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+${CC:-cc} -D_GNU_SOURCE -O2 -fPIC -shared -nostdlib -s -fno-stack-protector \
+  -fno-asynchronous-unwind-tables -T "$native/vdso/vdso.ld" \
+  -Wl,--hash-style=both,--build-id=none,-soname,linux-vdso.so.1 -o vdso.so "$native/vdso/vdso.c"
+${CC:-cc} -D_GNU_SOURCE -std=gnu11 -O2 -fno-strict-aliasing -Wall -Wextra -Wshadow "$@" \
+  -o supervisor "$native"/*.c "$native"/calls/*.c "$native"/network/*.c
+mv -f supervisor "$output"

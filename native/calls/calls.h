@@ -1,0 +1,87 @@
+/* The handlers of system calls. Each file has one family, and table.c lists them all. */
+#pragma once
+#include "../supervisor.h"
+
+/*
+ * After DONE the thread continues. The kernel then runs its call, unless `respond` or `perform` has
+ * completed it. After WAITS the handler is called again at the thread's deadline, when a descriptor
+ * that it awaits is ready, or when a signal may have come.
+ */
+typedef enum { WAITS, DONE } Progress;
+typedef Progress Handler(Thread *t);
+
+/* table.c */
+Handler dispatch;
+bool install_filter(void);
+Progress respond(Thread *t, long result);
+Progress respond_with(Thread *t, u64 address, const void *value, size_t size);
+
+/* inodes.c */
+/* What the supervisor knows of a file. At most one of the pointers is set. */
+typedef struct {
+  u64 device, inode;
+  /* The number that the program sees; 0 until it asks. */
+  u64 number;
+  /* The wall clock at the program's last write, or 0. */
+  Nanos written_at;
+  struct Socket *socket;
+  struct Timer *timer;
+  struct SignalFile *signals;
+  bool is_unbound_udp;
+} Inode;
+Inode *inode_at(u64 device, u64 inode);
+Inode *inode_of(int own);
+u64 visible_number(Inode *inode);
+
+/* time.c */
+Handler on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_sleep, on_yield;
+Nanos read_time(Thread *t, u64 address, Nanos unit);
+bool write_time(Thread *t, u64 address, Nanos time, Nanos unit);
+Nanos clock_value(int clock);
+void set_timeout(Thread *t, Nanos timeout);
+void set_deadline(Thread *t, Nanos time, int clock);
+static inline bool is_due(const Thread *t) { return page->now >= t->deadline; }
+void set_wall_offset(Nanos offset);
+
+/* timers.c */
+Handler on_alarm, on_itimer, on_timerfd_create, on_timerfd, on_timer_create, on_timer;
+Progress read_timer(Thread *t, int own, struct Timer *timer);
+void delete_posix_timers(const Process *p);
+Nanos fire_timers(void);
+
+/* futex.c */
+Handler on_futex;
+int wake_futex(const Process *p, u64 address, uint32_t bits, int most);
+
+/* poll.c */
+Handler on_epoll_wait, on_poll, on_select;
+Progress wait_for(Thread *t, int own, short events);
+Progress when_ready(Thread *t, int own, short events);
+bool is_blocking(const Thread *t, int own);
+Nanos timeout_of(int own, short events);
+
+/* transfer.c */
+Handler on_read, on_write, on_splice;
+
+/* signals.c */
+#define SIGNAL_BIT(signal) (1UL << ((signal)-1))
+Handler on_kill, on_signal_wait, on_segv_action, on_signalfd;
+Progress read_signal(Thread *t, int own, struct SignalFile *file);
+void notice_signals(const Process *p, pid_t tid);
+bool is_interrupted(Thread *t, u64 mask_address);
+bool catches(const Thread *t, int signal);
+
+/* processes.c */
+Handler on_wait, on_exit_call, on_set_tid_address;
+
+/* host.c */
+Handler on_getrandom, on_getaffinity, on_getcpu, on_getrusage, on_times, on_sysinfo, on_uname;
+void seed_entropy(u64 seed);
+long fill_randomly(Thread *t, u64 address, size_t length);
+
+/* files.c */
+Handler on_open, on_stat, on_statx, on_statfs, on_remove, on_lock;
+void set_trial_start(Nanos real_time);
+
+/* directories.c */
+Handler on_getdents;

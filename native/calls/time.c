@@ -1,0 +1,86 @@
+/* Clocks, sleeps, and the timeouts of other calls. */
+#include "calls.h"
+
+/* A later time means no limit. Sums of earlier ones cannot overflow. */
+#define MOST_SECONDS 4000000000L
+#define SHORT_WAIT (200 * US)
+
+/* Reads a timespec (unit 1) or a timeval (unit US). NULL gives NEVER, and an invalid one -1. */
+Nanos read_time(Thread *t, u64 address, Nanos unit) {
+  long time[2];
+  if (!address) return NEVER;
+  if (!peek(t, address, time, sizeof time)) return -1;
+  if (time[0] < 0 || time[1] < 0 || time[1] >= SECOND) return -1;
+  return time[0] > MOST_SECONDS ? NEVER : time[0] * SECOND + time[1] * unit;
+}
+
+bool write_time(Thread *t, u64 address, Nanos time, Nanos unit) {
+  if (time < 0) time = 0;
+  long parts[] = {time / SECOND, time % SECOND / unit};
+  return !address || poke(t, address, parts, sizeof parts);
+}
+
+Nanos clock_value(int clock) {
+  return page->now + (is_wall_clock(clock) ? page->wall_offset : UPTIME);
+}
+
+/* Only the first one of a call counts. Repeated short waits grow, so that polling costs little. */
+void set_timeout(Thread *t, Nanos timeout) {
+  if (t->call.is_retry) return;
+  t->short_waits = timeout < SHORT_WAIT ? LEAST(t->short_waits + 1, 30) : 0;
+  Nanos least = t->short_waits < 5 ? 0 : US << t->short_waits / 3;
+  t->deadline = timeout == NEVER ? NEVER : page->now + (timeout < least ? least : timeout);
+}
+
+void set_deadline(Thread *t, Nanos time, int clock) {
+  t->call.follows_wall = time != NEVER && is_wall_clock(clock);
+  set_timeout(t, time == NEVER ? NEVER : time - clock_value(clock));
+}
+
+void set_wall_offset(Nanos offset) {
+  for (Thread *t = threads; t; t = t->next)
+    if (t->call.is_open && t->call.follows_wall) t->deadline -= offset - page->wall_offset;
+  page->wall_offset = offset;
+}
+
+static Progress respond_with_time(Thread *t, u64 address, Nanos time, Nanos unit) {
+  return respond(t, write_time(t, address, time, unit) ? 0 : -EFAULT);
+}
+
+Progress on_clock_gettime(Thread *t) {
+  int clock = (int)arg(t, 0);
+  return respond_with_time(t, arg(t, 1), is_cpu_clock(clock) ? t->cpu_time : clock_value(clock), 1);
+}
+
+Progress on_clock_getres(Thread *t) { return respond_with_time(t, arg(t, 1), 1, 1); }
+
+Progress on_gettimeofday(Thread *t) {
+  return respond_with_time(t, arg(t, 0), clock_value(CLOCK_REALTIME), US);
+}
+
+Progress on_time(Thread *t) {
+  time_t seconds = clock_value(CLOCK_REALTIME) / SECOND;
+  if (arg(t, 0)) poke(t, arg(t, 0), &seconds, sizeof seconds);
+  return respond(t, seconds);
+}
+
+Progress on_sleep(Thread *t) {
+  int at = number_of(t) == SYS_nanosleep ? 0 : 2;
+  bool is_absolute = at == 2 && arg(t, 1) & TIMER_ABSTIME;
+  if (!t->call.is_retry) {
+    Nanos time = read_time(t, arg(t, at), 1);
+    if (time < 0) return DONE;
+    if (is_absolute) set_deadline(t, time, (int)arg(t, 0));
+    else set_timeout(t, time);
+  } else if (is_due(t)) {
+    return respond(t, 0);
+  }
+  if (!is_interrupted(t, 0)) return WAITS;
+  if (!is_absolute) write_time(t, arg(t, at + 1), t->deadline - page->now, 1);
+  return respond(t, -EINTR);
+}
+
+Progress on_yield(Thread *t) {
+  set_timeout(t, 0);
+  return t->call.is_retry ? respond(t, 0) : WAITS;
+}

@@ -1,0 +1,57 @@
+/* Starts the program in a state that does not depend on what started the supervisor. */
+#include "network/network.h"
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+
+#define CANNOT_EXECUTE 127
+
+static void set_limit(int resource, rlim_t wanted, bool is_hard) {
+  struct rlimit limit;
+  getrlimit(resource, &limit);
+  limit.rlim_cur = LEAST(wanted, limit.rlim_max);
+  if (is_hard) limit.rlim_max = limit.rlim_cur;
+  setrlimit(resource, &limit);
+}
+
+static _Noreturn void become_program(char **words, char **variables, int output) {
+  dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
+  dup2(output, STDOUT_FILENO);
+  dup2(output, STDERR_FILENO);
+  syscall(SYS_close_range, 3, ~0U, 0);
+  setsid();
+  for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
+  set_limit(RLIMIT_CORE, 0, true);
+  set_limit(RLIMIT_NOFILE, 1 << 16, true);
+  set_limit(RLIMIT_STACK, 8 << 20, false);
+  environ = variables;
+  if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0 && install_filter()) execvp(words[0], words);
+  perror(words[0]);
+  _exit(CANNOT_EXECUTE);
+}
+
+/* The process is stopped before its execve. */
+Process *launch(char **words, char **variables) {
+  int output[2], gate[2];
+  if (pipe(output) || pipe(gate)) fail("pipe");
+  if (personality(ADDR_NO_RANDOMIZE) < 0) fail("turn off address randomization");
+  sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
+  set_limit(RLIMIT_NOFILE, RLIM_INFINITY, false);
+  pid_t pid = fork();
+  if (pid < 0) fail("fork");
+  if (pid == 0) {
+    close(gate[1]);
+    if (read(gate[0], &(char){0}, 1) < 0) _exit(CANNOT_EXECUTE);
+    become_program(words, variables, output[1]);
+  }
+  long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
+                 PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD;
+  if (ptrace(PTRACE_SEIZE, pid, 0, options) || ptrace(PTRACE_INTERRUPT, pid, 0, 0)) fail("ptrace");
+  waitpid(pid, NULL, __WALL);
+  close(gate[0]);
+  close(gate[1]);
+  close(output[1]);
+  fcntl(output[0], F_SETFL, O_NONBLOCK);
+  add_relay(OUTPUT_ID, output[0], NULL, 0);
+  return add_process(pid, NULL)->process;
+}

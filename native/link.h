@@ -1,0 +1,51 @@
+/* The messages between the simulation and the supervisor. Times are in microseconds. */
+#pragma once
+#include "base.h"
+
+/* In the order of `messageTypes` in src/processes/virtual/link.ts. NUL ends each text. */
+typedef enum {
+  /* To the supervisor, before the program runs. */
+  M_MOUNT,    /* texts: source, target, type (empty to bind), options; id: 1 for a file */
+  M_VARIABLE, /* text: NAME=value */
+  M_WORD,     /* text: the next word of the command */
+  M_TRACE,    /* text: a file that gets a line for each call */
+  M_START,    /* texts: root, directory, host name; id: seed; value: see `set_trial_start` */
+  /* To the supervisor. */
+  M_RUN,    /* value: the time. The program runs until M_IDLE. */
+  M_WALL,   /* value: the wall clock at time 0 */
+  M_SIGNAL, /* value: the signal for the first process */
+  M_ACCEPT, /* id: a new connection, below 0; value: its port */
+  M_OPEN,   /* id: a connection of M_CONNECT, which is now established */
+  /* In both directions. `id` is a connection, or 0 for the program's output. */
+  M_DATA,
+  M_END,   /* the sender writes no more */
+  M_CLOSE, /* value: 0, or the errno of an abortive close */
+  M_PAUSE, /* the sender wants no M_DATA until its M_RESUME */
+  M_RESUME,
+  M_DNS, /* a query or its response; id: the resolver's port */
+  /* From the supervisor. */
+  M_CONNECT,     /* id: a new connection, above 0; bytes: the IP address; value: the port */
+  M_LISTEN,      /* value: the port */
+  M_UNLISTEN,    /* value: the port */
+  M_EXIT,        /* value: the exit code, as a shell reports it */
+  M_PREEMPTED,   /* the run is no longer exact */
+  M_UNSUPPORTED, /* the last message. value: a system call; or else bytes: a name */
+  M_FAILURE,     /* the last message. bytes: the reason */
+  M_IDLE,        /* id: how far the clock is past M_RUN; value: the next deadline, or -1 */
+} MessageType;
+
+/* `length` bytes follow. */
+typedef struct {
+  int32_t type, id;
+  double value;
+  u64 length;
+} Message;
+
+void open_link(const char *input, const char *output);
+void close_link(void);
+/* Returns the bytes, valid until the next call, or NULL if the simulation has closed the link. */
+const char *read_message(Message *message);
+void emit(MessageType type, int id, long value, const void *bytes, size_t length);
+size_t emitted_bytes(void);
+void flush_link(void);
+_Noreturn void unsupported(long number, const char *name);

@@ -1,0 +1,80 @@
+/* Usage: supervisor INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h. */
+#include "network/network.h"
+
+/* The program may get this far ahead of the simulation, which saves round trips. */
+#define LEAD (500 * US)
+
+static const char *text_at(const char *texts, int index) {
+  while (index-- > 0) texts += strlen(texts) + 1;
+  return texts;
+}
+
+static void add_text(Buffer *list, const char *text) {
+  char *copy = text ? memcpy(resize(NULL, strlen(text) + 1), text, strlen(text) + 1) : NULL;
+  append(list, &copy, sizeof copy);
+}
+
+static Process *set_up(void) {
+  static Buffer words, variables;
+  Message m;
+  const char *texts;
+  while ((texts = read_message(&m)) && m.type != M_START) {
+    if (m.type == M_MOUNT)
+      add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), m.id);
+    else if (m.type != M_TRACE) add_text(m.type == M_WORD ? &words : &variables, texts);
+    else if (!(trace = fopen(texts, "we"))) fail(texts);
+  }
+  if (!texts) _exit(0);
+  add_text(&words, NULL);
+  add_text(&variables, NULL);
+  enter_root(texts, text_at(texts, 1), text_at(texts, 2));
+  seed_scheduler(m.id);
+  seed_entropy(~(u64)m.id);
+  set_trial_start((Nanos)m.value * US);
+  create_page();
+  open_udp();
+  return launch((char **)words.bytes, (char **)variables.bytes);
+}
+
+static void run(Nanos from) {
+  if (page->now < from) page->now = from;
+  Nanos next = run_until(from + LEAD);
+  report_closed_listeners();
+  if (exit_code >= 0) emit(M_EXIT, 0, exit_code, NULL, 0);
+  emit(M_IDLE, (int)((page->now - from) / US), next == NEVER ? -1 : (next + US - 1) / US, NULL, 0);
+  if (trace) fflush(trace);
+  release_core();
+  flush_link();
+}
+
+int main(int count, char **words) {
+  if (count != 3) {
+    fputs("Ordeal starts this program to run a process on its virtual clock.\n", stderr);
+    return 64;
+  }
+  open_link(words[1], words[2]);
+  enter_namespaces();
+  Process *program = set_up();
+  signal(SIGPIPE, SIG_IGN);
+  start_watchdog();
+  Message m;
+  for (const char *bytes; (bytes = read_message(&m));) {
+    switch (m.type) {
+    case M_RUN: run((Nanos)m.value * US); break;
+    case M_WALL: set_wall_offset((Nanos)m.value * US); break;
+    case M_DNS: respond_to_query(&m, bytes); break;
+    case M_ACCEPT: accept_from_simulation(m.id, (int)m.value); break;
+    case M_SIGNAL:
+      kill(program->pid, (int)m.value);
+      notice_signals(program, 0);
+      break;
+    default: relay_message(&m, bytes);
+    }
+  }
+  /* The link closes only when all processes of this PID namespace have released their locks. */
+  if (getpid() == 1) kill(-1, SIGKILL);
+  while (TEMP_FAILURE_RETRY(waitpid(-1, NULL, __WALL)) > 0) continue;
+  for (Thread *t = threads; t; t = t->next) release_awaited(t);
+  close_link();
+  _exit(0);
+}

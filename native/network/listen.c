@@ -1,0 +1,146 @@
+/* Ports, listeners, and the connections that wait to be accepted. */
+#include "network.h"
+
+#define FIRST_FREE_PORT 32768
+#define FREE_PORTS 28232
+/* Below the kernel's own limit, at which a connect of the supervisor would block. */
+#define MOST_WAITING 4000
+
+static Socket *bound;
+
+/* Also frees their ports. */
+void report_closed_listeners(void) {
+  for (Socket **at = &bound; *at;) {
+    Socket *s = *at;
+    if (is_bound(s->name)) {
+      at = &s->next;
+      continue;
+    }
+    if (s->state == LISTENING) emit(M_UNLISTEN, 0, s->own.port, NULL, 0);
+    *at = s->next;
+  }
+}
+
+int free_port(void) {
+  static unsigned count;
+  for (int left = FREE_PORTS; left > 0; left--) {
+    int port = FIRST_FREE_PORT + (int)(count++ % FREE_PORTS);
+    const Socket *s = bound;
+    while (s && s->own.port != port) s = s->next;
+    if (!s) return port;
+  }
+  errno = EADDRINUSE;
+  fail("find a free port");
+}
+
+static bool covers(const Socket *s, const Endpoint *to) {
+  if (s->own.port != to->port) return false;
+  if (!is_wildcard(&s->own.ip)) return IN6_ARE_ADDR_EQUAL(&s->own.ip, &to->ip);
+  if (IN6_IS_ADDR_V4MAPPED(&to->ip)) return !option_of(s, IPPROTO_IPV6, IPV6_V6ONLY);
+  return !IN6_IS_ADDR_V4MAPPED(&s->own.ip);
+}
+
+static bool have_option(const Socket *a, const Socket *b, int name) {
+  return option_of(a, SOL_SOCKET, name) && option_of(b, SOL_SOCKET, name);
+}
+
+static bool is_in_use(const Socket *s) {
+  report_closed_listeners();
+  for (const Socket *other = bound; other; other = other->next) {
+    bool may_share = have_option(s, other, SO_REUSEPORT) ||
+                     (have_option(s, other, SO_REUSEADDR) && other->state != LISTENING);
+    if (other != s && !may_share && (covers(other, &s->own) || covers(s, &other->own))) return true;
+  }
+  return false;
+}
+
+static void take_port(Socket *s, int own) {
+  if (!s->own.port) s->own.port = free_port();
+  s->name = bind_unix(own);
+  s->next = bound;
+  bound = s;
+}
+
+Progress on_bind(Thread *t) {
+  SCOPED_FD own = borrow(t, arg(t, 0));
+  Inode *inode = inode_of(own);
+  Socket *s = inode->socket;
+  if (inode->is_unbound_udp) return on_udp_bind(t, inode, own);
+  if (!s) return DONE;
+  Socket wanted = *s;
+  int error = s->own.port ? -EINVAL : read_endpoint(t, s->family, &wanted.own);
+  if (error) return respond(t, error);
+  if (!is_local(&wanted.own.ip)) return respond(t, -EADDRNOTAVAIL);
+  if (is_in_use(&wanted)) return respond(t, -EADDRINUSE);
+  s->own = wanted.own;
+  take_port(s, own);
+  return respond(t, 0);
+}
+
+Progress on_listen(Thread *t) {
+  SCOPED_FD own = borrow(t, arg(t, 0));
+  Socket *s = inode_of(own)->socket;
+  if (!s) return DONE;
+  if (s->state != UNCONNECTED) return respond(t, s->state == LISTENING ? 0 : -EINVAL);
+  if (!s->name) take_port(s, own);
+  if (is_in_use(s)) return respond(t, -EADDRINUSE);
+  if (listen(own, MOST_WAITING)) fail("listen");
+  s->state = LISTENING;
+  emit(M_LISTEN, 0, s->own.port, NULL, 0);
+  return respond(t, 0);
+}
+
+/* Connects `own` to the listener. Returns the socket that it will accept, or NULL. */
+static Socket *enqueue(Socket *listener, int own, Endpoint from, Endpoint to) {
+  if (listener->state != LISTENING || !covers(listener, &to)) return NULL;
+  Socket **last = &listener->backlog;
+  int waiting = 0;
+  for (; *last; last = &(*last)->next) waiting++;
+  if (waiting >= MOST_WAITING || !connect_unix(own, listener->name)) return NULL;
+  Socket *s = *last = NEW(Socket);
+  *s = (Socket){.family = listener->family, .state = CONNECTED, .own = to, .peer = from};
+  memcpy(s->options, listener->options, sizeof s->options);
+  return s;
+}
+
+/* Returns whether the program itself listens at the client's peer. */
+bool connect_inside(int own, const Socket *client) {
+  for (Socket *listener = bound; listener; listener = listener->next)
+    if (enqueue(listener, own, client->own, client->peer)) return true;
+  return false;
+}
+
+/* The peer appears to be local, so a server that trusts only loopback accepts it. */
+void accept_from_simulation(int id, int port) {
+  int end = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  set_buffer_size(end);
+  Socket *s = NULL;
+  for (Socket *listener = bound; listener && !s; listener = listener->next) {
+    Endpoint to = {from_ipv4(INADDR_LOOPBACK), port};
+    if (!covers(listener, &to))
+      to.ip = is_wildcard(&listener->own.ip) ? in6addr_loopback : listener->own.ip;
+    s = enqueue(listener, end, (Endpoint){to.ip, free_port()}, to);
+  }
+  if (s) {
+    add_relay(id, end, s, 0);
+  } else {
+    close(end);
+    emit(M_CLOSE, id, ECONNRESET, NULL, 0);
+  }
+}
+
+Progress on_accept(Thread *t) {
+  SCOPED_FD own = borrow(t, arg(t, 0));
+  Socket *listener = inode_of(own)->socket;
+  if (!listener || !listener->backlog) return when_ready(t, own, POLLIN);
+  Request request = request_of(t);
+  request.args[1] = request.args[2] = 0;
+  long fd = perform(t, &request);
+  if (fd < 0) return DONE;
+  SCOPED_FD accepted = borrow(t, fd);
+  Socket *s = inode_of(accepted)->socket = listener->backlog;
+  listener->backlog = s->next;
+  set_buffer_size(accepted);
+  if (arg(t, 1)) write_endpoint(t, s->family, &s->peer);
+  return DONE;
+}

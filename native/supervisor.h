@@ -1,0 +1,135 @@
+/*
+ * The supervisor runs a Linux x86-64 program on a virtual clock, one thread at a time. A seccomp
+ * filter stops a thread at each system call that can block, or whose result depends on the time,
+ * chance or the host. No thread blocks in the kernel: it stays stopped until its call can complete.
+ * docs/design/supervisor.md explains the method.
+ */
+#pragma once
+#include "link.h"
+#include "page.h"
+#include <sys/ptrace.h>
+#include <sys/user.h>
+#include <sys/wait.h>
+
+typedef struct user_regs_struct Registers;
+typedef struct Thread Thread;
+
+/* Neither a Process nor a Thread is freed, so a pointer to one stays valid. */
+typedef struct Process {
+  pid_t pid;
+  int pidfd;
+  bool has_ended;
+  struct Process *parent;
+  /* The thread that waits in vfork until this process ends or calls execve. */
+  Thread *vforker;
+  /* The program's action for SIGSEGV, in the kernel's layout. */
+  u64 segv_action[4];
+} Process;
+
+/* The call at which a thread is stopped. It is reset for each call. */
+typedef struct {
+  /* Its handler has not returned DONE yet. */
+  bool is_open;
+  /* Its handler has returned WAITS before. */
+  bool is_retry;
+  /* It is on a file, and takes no time. A longer search path then shifts nothing. */
+  bool is_free;
+  /* The thread's deadline moves when the wall clock jumps. */
+  bool follows_wall;
+  /* The bytes that a blocking transfer has moved so far. */
+  size_t moved;
+  /* `address` is 0 unless it is queued. Waiters wake in the order of `turn`. */
+  struct {
+    u64 address, turn;
+    uint32_t bits;
+    bool is_shared;
+  } futex;
+} Call;
+
+struct Thread {
+  pid_t tid;
+  Process *process;
+  Thread *next;
+  enum { READY, BLOCKED, GONE } state;
+  Registers regs;
+  Call call;
+  /* While BLOCKED, what makes it READY. `awaited` has pollfds of duplicates, which it owns. */
+  Nanos deadline;
+  Buffer awaited;
+  /* A signal may be pending. */
+  bool is_signalled;
+  /* The signal to deliver when it continues. */
+  int signal;
+  /* The word that the kernel clears when the thread ends. */
+  u64 exit_word;
+  /* Its consecutive waits that were next to nothing. */
+  int short_waits;
+  Nanos cpu_time;
+  /* The host's core to which it is pinned, or -1. */
+  int core;
+};
+
+extern Page *page;
+#define SCRATCH_ADDRESS (PAGE_ADDRESS + offsetof(Page, scratch))
+
+/* isolate.c */
+void enter_namespaces(void);
+void add_mount(const char *source, const char *target, const char *type, const char *options,
+               bool is_file);
+void enter_root(const char *root, const char *directory, const char *host_name);
+
+/* launch.c */
+Process *launch(char **words, char **variables);
+
+/* threads.c */
+/* In the order of creation. Those that are GONE stay until `forget_gone_threads`. */
+extern Thread *threads;
+/* Of the first process; -1 while it runs. */
+extern int exit_code;
+Thread *add_process(pid_t pid, Process *parent);
+void forget_gone_threads(void);
+void release_awaited(Thread *t);
+void await_end(Process *p);
+void on_clone(Thread *t, int event);
+void on_exec(Thread *t);
+#define ENDED (-1)
+int next_stop(Thread *t, enum __ptrace_request request);
+
+/* scheduler.c */
+extern FILE *trace;
+void seed_scheduler(u64 seed);
+void prefer(Thread *t);
+Nanos run_until(Nanos limit);
+
+/* watchdog.c */
+void start_watchdog(void);
+void reset_watchdog(void);
+bool needs_inspection(Thread *t);
+int inspect(Thread *t);
+
+/* cores.c */
+void release_core(void);
+void share_core(Thread *t);
+
+/* tracee.c */
+/* A system call's number and arguments. */
+typedef struct {
+  long number;
+  u64 args[6];
+} Request;
+static inline long number_of(const Thread *t) { return (long)t->regs.orig_rax; }
+Request request_of(const Thread *t);
+static inline u64 arg(const Thread *t, int index) { return request_of(t).args[index]; }
+bool peek(const Thread *t, u64 address, void *to, size_t length);
+bool poke(const Thread *t, u64 address, const void *from, size_t length);
+void peek_text(const Thread *t, u64 address, char *to, size_t room);
+int borrow(const Thread *t, u64 fd);
+const char *read_proc(const Thread *t, const char *name);
+long perform(Thread *t, const Request *instead);
+long attempt(Thread *t, Request request);
+long inject(Thread *t, u64 site, Request request);
+
+/* image.c */
+void create_page(void);
+void prepare_image(Thread *t);
+bool emulate_instruction(Thread *t);

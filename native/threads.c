@@ -1,0 +1,127 @@
+/* Follows threads and processes from their creation to their end. */
+#include "calls/calls.h"
+#include <sched.h>
+
+Thread *threads;
+int exit_code = -1;
+/* A new thread whose first stop was reported before the stop of its creator. */
+static pid_t early_child;
+
+static Thread *add_thread(pid_t tid, Process *process) {
+  Thread **last = &threads;
+  while (*last) last = &(*last)->next;
+  *last = NEW(Thread);
+  **last = (Thread){.tid = tid, .process = process, .deadline = NEVER, .core = -1};
+  return *last;
+}
+
+Thread *add_process(pid_t pid, Process *parent) {
+  Process *p = NEW(Process);
+  *p = (Process){.pid = pid, .pidfd = (int)syscall(SYS_pidfd_open, pid, 0), .parent = parent};
+  if (p->pidfd < 0) fail("pidfd_open");
+  if (parent) memcpy(p->segv_action, parent->segv_action, sizeof p->segv_action);
+  return add_thread(pid, p);
+}
+
+void release_awaited(Thread *t) {
+  const struct pollfd *fds = (struct pollfd *)t->awaited.bytes;
+  for (size_t i = 0; i < t->awaited.length / sizeof *fds; i++) close_scoped(&fds[i].fd);
+  t->awaited.length = 0;
+}
+
+static void end_thread(Thread *t) {
+  t->state = GONE;
+  release_awaited(t);
+}
+
+void forget_gone_threads(void) {
+  for (Thread **at = &threads; *at;) {
+    if ((*at)->state == GONE) *at = (*at)->next;
+    else at = &(*at)->next;
+  }
+}
+
+static void release_vforker(Process *p) {
+  if (p->vforker && p->vforker->state == BLOCKED) p->vforker->state = READY;
+  p->vforker = NULL;
+}
+
+static void on_end(pid_t tid, int status) {
+  for (Thread *t = threads; t; t = t->next) {
+    Process *p = t->process;
+    if (t->tid == tid) end_thread(t);
+    if (p->pid != tid || p->has_ended) continue;
+    p->has_ended = true;
+    close(p->pidfd);
+    release_vforker(p);
+    if (p->parent) notice_signals(p->parent, 0);
+    else exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  }
+}
+
+/* The process must be exiting, or have been killed. */
+void await_end(Process *p) {
+  for (int status; !p->has_ended;) {
+    pid_t tid = TEMP_FAILURE_RETRY(waitpid(-1, &status, __WALL));
+    if (tid < 0) fail("waitpid");
+    if (!WIFSTOPPED(status)) on_end(tid, status);
+  }
+}
+
+/* Continues the thread, and returns the status of its next stop, or ENDED. */
+int next_stop(Thread *t, enum __ptrace_request request) {
+  if (t->state == GONE) return ENDED;
+  share_core(t);
+  ptrace(request, t->tid, 0, (long)t->signal);
+  t->signal = 0;
+  bool is_interrupted = false;
+  for (pid_t awaited = t->tid;;) {
+    int status;
+    pid_t tid = waitpid(awaited, &status, __WALL);
+    if (tid < 0) {
+      /* A leader's end or execve is reported only after the ends of the other threads. */
+      awaited = -1;
+      if (needs_inspection(t) && request == PTRACE_CONT)
+        is_interrupted = ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) == 0;
+    } else if (!WIFSTOPPED(status)) {
+      on_end(tid, status);
+      if (t->state != GONE) continue;
+      if (WIFSIGNALED(status)) await_end(t->process);
+      return ENDED;
+    } else if (tid != t->tid && status >> 16 != PTRACE_EVENT_EXEC) {
+      early_child = tid;
+    } else if (status >> 16 == PTRACE_EVENT_STOP && !is_interrupted) {
+      /* An earlier interrupt that came too late. */
+      ptrace(request, t->tid, 0, 0);
+    } else {
+      return status;
+    }
+  }
+}
+
+void on_clone(Thread *t, int event) {
+  unsigned long message;
+  ptrace(PTRACE_GETEVENTMSG, t->tid, 0, &message);
+  ptrace(PTRACE_GETREGS, t->tid, 0, &t->regs);
+  pid_t tid = (pid_t)message;
+  if (tid != early_child) TEMP_FAILURE_RETRY(waitpid(tid, NULL, __WALL));
+  early_child = 0;
+  u64 flags = number_of(t) == SYS_clone ? arg(t, 0) : 0;
+  Thread *child = flags & CLONE_THREAD ? add_thread(tid, t->process) : add_process(tid, t->process);
+  if (flags & CLONE_CHILD_CLEARTID) child->exit_word = arg(t, 3);
+  if (event != PTRACE_EVENT_VFORK) return;
+  child->process->vforker = t;
+  t->state = BLOCKED;
+  t->deadline = NEVER;
+}
+
+/* The thread that called execve is now the only one, and has the id of the process. */
+void on_exec(Thread *t) {
+  for (Thread *other = threads; other; other = other->next)
+    if (other != t && other->process == t->process) end_thread(other);
+  t->tid = t->process->pid;
+  t->exit_word = 0;
+  release_vforker(t->process);
+  delete_posix_timers(t->process);
+  prepare_image(t);
+}

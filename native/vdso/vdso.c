@@ -1,0 +1,43 @@
+/* Replaces the kernel's vDSO, so that static programs too read the virtual clock without a stop. */
+#include "../page.h"
+#include <asm/unistd.h>
+#include <sys/time.h>
+
+static int read_clock(int clock, struct timespec *out) {
+  volatile Page *page = (Page *)PAGE_ADDRESS;
+  page->now += page->read_cost;
+  if (is_cpu_clock(clock) || page->now >= page->slice_end) {
+    int result;
+    __asm__ volatile("syscall"
+                     : "=a"(result)
+                     : "a"(__NR_clock_gettime), "D"(clock), "S"(out)
+                     : "rcx", "r11", "memory");
+    return result;
+  }
+  Nanos time = page->now + (is_wall_clock(clock) ? page->wall_offset : UPTIME);
+  *out = (struct timespec){time / SECOND, time % SECOND};
+  return 0;
+}
+
+int __vdso_clock_gettime(int clock, struct timespec *out) { return read_clock(clock, out); }
+
+int __vdso_gettimeofday(struct timeval *out, struct timezone *zone) {
+  struct timespec time = {0};
+  read_clock(CLOCK_REALTIME, &time);
+  if (out) *out = (struct timeval){time.tv_sec, time.tv_nsec / US};
+  if (zone) *zone = (struct timezone){0};
+  return 0;
+}
+
+time_t __vdso_time(time_t *out) {
+  struct timespec time = {0};
+  read_clock(CLOCK_REALTIME, &time);
+  if (out) *out = time.tv_sec;
+  return time.tv_sec;
+}
+
+int __vdso_getcpu(unsigned *cpu, unsigned *node) {
+  if (cpu) *cpu = 0;
+  if (node) *node = 0;
+  return 0;
+}

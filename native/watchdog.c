@@ -1,0 +1,92 @@
+/*
+ * Handles a thread that does not stop by itself. It may compute, spin until another thread sets a
+ * flag, or block in a call that the filter lets through. Only preemption changes the outcome.
+ */
+#include "supervisor.h"
+#include <sys/time.h>
+
+#define TICK (20 * MS)
+/* These two are CPU time, so a busy host does not shorten them. */
+#define FIRST_INSPECTION (300 * MS)
+#define LONGEST_RUN (5 * SECOND)
+#define LONGEST_SLEEP (3 * SECOND)
+#define LONGEST_CYCLE 400
+
+/* Since the running thread's last call. `from` is its CPU time at the first tick. */
+static struct { Nanos from, inspected_after, asleep; } watch;
+static bool has_parked, has_preempted;
+
+static void on_tick(int signal) { (void)signal; }
+
+/* Each tick interrupts the wait for a stop. */
+void start_watchdog(void) {
+  sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_tick}, NULL);
+  setitimer(ITIMER_REAL, &(struct itimerval){{0, TICK / US}, {0, TICK / US}}, NULL);
+}
+
+void reset_watchdog(void) { memset(&watch, 0, sizeof watch); }
+
+/* Call it at each tick. */
+bool needs_inspection(Thread *t) {
+  watch.asleep = strstr(read_proc(t, "status"), "State:\tS") ? watch.asleep + TICK : 0;
+  if (watch.asleep > LONGEST_SLEEP) unsupported(strtol(read_proc(t, "syscall"), NULL, 10), "");
+  clockid_t clock;
+  struct timespec cpu;
+  if (clock_getcpuclockid(t->process->pid, &clock) || clock_gettime(clock, &cpu)) return false;
+  Nanos used = cpu.tv_sec * SECOND + cpu.tv_nsec;
+  if (watch.from == 0) watch.from = used;
+  /* Stepping is slow, so inspections become rarer. */
+  Nanos due = watch.inspected_after * 5 / 4 + (has_parked ? TICK / 2 : FIRST_INSPECTION);
+  if (used - watch.from < due) return false;
+  watch.inspected_after = used - watch.from;
+  return true;
+}
+
+typedef struct {
+  Registers general;
+  struct user_fpregs_struct floating;
+  char stack[512];
+} State;
+
+static void read_state(Thread *t, State *state) {
+  memset(state, 0, sizeof *state);
+  ptrace(PTRACE_GETREGS, t->tid, 0, &state->general);
+  ptrace(PTRACE_GETFPREGS, t->tid, 0, &state->floating);
+  peek(t, state->general.rsp - sizeof state->stack / 4, state->stack, sizeof state->stack);
+  state->general.eflags = state->general.orig_rax = 0;
+}
+
+static void park(Thread *t) {
+  has_parked = true;
+  t->state = BLOCKED;
+  t->deadline = page->now + (MS << LEAST(t->short_waits, 8));
+  t->short_waits++;
+}
+
+/*
+ * Steps an interrupted thread. If its state repeats, it spins, and is parked at the least state of
+ * the cycle, so that the moment of the interrupt has no effect. Returns the status of another stop
+ * if one came first, and otherwise 0.
+ */
+int inspect(Thread *t) {
+  State first = {0}, least = {0}, now;
+  bool is_cycle = false;
+  for (int step = 0; step < (is_cycle ? 2 : 1) * LONGEST_CYCLE; step++) {
+    int status = next_stop(t, PTRACE_SINGLESTEP);
+    if (status == ENDED || status >> 8 != SIGTRAP) return status;
+    read_state(t, &now);
+    if (step == 0) first = least = now;
+    else if (memcmp(&now, &first, sizeof now) == 0) is_cycle = true;
+    int order = memcmp(&now, &least, sizeof now);
+    if (is_cycle && order == 0) {
+      park(t);
+      return 0;
+    }
+    if (order < 0) least = now;
+  }
+  if (!has_preempted && watch.inspected_after < LONGEST_RUN) return 0;
+  if (!has_preempted) emit(M_PREEMPTED, 0, 0, NULL, 0);
+  has_preempted = true;
+  park(t);
+  return 0;
+}

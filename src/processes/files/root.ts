@@ -1,0 +1,129 @@
+/** Builds a root directory out of the host's, as a list of mounts. It mounts nothing itself. */
+
+import * as fs from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+
+export interface Mount {
+  readonly source: string;
+  /** On the host. Whoever mounts creates it. */
+  readonly target: string;
+  readonly isFile: boolean;
+  /** Set for an overlay. `lower` lists the topmost layer first. */
+  readonly layers?: { readonly lower: readonly string[]; readonly upper: string };
+}
+
+/** A larger file that cannot be part of an overlay stays the host's. */
+const mostCopiedBytes = 16 << 20;
+
+export const isWithin = (path: string, folder: string): boolean =>
+  `${path}/`.startsWith(join(folder, '/'));
+
+export const upFrom = (folder: string): string[] =>
+  folder === dirname(folder) ? [] : [folder, ...upFrom(dirname(folder))];
+
+/** Follows the links in the part of a path that exists. */
+export const resolved = (path: string): string =>
+  fs.existsSync(path) ? fs.realpathSync(path) : join(resolved(dirname(path)), basename(path));
+
+export const isFolder = (path: string): boolean =>
+  fs.existsSync(path) && fs.statSync(path).isDirectory();
+
+export class Root {
+  readonly path: string;
+  readonly mounts: Mount[] = [];
+  readonly #newFolder: () => string;
+  readonly #hostMounts = fs
+    .readFileSync('/proc/self/mounts', 'utf8')
+    .split('\n')
+    .map((line) => line.split(' ')[1]?.replaceAll('\\040', ' ') ?? '');
+
+  /** It shows all of the host's files, except that the paths in `own` do not exist yet. */
+  constructor(newFolder: () => string, own: readonly string[]) {
+    this.#newFolder = newFolder;
+    this.path = newFolder();
+    fs.chmodSync(this.path, 0o755);
+    const show = (folder: string): void =>
+      this.#forEntries(folder, this.folder(folder), own, (path) =>
+        own.some((one) => isWithin(one, path)) && isFolder(path) ? show(path) : this.bind(path),
+      );
+    show('/');
+  }
+
+  /** Creates a folder that no mount covers, and returns its path on the host. */
+  folder(path: string): string {
+    fs.mkdirSync(join(this.path, path), { recursive: true });
+    return join(this.path, path);
+  }
+
+  write(path: string, text: string): void {
+    fs.writeFileSync(join(this.folder(dirname(path)), basename(path)), text);
+  }
+
+  link(path: string, to: string): void {
+    fs.symlinkSync(to, join(this.folder(dirname(path)), basename(path)));
+  }
+
+  bind(source: string, at: string = source, isFile: boolean = !isFolder(source)): void {
+    this.mounts.push({ source, target: join(this.path, at), isFile });
+  }
+
+  /** Shows `source` so that writes stay in this root, with what was written in the roots `below`. */
+  overlay(source: string, below: readonly Root[], at: string = source): void {
+    const upper = this.#newFolder();
+    const { mode, size } = fs.statSync(source);
+    if (!isFolder(source)) {
+      const copy = join(upper, 'copy');
+      if (size <= mostCopiedBytes && isReadable(source)) fs.copyFileSync(source, copy);
+      this.bind(fs.existsSync(copy) ? copy : source, at);
+      return;
+    }
+    fs.chmodSync(upper, mode | 0o700);
+    // An overlay does not show the mounts inside its lower layer.
+    if (this.#hostMounts.some((one) => one !== source && isWithin(one, source))) {
+      this.bind(upper, at);
+      this.#forEntries(source, upper, [], (path) =>
+        this.overlay(path, below, join(at, basename(path))),
+      );
+      return;
+    }
+    const earlier = below.flatMap(({ mounts }) => mounts.filter((one) => one.source === source));
+    const lower = [...earlier.flatMap(({ layers }) => layers?.upper ?? []).reverse(), source];
+    this.mounts.push({
+      source,
+      target: join(this.path, at),
+      isFile: false,
+      layers: { lower, upper },
+    });
+  }
+
+  /** Each mount needs new ones. `volatile` saves the sync of the host's disk at its end. */
+  optionsOf({ lower, upper }: NonNullable<Mount['layers']>): string {
+    const escaped = (path: string): string => path.replace(/[,:\\]/g, '\\$&');
+    const folders = `lowerdir=${lower.map(escaped).join(':')},upperdir=${escaped(upper)}`;
+    return `${folders},workdir=${escaped(this.#newFolder())},userxattr,index=off,volatile`;
+  }
+
+  /** Copies the links of `folder` into `copy`, and visits its files and folders. */
+  #forEntries(
+    folder: string,
+    copy: string,
+    except: readonly string[],
+    visit: (path: string) => void,
+  ): void {
+    for (const entry of isReadable(folder) ? fs.readdirSync(folder, { withFileTypes: true }) : []) {
+      const path = join(folder, entry.name);
+      if (except.includes(path)) continue;
+      if (entry.isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(path), join(copy, entry.name));
+      else if ((entry.isFile() || entry.isDirectory()) && fs.existsSync(path)) visit(path);
+    }
+  }
+}
+
+function isReadable(path: string): boolean {
+  try {
+    fs.accessSync(path, fs.constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,60 @@
+/** Where the addresses of one supervised instance lead. None depends on the host's ports. */
+
+import { NameServer } from '../../../bin/name-server.js';
+import type { Address } from '../../host/network.ts';
+import { isLoopback, type Launch, type Wiring } from '../../services/commands/wiring.ts';
+import { loopback } from '../ports.ts';
+
+/** The value of `{{port}}`. Those of `{{port2}}` to `{{port9}}` and `{{port:host}}` follow. */
+export const ownPort = 11_000;
+const firstAliasPort = ownPort + 10;
+/** As in native/network/network.h. */
+const ownIp = '198.19.255.2';
+
+export class Addresses {
+  readonly names: NameServer = new NameServer();
+  readonly #wiring: Wiring;
+  /** The ports at which the scenario expects the machine. */
+  readonly #served: readonly number[];
+  /** By loopback port, where it leads. With several addresses, connections go to them in turn. */
+  readonly #aliases: Map<number, Address[]>;
+
+  constructor(wiring: Wiring, name: string, launches: readonly Launch[]) {
+    this.#wiring = wiring;
+    this.#served = wiring.portsOf(name);
+    this.#aliases = wiring.loopbackAliases(launches.flatMap((one) => wiring.addressesIn(one)));
+  }
+
+  wired(launch: Launch): Launch {
+    const usesPort = JSON.stringify(launch).includes('{{port}}');
+    const isOwn = (one: Address): boolean => isLoopback(one) && this.#served.includes(one.port);
+    return this.#wiring.replace(
+      launch,
+      (address) => (usesPort && isOwn(address) ? { host: loopback, port: ownPort } : address),
+      (address) => {
+        const port = firstAliasPort + this.#aliases.size;
+        this.#aliases.set(port, [address]);
+        return port;
+      },
+    );
+  }
+
+  /** Null for a port on which the program itself may be about to listen. */
+  targetOf(ip: string, port: number, isListening: boolean): Address | null {
+    const address = { host: ip === ownIp ? loopback : this.names.nameOf(ip), port };
+    if (!isLoopback(address)) return address;
+    if (port === ownPort || (this.#served.includes(port) && !isListening)) return null;
+    const targets = this.#aliases.get(port) ?? [address];
+    targets.push(targets.shift()!);
+    return targets.at(-1)!;
+  }
+
+  /** For each port of the simulated machine, the port of the program to which it leads. */
+  routesTo(listening: readonly number[]): Map<number, number> {
+    const isFixed = (port: number): boolean => port < ownPort || port >= firstAliasPort;
+    return new Map([
+      ...(listening.includes(ownPort) ? this.#served : []).map((port) => [port, ownPort] as const),
+      ...listening.filter(isFixed).map((port) => [port, port] as const),
+    ]);
+  }
+}

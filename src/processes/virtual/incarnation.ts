@@ -1,0 +1,135 @@
+/** One start of a machine's command on the virtual clock. */
+
+import { StringDecoder } from 'node:string_decoder';
+import type { Host, RunningProgram } from '../../host/host.ts';
+import { exitReason, LineReader } from '../output.ts';
+import type { Addresses } from './addresses.ts';
+import { Connections } from './connections.ts';
+import type { Link, Message } from './link.ts';
+import { Listeners, type Readiness } from './listeners.ts';
+import { Stepper } from './stepper.ts';
+
+export interface IncarnationParts {
+  readonly addresses: Addresses;
+  readonly server: Readiness | undefined;
+  /** The commands that are still to run, in order. The last one is the machine's own. */
+  readonly steps: ((seed: number) => Link)[];
+  onPreempted(): void;
+  /** The process cannot go on. */
+  onProblem(problem: string): void;
+}
+
+/** Computing takes no virtual time, so a delay stands for it. All first starts are near each other. */
+const leastStartUs = 40_000;
+const [firstDoublings, laterDoublings] = [2, 7];
+const sigterm = 15;
+
+/** The calls that can block without the supervisor's knowledge, by their numbers on x86-64. */
+const blockingCalls: Record<number, string> = {
+  2: 'open',
+  16: 'ioctl',
+  42: 'connect',
+  47: 'recvmsg',
+  65: 'semop',
+  69: 'msgsnd',
+  70: 'msgrcv',
+  202: 'futex',
+  220: 'semtimedop',
+  242: 'mq_timedsend',
+  243: 'mq_timedreceive',
+  257: 'openat',
+  276: 'tee',
+  278: 'vmsplice',
+  299: 'recvmmsg',
+  307: 'sendmmsg',
+  327: 'preadv2',
+  328: 'pwritev2',
+  437: 'openat2',
+  455: 'futex_wait',
+};
+
+export class VirtualIncarnation implements RunningProgram {
+  readonly connections: Connections = new Connections((...all) => this.#stepper!.send(...all));
+  readonly listeners: Listeners;
+  readonly #host: Host;
+  readonly #parts: IncarnationParts;
+  readonly #decoder = new StringDecoder();
+  readonly #lines: LineReader;
+  #stepper: Stepper | undefined;
+  #isStopping = false;
+
+  constructor(
+    host: Host,
+    parts: IncarnationParts,
+    isFirst: boolean,
+    onLine: (line: string) => void,
+  ) {
+    this.#host = host;
+    this.#parts = parts;
+    this.#lines = new LineReader(onLine);
+    this.listeners = new Listeners(host, parts.addresses, this.connections, parts.server);
+    const random = host.random.stream('start');
+    const fromUs = leastStartUs << random.int(isFirst ? firstDoublings : laterDoublings);
+    host.timers.after(fromUs + random.int(fromUs), () => this.#isStopping || this.#launch());
+  }
+
+  stop(): void {
+    this.#isStopping = true;
+    if (this.#stepper) this.#stepper.send('signal', 0, sigterm);
+    else this.#exit(128 + sigterm);
+  }
+
+  kill(): void {
+    this.#stepper?.close();
+  }
+
+  #launch(): void {
+    const link = this.#parts.steps[0]!(this.#host.random.stream('supervisor').int(2 ** 31));
+    this.#stepper = new Stepper(this.#host, link, (message) => this.#apply(message));
+  }
+
+  #apply(message: Message): void {
+    const { type, id, value, bytes } = message;
+    const { addresses, steps } = this.#parts;
+    if (type === 'data' && id === 0) this.#lines.add(this.#decoder.write(bytes));
+    else if (type === 'connect') {
+      const target = addresses.targetOf(String(bytes), value, this.listeners.ports.length > 0);
+      this.connections.connect(
+        id,
+        (handler) => target && this.#host.network.connect(target, handler),
+      );
+    } else if (type === 'dns') {
+      const response = addresses.names.respond(bytes);
+      if (response !== null) this.#stepper!.send('dns', id, 0, response);
+    } else if (type === 'listen' || type === 'unlisten') {
+      if (steps.length === 1) this.listeners[type === 'listen' ? 'add' : 'remove'](value);
+    } else if (type === 'exit') this.#exit(value);
+    else if (type === 'preempted') this.#parts.onPreempted();
+    else if (type === 'unsupported' || type === 'failure') {
+      this.kill();
+      this.#parts.onProblem(problemOf(message));
+    } else this.connections.apply(message);
+  }
+
+  #exit(code: number): void {
+    const { steps } = this.#parts;
+    this.kill();
+    this.#lines.end();
+    if (code === 0 && steps.length > 1 && !this.#isStopping) {
+      steps.shift();
+      this.#launch();
+      return;
+    }
+    // Its last bytes leave first.
+    this.#host.timers.after(1_000, () => this.#host.exit(code, exitReason(code, this.#isStopping)));
+  }
+}
+
+function problemOf({ type, value, bytes }: Message): string {
+  if (type === 'failure') return `lost its supervisor (${bytes})`;
+  const what =
+    bytes.length > 0
+      ? `uses ${bytes}`
+      : `blocks in the system call ${blockingCalls[value] ?? value}`;
+  return `${what}, which the virtual clock does not support`;
+}

@@ -1,0 +1,118 @@
+/** One supervisor process. Every call blocks, so virtual time stands still while it works. */
+
+import { execFileSync, spawn } from 'node:child_process';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { findProgram } from '../launch.ts';
+import { supervisorPath } from './executable.ts';
+
+/** native/link.h has the same order, and describes each. */
+export const messageTypes = [
+  ...(['mount', 'variable', 'word', 'trace', 'start', 'run', 'wall', 'signal', 'accept'] as const),
+  ...(['open', 'data', 'end', 'close', 'pause', 'resume', 'dns', 'connect', 'listen'] as const),
+  ...(['unlisten', 'exit', 'preempted', 'unsupported', 'failure', 'idle'] as const),
+];
+
+export interface Message {
+  readonly type: (typeof messageTypes)[number];
+  readonly id: number;
+  readonly value: number;
+  readonly bytes: Buffer;
+}
+
+export type Send = (type: Message['type'], id: number, value?: number, bytes?: Uint8Array) => void;
+
+const headerBytes = 24;
+const noBytes = Buffer.alloc(0);
+const chunk = Buffer.allocUnsafe(1 << 16);
+/** Taken before a guard wraps them. */
+const { closeSync, openSync, readSync, writeSync } = fs;
+
+export class Link {
+  readonly #output: number;
+  readonly #input: number;
+  #unsent: Uint8Array[] = [];
+
+  /** `folder` must be empty. The supervisor and its processes end when this process does. */
+  constructor(folder: string) {
+    const [to, from] = [join(folder, 'to'), join(folder, 'from')];
+    execFileSync(findProgram('mkfifo', '/', `/usr/bin:${process.env.PATH}`) ?? 'mkfifo', [
+      to,
+      from,
+    ]);
+    // Until the supervisor has opened it, only this mode does not block.
+    const early = openSync(to, 'r+');
+    try {
+      const child = spawn(supervisorPath(), [to, from], {
+        detached: true,
+        stdio: ['ignore', 'ignore', 'inherit'],
+      });
+      child.on('error', () => {}).unref();
+      if (child.pid === undefined) throw new Error(`${supervisorPath()} could not be started`);
+      this.#input = openSync(from, 'r');
+      this.#output = openSync(to, 'w');
+    } finally {
+      closeSync(early);
+    }
+  }
+
+  get hasUnsent(): boolean {
+    return this.#unsent.length > 0;
+  }
+
+  /** The message leaves with the next `run`. */
+  readonly send: Send = (type, id, value = 0, bytes = noBytes) => {
+    const header = Buffer.allocUnsafe(headerBytes).fill(0);
+    header.writeInt32LE(messageTypes.indexOf(type), 0);
+    header.writeInt32LE(id, 4);
+    header.writeDoubleLE(value, 8);
+    header.writeUInt32LE(bytes.length, 16);
+    this.#unsent.push(header, bytes);
+  };
+
+  /** Lets the program run. The last message is `idle`, `unsupported` or `failure`. */
+  run(fromUs: number): Message[] {
+    this.send('run', 0, fromUs);
+    const all = Buffer.concat(this.#unsent);
+    this.#unsent = [];
+    try {
+      for (let done = 0; done < all.length; ) done += writeSync(this.#output, all, done);
+      return this.#receive();
+    } catch (error) {
+      return [{ type: 'failure', id: 0, value: 0, bytes: Buffer.from((error as Error).message) }];
+    }
+  }
+
+  /** Returns when all its processes are gone, and with them their file locks. */
+  close(): void {
+    closeSync(this.#output);
+    while (this.#read() > 0);
+    closeSync(this.#input);
+  }
+
+  #receive(): Message[] {
+    const messages: Message[] = [];
+    for (let rest = noBytes; ; ) {
+      const length = this.#read();
+      if (length === 0) throw new Error('it has ended');
+      rest = Buffer.concat([rest, chunk.subarray(0, length)]);
+      while (rest.length >= headerBytes && rest.length >= headerBytes + rest.readUInt32LE(16)) {
+        const type = messageTypes[rest.readInt32LE(0)]!;
+        const bytes = rest.subarray(headerBytes, headerBytes + rest.readUInt32LE(16));
+        messages.push({ type, id: rest.readInt32LE(4), value: rest.readDoubleLE(8), bytes });
+        if (type === 'idle' || type === 'unsupported' || type === 'failure') return messages;
+        rest = rest.subarray(headerBytes + bytes.length);
+      }
+    }
+  }
+
+  #read(): number {
+    for (;;) {
+      try {
+        return readSync(this.#input, chunk, 0, chunk.length, null);
+      } catch (error) {
+        if ((error as { code?: string }).code !== 'EINTR') throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,170 @@
+/** Runs the `command` machines of one trial on the virtual clock. */
+
+import { writeFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { join } from 'node:path';
+import { Inconclusive } from '../../harness/system.ts';
+import { placeholder, type RealMachine } from '../../services/commands/fields.ts';
+import type {
+  CommandMachine,
+  CommandRunner,
+  RunningCommand,
+} from '../../services/commands/runner.ts';
+import type { Wiring } from '../../services/commands/wiring.ts';
+import type { World } from '../../sim/world.ts';
+import type { Root } from '../files/root.ts';
+import { checkCommands, launchesOf, mapTexts } from '../launch.ts';
+import { loopback, Ports } from '../ports.ts';
+import { Workspace } from '../workspace.ts';
+import { Addresses, ownPort } from './addresses.ts';
+import { type IncarnationParts, VirtualIncarnation } from './incarnation.ts';
+import { OutsideCalls } from './outside-calls.ts';
+import { Sandbox, scratchPath } from './sandbox.ts';
+
+const fill = (text: string): string =>
+  text.replace(placeholder, (whole, name: string) => {
+    if (name === 'scratch') return scratchPath;
+    return /^port\d?$/.test(name) ? String(ownPort + Number(name.slice(4))) : whole;
+  });
+
+export class VirtualProcesses implements CommandRunner {
+  readonly machines: Record<string, RealMachine> = {};
+  readonly shared = new Map<string, string>();
+  readonly usedFixed = new Set<string>();
+  readonly isRealTime = false;
+  whyInexact: string | null = null;
+  readonly #world: World;
+  readonly #outside: OutsideCalls;
+  readonly #ports = new Ports();
+  readonly #running = new Map<string, VirtualIncarnation>();
+  readonly #setUps: Root[] = [];
+  #wiring!: Wiring;
+  #workspace: Workspace | undefined;
+  #problem: string | null = null;
+
+  /** It starts nothing. */
+  constructor(world: World) {
+    this.#world = world;
+    this.#outside = new OutsideCalls(world.network.kernel);
+  }
+
+  async open(wiring: Wiring): Promise<void> {
+    if (this.#workspace !== undefined) return;
+    this.#wiring = wiring;
+    checkCommands(wiring.layout);
+    this.#workspace = new Workspace();
+    this.#world.pacer = {
+      run: async (limit, condition = () => true) => {
+        await this.#outside.run(limit, () => this.#problem === null && condition());
+        if (this.#problem !== null) throw new Inconclusive(this.#problem);
+      },
+    };
+  }
+
+  async add(given: CommandMachine): Promise<RunningCommand> {
+    const { machine, onOutput } = given;
+    const parts = await this.#prepare(given);
+    const { name } = machine;
+    let starts = 0;
+    return {
+      localOf: null,
+      whyNotReady: () =>
+        this.#running.has(name)
+          ? this.#running.get(name)!.listeners.whyNotReady
+          : 'it is not running',
+      program: (host) => {
+        const { incarnation } = machine;
+        const started = new VirtualIncarnation(host, parts, starts++ === 0, (line) => {
+          host.log('info', line);
+          onOutput(line, incarnation);
+        });
+        this.#running.set(name, started);
+        return started;
+      },
+    };
+  }
+
+  outside<T>(call: () => T | Promise<T>): Promise<T> {
+    return this.#outside.call(call);
+  }
+
+  strain(): null {
+    return null;
+  }
+
+  async close(): Promise<void> {
+    for (const one of this.#running.values()) one.kill();
+    this.#world.pacer = null;
+    await this.#ports.close();
+    await this.#workspace?.close();
+  }
+
+  async #prepare(given: CommandMachine): Promise<IncarnationParts> {
+    const {
+      settings,
+      machine: { name },
+    } = given;
+    const launches = launchesOf(given, null);
+    const usesHostFiles = this.#wiring.usesHostFiles(given.name);
+    const workspace = this.#workspace!;
+    const sandbox = new Sandbox({
+      workspace,
+      machine: name,
+      settings,
+      launches,
+      usesHostFiles,
+      below: this.#setUps,
+    });
+    const { root } = sandbox.files;
+    if (settings.setUp) this.#setUps.push(root);
+    if (usesHostFiles) this.whyInexact ??= `${given.name} uses the host's files`;
+    const port = await this.#serve(given);
+    const scratch = workspace.folder(name);
+    root.bind(scratch, scratchPath);
+    for (const [file, text] of Object.entries(given.files ?? {}))
+      writeFileSync(join(scratch, file), fill(text));
+    const real = { address: `${loopback}:${port}`, host: loopback, port, scratch };
+    this.machines[name] = real;
+    const addresses = new Addresses(this.#wiring, given.name, launches);
+    const { server } = settings;
+    const check = (): Promise<string | null> =>
+      this.outside(() => server!.ready!(real)).then(
+        (result) => (result === false ? 'server.ready did not succeed' : null),
+        (error: unknown) => `server.ready threw ${String(error)}`,
+      );
+    return {
+      addresses,
+      server: server && { port: server.port, check: server.ready && check },
+      steps: launches
+        .map((launch) => mapTexts(addresses.wired(launch), fill))
+        .map((launch) => (seed) => sandbox.start(launch, seed)),
+      onPreempted: () => {
+        this.whyInexact = `a thread of ${name} ran for 5 s without a system call, and was preempted`;
+      },
+      onProblem: (problem) => {
+        this.#problem ??= `${name} ${problem}: set realTime: true`;
+      },
+    };
+  }
+
+  /** Returns the host's port at which the scenario's own code reaches the machine while it runs. */
+  async #serve({ machine, name }: CommandMachine): Promise<number> {
+    const sockets = new Set<Socket>();
+    machine.onState = (state) => {
+      if (state !== 'ended') return;
+      this.#running.get(machine.name)?.kill();
+      this.#running.delete(machine.name);
+      for (const socket of sockets) socket.destroy();
+    };
+    const port = await this.#ports.listen(0, (socket) => {
+      sockets.add(socket.on('close', () => sockets.delete(socket)));
+      this.whyInexact ??= `the scenario's own code connects to ${name}`;
+      this.#outside.connect(socket, (peer) => {
+        const current = this.#running.get(machine.name);
+        const inner = current?.listeners.routes.get(this.#wiring.portsOf(name)[0]!);
+        return inner === undefined ? undefined : current!.connections.accept(inner, peer);
+      });
+    });
+    return port!;
+  }
+}
