@@ -13,8 +13,8 @@ export interface Image {
   /** The line that sets each variable of `env`. */
   lines: Record<string, number>;
   ports: string[];
-  /** What any stage copies from the build context. */
-  readonly copies: { readonly from: string; readonly to: string }[];
+  /** What any stage copies from the build context. With `isFolder`, a file goes into `to`. */
+  readonly copies: { readonly from: string; readonly to: string; readonly isFolder?: true }[];
   /** The paths that any stage copies from another. */
   readonly copiedFromStages: string[];
   /** The shell text of each RUN, in any stage. */
@@ -75,7 +75,12 @@ export function readDockerfile(text: string, build: Build = {}): Image {
       case 'COPY':
         for (const from of words.slice(0, -1))
           if (/\s--from=/.test(instruction.getTextContent())) image.copiedFromStages.push(from);
-          else image.copies.push({ from, to: posix.resolve(image.workdir, words.at(-1)!) });
+          else
+            image.copies.push({
+              from,
+              to: posix.resolve(image.workdir, words.at(-1)!),
+              ...(/[/.]$/.test(words.at(-1)!) && { isFolder: true }),
+            });
         break;
       case 'RUN':
         image.runs.push(array ? quoted(array) : interpolate(rest, known));

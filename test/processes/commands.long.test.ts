@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { trial } from '../../src/index.ts';
 import { Ports } from '../../src/processes/ports.ts';
 import { ScenarioFolder } from '../cli/scenario-folder.ts';
-import { billing, node, phases } from './kit.ts';
+import { billing, hasSupervisor, node, phases } from './kit.ts';
 
 let folder: ScenarioFolder;
 beforeEach(() => {
@@ -14,7 +14,8 @@ beforeEach(() => {
 afterEach(() => folder.remove());
 
 function family({ script = [], file = 'family.ts', ...machine } = {}) {
-  const api = { command: node('family.mjs'), env: { NOTES: folder.file('notes') }, ...machine };
+  const env = { NOTES: folder.file('notes') };
+  const api = { command: node('family.mjs'), env, hostFiles: true, realTime: true, ...machine };
   const scenario = {
     name: 'family',
     description: 'A server responds.',
@@ -69,6 +70,33 @@ it.each(['Ctrl-C', 'a killed worker'])('leaves no paused process after %s', asyn
   expect((await run.ended).code).not.toBe(0);
   await expect.poll(leftOver).toEqual([]);
 });
+
+it.runIf(hasSupervisor()).each(['Ctrl-C', 'a killed worker'])(
+  'leaves no supervised process after %s',
+  async (how) => {
+    const mark = `mark-${process.pid}`;
+    const command = [
+      'sh',
+      '-c',
+      `setsid sh -c 'sleep 999; :' ${mark} & sleep 1; while :; do :; done`,
+    ];
+    const run = folder.start('run', ...family({ command, realTime: false }));
+    const marked = () =>
+      String(execFileSync('ps', ['-Awwo', 'pid,args']))
+        .split('\n')
+        .filter((line) => line.includes(mark));
+    await expect.poll(() => marked().length).toBe(2);
+    const parentOf = (pid) => Number(statusOf(pid)[1]);
+    const first = Number.parseInt(
+      marked().find((line) => line.includes('&')),
+      10,
+    );
+    if (how === 'Ctrl-C') run.process.kill('SIGINT');
+    else process.kill(parentOf(parentOf(parentOf(first))), 'SIGKILL');
+    expect((await run.ended).code).not.toBe(0);
+    await expect.poll(marked).toEqual([]);
+  },
+);
 
 it('reports a failure, and says whether it recurs', async () => {
   const failing = family({ command: ['node', '-e', 'console.log("no <token>"); process.exit(3)'] });

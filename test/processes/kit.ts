@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { whyRealTime } from '../../src/processes/virtual/availability.ts';
 import { base, paid } from '../kafka-services/kit.ts';
 
 export const node = (file, ...args) => ['node', join(import.meta.dirname, file), ...args];
@@ -12,3 +13,7 @@ export const billing = (machine = {}, more = {}) => ({
   expect: paid(),
   ...more,
 });
+
+/** Our CI must not skip these tests. */
+export const hasSupervisor = () =>
+  whyRealTime({ machines: {} }) === null || process.env.NEEDS_SUPERVISOR === '1';

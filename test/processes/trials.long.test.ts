@@ -15,7 +15,7 @@ it('crashes a process between two requests, and shows its output with the real d
     forMs: 100,
     durationMs: 20_000,
   });
-  const outcome = await trial(billing({ env: { BUG: '1' } }, crash));
+  const outcome = await trial(billing({ env: { BUG: '1' }, realTime: true }, crash));
   const { realTime, violations } = outcome.result;
   expect([realTime, violations[0].about]).toMatchObject([true, { cause: 'dropped', count: 1 }]);
   const text = explain(outcome);
@@ -61,22 +61,25 @@ const shop = (machines, to = [{ read }]) => ({
 });
 const api = (TARGETS, env = {}) => ({ command: node('api.mjs'), env: { TARGETS, ...env } });
 
-it('connects real and simulated services, servers, stubs and the load', async () => {
-  let checks = 0;
-  const relay = { entry: node('api.mjs')[1], env: { PORT: '80', TARGETS: 'http://store:7000' } };
-  const machines = {
-    store: store({ ready: () => ++checks === 3 }),
-    db: postgres({ init: 'create table t (id text)' }),
-    cache: redis(),
-    relay,
-    api: api('http://relay https://bank/charges'),
-  };
-  const rows = { sql: 'select id from t group by id having count(*) = 2' };
-  const given = shop(machines, [{ read }, rows, { http: 'https://bank/charges' }]);
-  const { result } = await trial({ ...given, phases: { ...phases, warmUpMs: 15_000 } });
-  expect([result.verdict, result.reason, checks]).toEqual(['pass', null, 3]);
-  expect(result.processes[0].output).toEqual(['The server does not support SSL connections']);
-});
+it.each([false, true])(
+  'connects real and simulated services, servers, stubs and the load: realTime %s',
+  async (realTime) => {
+    let checks = 0;
+    const relay = { entry: node('api.mjs')[1], env: { PORT: '80', TARGETS: 'http://store:7000' } };
+    const machines = {
+      store: store({ ready: () => ++checks === 3 }),
+      db: postgres({ init: 'create table t (id text)' }),
+      cache: redis(),
+      relay,
+      api: { ...api('http://relay https://bank/charges'), realTime },
+    };
+    const rows = { sql: 'select id from t group by id having count(*) = 2' };
+    const given = shop(machines, [{ read }, rows, { http: 'https://bank/charges' }]);
+    const { result } = await trial({ ...given, phases: { ...phases, warmUpMs: 15_000 } });
+    expect([result.verdict, result.reason, checks]).toEqual(['pass', null, 3]);
+    expect(result.processes[0].output).toEqual(['The server does not support SSL connections']);
+  },
+);
 
 it('tells a duplicate in a real server by the requests with its id', async () => {
   const outcome = await trial(shop({ api: api('http://store:7000', { TWICE: 'o1' }) }));

@@ -32,6 +32,8 @@ export interface ProjectService {
     | undefined;
   /** The manifest, configuration and source files of a real process. */
   readonly files?: readonly string[];
+  /** As in a scenario: what the container of a real process has at other paths. */
+  readonly mounts?: Readonly<Record<string, string>>;
   readonly cwd: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;

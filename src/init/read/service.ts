@@ -1,9 +1,11 @@
 /** A program as a service: its variables, addresses and logins. */
+
 import type { Env } from '../../formats/shell.ts';
 import { isSecretName } from '../../services/secret-names.ts';
 import { addressesOf } from './containers/container.ts';
 import { mentions } from './programs/code.ts';
 import type { Login, ProjectService } from './project.ts';
+import { mountsOf } from './real/places.ts';
 import { guess, isOwnPort, settingFor } from './variables/guess.ts';
 import type { Reading, Wired } from './wiring.ts';
 
@@ -51,6 +53,7 @@ export function serviceOf(
       command: command.map((word) => secrets.hide('', word)),
       build,
       files: code.files,
+      ...(container && { mounts: mountsOf(container, cwd, repository.root) }),
     }),
     cwd,
     args: args.map((arg, at) =>

@@ -50,8 +50,9 @@ const serviceMachine = ({
   envFiles,
   isSetup,
   defaultEnv,
+  mounts,
 }: DraftService): Machine => ({
-  ...(command ? { command, defaultEnv } : { entry }),
+  ...(command ? { command, defaultEnv, mounts } : { entry }),
   cwd,
   env,
   args: [...args],

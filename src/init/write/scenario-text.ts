@@ -114,6 +114,10 @@ function serverLines(server: DraftServer, file: FileOf): string[] {
 function serviceLines(draft: Draft, service: DraftService, file: FileOf): string[] {
   const { name, entry, cwd, args, env, guessed = [], replicas, startUpMs, problem } = service;
   const { command } = service;
+  const mounts = Object.entries(service.mounts ?? {}).map(([at, path]) => [
+    at,
+    relative(cwd, path) || '.',
+  ]);
   // A server may keep state in memory, so only a lone consumer gets a second instance.
   const isLoneConsumer =
     draft.services.length === 1 &&
@@ -131,6 +135,7 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
       startUpMs,
       envFiles: service.envFiles.map(file),
     }),
+    ...block('mounts: {', fields(Object.fromEntries(mounts)), '},'),
     ...block('env: {', fields(env), '},'),
     // If it did not start, what was read about it may be wrong.
     ...fields({ guessed: problem !== undefined || guessed }),

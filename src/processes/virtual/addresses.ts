@@ -1,9 +1,10 @@
 /** Where the addresses of one supervised instance lead. None depends on the host's ports. */
 
-import { NameServer } from '../../../bin/name-server.js';
+import { pathToFileURL } from 'node:url';
 import type { Address } from '../../host/network.ts';
 import { isLoopback, type Launch, type Wiring } from '../../services/commands/wiring.ts';
 import { loopback } from '../ports.ts';
+import { packageFile } from '../workspace.ts';
 
 /** The value of `{{port}}`. Those of `{{port2}}` to `{{port9}}` and `{{port:host}}` follow. */
 export const ownPort = 11_000;
@@ -11,15 +12,29 @@ const firstAliasPort = ownPort + 10;
 /** As in native/network/network.h. */
 const ownIp = '198.19.255.2';
 
+interface NameServer {
+  /** The name that was resolved to `ip`, or else `ip`. */
+  nameOf(ip: string): string;
+  /** Null for a malformed query. */
+  respond(query: Buffer): Buffer | null;
+}
+
+/** It is in `bin`, because the agent of a namespace runs it too. */
+export async function newNameServer(): Promise<NameServer> {
+  const { NameServer } = await import(pathToFileURL(packageFile('bin/name-server.js')).href);
+  return new NameServer();
+}
+
 export class Addresses {
-  readonly names: NameServer = new NameServer();
+  readonly names: NameServer;
   readonly #wiring: Wiring;
   /** The ports at which the scenario expects the machine. */
   readonly #served: readonly number[];
   /** By loopback port, where it leads. With several addresses, connections go to them in turn. */
   readonly #aliases: Map<number, Address[]>;
 
-  constructor(wiring: Wiring, name: string, launches: readonly Launch[]) {
+  constructor(wiring: Wiring, name: string, launches: readonly Launch[], names: NameServer) {
+    this.names = names;
     this.#wiring = wiring;
     this.#served = wiring.portsOf(name);
     this.#aliases = wiring.loopbackAliases(launches.flatMap((one) => wiring.addressesIn(one)));

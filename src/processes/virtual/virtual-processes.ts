@@ -16,7 +16,7 @@ import type { Root } from '../files/root.ts';
 import { checkCommands, launchesOf, mapTexts } from '../launch.ts';
 import { loopback, Ports } from '../ports.ts';
 import { Workspace } from '../workspace.ts';
-import { Addresses, ownPort } from './addresses.ts';
+import { Addresses, newNameServer, ownPort } from './addresses.ts';
 import { type IncarnationParts, VirtualIncarnation } from './incarnation.ts';
 import { OutsideCalls } from './outside-calls.ts';
 import { Sandbox, scratchPath } from './sandbox.ts';
@@ -125,7 +125,7 @@ export class VirtualProcesses implements CommandRunner {
       writeFileSync(join(scratch, file), fill(text));
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch };
     this.machines[name] = real;
-    const addresses = new Addresses(this.#wiring, given.name, launches);
+    const addresses = new Addresses(this.#wiring, given.name, launches, await newNameServer());
     const { server } = settings;
     const check = (): Promise<string | null> =>
       this.outside(() => server!.ready!(real)).then(

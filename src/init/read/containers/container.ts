@@ -79,9 +79,9 @@ export function containerOf(
     ports: [...list(service.ports), ...list(service.expose), ...image.ports].flatMap(portOf),
     mounts: [
       ...(list(service.volumes) as Image['copies']),
-      ...image.copies.map(({ from, to }) => ({
+      ...image.copies.map(({ from, ...rest }) => ({
         from: resolve(context ?? folder, `./${from}`),
-        to,
+        ...rest,
       })),
     ],
     runs: image.runs,

@@ -1,7 +1,7 @@
 /** Relates a container to the folders and programs of the repository. */
 
 import { basename, dirname, join, posix, relative } from 'node:path';
-import { isDirectory } from '../../../node-runtime/loader/package-files.ts';
+import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
 import type { Container } from '../containers/container.ts';
 import { keywordsOf } from '../programs/programs.ts';
 import { isInside, unique } from '../repository.ts';
@@ -43,3 +43,28 @@ export function likeliest(container: Container, programs: readonly RealLaunch[])
 /** For a scenario that also runs in another checkout. */
 export const commandPath = (cwd: string, path: string): string =>
   relative(cwd, path).replace(/^(?!\.\.?\/)(?=[^/]*$)/, './');
+
+/** A copy into one of these adds to the image's files, and a mount would hide the host's. */
+const ofSystem =
+  /^\/((usr\/(local\/)?)?(s?bin|lib\w*|share)|usr(\/local)?|etc|opt|var|tmp|run|root|home|(proc|sys|dev)(\/.*)?)?$/;
+
+/** What the container has at another path than a program that runs in `cwd` would. */
+export function mountsOf(container: Container, cwd: string, root: string): Record<string, string> {
+  const { mounts, workdir } = container;
+  const pairs = mounts.flatMap(({ from, to, isFolder }) => {
+    if (!isInside(from, root) || !(isFile(from) || isDirectory(from))) return [];
+    const isInto = isFile(from) && (isFolder || to === workdir || ofSystem.test(to));
+    const at = isInto ? posix.join(to, basename(from)) : to;
+    if (ofSystem.test(at)) return [];
+    if (ofSystem.test(workdir) || !isInside(at, workdir)) return [[at, from]];
+    const own = join(cwd, relative(workdir, at));
+    return own === from || isDirectory(own) || isInside(cwd, from)
+      ? []
+      : [[relative(workdir, at), from]];
+  });
+  // Volumes come first in `mounts`, and cover what was copied.
+  const distinct = pairs.filter(([at], index) => pairs.findIndex(([one]) => one === at) === index);
+  return Object.fromEntries(
+    [...(ofSystem.test(workdir) ? [] : [[workdir, cwd]]), ...distinct].sort(),
+  );
+}

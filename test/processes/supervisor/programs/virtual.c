@@ -1,0 +1,30 @@
+/* What has no counterpart on the real kernel. The argument selects the case. */
+#include "check.h"
+#include <sys/random.h>
+#include <sys/sem.h>
+
+static volatile int flag;
+
+static void *race(void *name) {
+  for (int i = 0; i < 30; i++) {
+    write(1, name, 1);
+    sched_yield();
+  }
+  sleep(1);
+  flag = 1;
+  return NULL;
+}
+
+int main(int count, char **words) {
+  const char *name = words[count - 1];
+  long value = 0;
+  if (strcmp(name, "block") == 0)
+    semop(semget(IPC_PRIVATE, 1, 0600), &(struct sembuf){0, -1, 0}, 1);
+  pthread_create(&(pthread_t){0}, NULL, race, "a");
+  if (strcmp(name, "count") == 0)
+    while (!flag) value++;
+  race("b");
+  getrandom(&value, sizeof value, value < 0);
+  sleep(3600);
+  dprintf(1, " %ld %p %llu\n%ld\n", value, &value, __builtin_ia32_rdtsc(), time(NULL));
+}

@@ -1,0 +1,59 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { trial } from '../../src/index.ts';
+import { ScenarioFolder } from '../cli/scenario-folder.ts';
+import { script } from '../kafka-services/kit.ts';
+import { billing, hasSupervisor, node } from './kit.ts';
+
+describe.runIf(hasSupervisor())('on the virtual clock', () => {
+  it('a failure is verified, shrunk, replayed and explained', async () => {
+    const folder = new ScenarioFolder();
+    onTestFinished(() => folder.remove());
+    const crash = { kind: 'at-effect', actions: ['crash-before'], operation: 'Produce payments' };
+    const faults = [
+      { kind: 'clock-jump', atMs: 0 },
+      { ...crash, atMs: 0, durationMs: 900 },
+    ];
+    const given = billing(
+      { env: { BUG: '1' } },
+      { faults: { script: faults.map((one) => ({ ...one, target: 'billing' })) } },
+    );
+    const file = folder.write(
+      'billing.ts',
+      `import { flow } from 'ordeal';
+      export default { ...${JSON.stringify(given)}, name: 'billing',
+        load: [{ topic: 'orders', perSecond: 9, record: (n) => ({ value: { id: 'o' + n } }) }],
+        expect: [flow({ from: 'orders', to: 'payments', id: (one) => JSON.parse(one.value).id })] };`,
+    );
+    const ordeal = (command, ...more) => folder.ordeal(command, file, '--seed', '1', ...more);
+    const { stdout } = await ordeal('run', '--verify');
+    expect(stdout).toMatch(/flow-at-least-once.*2 took effect +digest \w+\n/s);
+    expect(JSON.parse(folder.read('reports/billing/1/plan.min.json')).faults).toHaveLength(1);
+    expect((await ordeal('replay')).stdout).toContain('This run matches');
+    expect((await ordeal('explain', '--budget', '3t')).stdout).toContain('flow-at-least-once');
+  });
+
+  it('a scenario that reads the real clock runs in real time, without clock faults', async () => {
+    const load = [{ topic: 'orders', record: (n) => ({ value: { id: `o${n}`, at: Date.now() } }) }];
+    const jump = script({ kind: 'clock-jump', target: 'billing', atMs: 0 });
+    expect((await trial(billing({}, { load, ...jump }))).result).toMatchObject({
+      realTime: true,
+      inexact: "the scenario's own code calls Date.now",
+      violations: [],
+      faults: [{ tookEffect: false }],
+    });
+  });
+
+  it('an unsupported call is inconclusive', async () => {
+    const command = [
+      'sh',
+      '-c',
+      '"$@" & sleep 6; kill -STOP $!; wait',
+      'sh',
+      ...node('billing.mjs'),
+    ];
+    expect((await trial(billing({ command }))).result).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringMatching(/billing uses SIGSTOP.*realTime: true/),
+    });
+  });
+});
