@@ -6,15 +6,19 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cacheFile } from '../node-runtime/loader/disk-cache.ts';
 
 const root = import.meta.url.endsWith('.js') ? '../../..' : '../..';
 const denoFlags = 'Deno' in globalThis ? ['run', '-A', '--no-config', '--no-lock'] : [];
 
 export const packageFile = (path: string): string =>
   fileURLToPath(new URL(`${root}/${path}`, import.meta.url));
+
+export const cachePath = (name: string): string =>
+  cacheFile(name) ?? join(homedir(), '.cache/ordeal', name);
 
 /** The command line that runs a script of `bin` on this runtime. */
 export const scriptCommand = (name: string): string[] => [

@@ -153,7 +153,8 @@ describe.runIf('privilege' in (await isolation())).each(['0', '1'])(
     it.each(['the project', '/tmp'])('shares a file in %s with read', async (place) => {
       const cwd = project();
       const file = join(place === '/tmp' ? project() : cwd, 'given');
-      const command = script(`http.createServer((request, response) => request.on('data', (body) =>
+      const command =
+        script(`http.createServer((request, response) => require('stream/consumers').text(request).then((body) =>
       fs.appendFile(atob('${btoa(file)}'), body + os.EOL, () => response.end()))).listen(8080)`);
       const read = () => readFileSync(file, 'utf8').split('\n').slice(0, -1);
       const flows = [flow({ from: { http: 'http://api:8080/' }, to: { read }, id })];

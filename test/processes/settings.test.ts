@@ -22,10 +22,12 @@ it.each([
   [/billing.env: {{prot}} is unknown/, { env: { A: '{{prot}}' } }],
   [/billing.count: a server does not use it/, { count: 2, server: { port: 1 } }],
   [/billing is a real process/, {}, script({ kind: 'full-disk', target: 'billing' })],
-  [/billing is a real process/, {}, script({ kind: 'clock-jump', target: 'billing' })],
+  [/mounts: .*missing does not exist/, { mounts: { '/a': 'missing' } }],
+  [/mounts: "\/proc" cannot be replaced/, { mounts: { '/proc': '.' } }],
+  [/realNetwork: .* remove mounts/, { realNetwork: true, mounts: { '/a': '.' } }],
   [/only as an output/, {}, { expect: [flow({ from: { read }, to: 'payments', id })] }],
 ])('rejects a scenario: %s', (message, machine, more = {}) =>
-  expect(trial(billing(machine, more))).rejects.toThrow(message),
+  expect(trial(billing({ realTime: true, ...machine }, more))).rejects.toThrow(message),
 );
 
 describe('addresses', () => {

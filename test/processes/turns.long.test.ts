@@ -3,7 +3,7 @@ import { trial } from '../../src/index.ts';
 import { billing, phases } from './kit.ts';
 
 const given = (BUG) => ({
-  ...billing({ env: { BUG, SESSION_MS: '600000' } }),
+  ...billing({ env: { BUG, SESSION_MS: '600000' }, realTime: true }),
   phases: { ...phases, chaosMs: 20_000 },
   faults: { service: {} },
 });

@@ -10,7 +10,7 @@ describe.runIf(hasSupervisor())('on the virtual clock', () => {
     onTestFinished(() => folder.remove());
     const crash = { kind: 'at-effect', actions: ['crash-before'], operation: 'Produce payments' };
     const faults = [
-      { kind: 'clock-jump', atMs: 0 },
+      { kind: 'clock-jump', atMs: 0, durationMs: 100 },
       { ...crash, atMs: 0, durationMs: 900 },
     ];
     const given = billing(
@@ -25,8 +25,8 @@ describe.runIf(hasSupervisor())('on the virtual clock', () => {
         expect: [flow({ from: 'orders', to: 'payments', id: (one) => JSON.parse(one.value).id })] };`,
     );
     const ordeal = (command, ...more) => folder.ordeal(command, file, '--seed', '1', ...more);
-    const { stdout } = await ordeal('run', '--verify');
-    expect(stdout).toMatch(/flow-at-least-once.*2 took effect +digest \w+\n/s);
+    const { stdout, stderr } = await ordeal('run', '--verify');
+    expect(stdout, stderr).toMatch(/flow-at-least-once.*2 took effect +digest \w+\n/s);
     expect(JSON.parse(folder.read('reports/billing/1/plan.min.json')).faults).toHaveLength(1);
     expect((await ordeal('replay')).stdout).toContain('This run matches');
     expect((await ordeal('explain', '--budget', '3t')).stdout).toContain('flow-at-least-once');
@@ -47,7 +47,7 @@ describe.runIf(hasSupervisor())('on the virtual clock', () => {
     const command = [
       'sh',
       '-c',
-      '"$@" & sleep 6; kill -STOP $!; wait',
+      '"$@" & sleep 1; kill -STOP $!; wait',
       'sh',
       ...node('billing.mjs'),
     ];

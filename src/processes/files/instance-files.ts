@@ -11,6 +11,7 @@ import type { OwnMachine } from '../../services/machines/schema.ts';
 import { cwdOf, findProgram, inheritedEnv, mapTexts, pathsOf } from '../launch.ts';
 import type { Workspace } from '../workspace.ts';
 import { isFolder, isWithin, Root, resolved, upFrom } from './root.ts';
+import { environmentOf, relocated } from './virtual-environment.ts';
 
 export interface FileParts {
   readonly workspace: Workspace;
@@ -138,6 +139,11 @@ export class InstanceFiles {
   /** `../shared` still leads to what is beside the project. */
   #addFixedProject(project: string): void {
     const parent = dirname(project);
+    const { words, env } = this.#parts.launches.at(-1)!;
+    const python = environmentOf(findProgram(words[0]!, this.#hostCwd, env.PATH) ?? '/');
+    const patch =
+      python && isWithin(resolved(python), project) && relocated(python, project, fixedProject);
+    if (patch) this.root.overlay(resolved(python), this.#parts.below, resolved(python), [patch]);
     this.#add(project, fixedProject);
     for (const name of temporary.includes(parent) ? [] : readdirSync(parent))
       if (name !== 'project') this.root.link(join(fixedProject, '..', name), join(parent, name));

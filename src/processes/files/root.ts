@@ -68,7 +68,12 @@ export class Root {
   }
 
   /** Shows `source` so that writes stay in this root, with what was written in the roots `below`. */
-  overlay(source: string, below: readonly Root[], at: string = source): void {
+  overlay(
+    source: string,
+    below: readonly Root[],
+    at: string = source,
+    patches: readonly string[] = [],
+  ): void {
     const upper = this.#newFolder();
     const { mode, size } = fs.statSync(source);
     if (!isFolder(source)) {
@@ -87,7 +92,11 @@ export class Root {
       return;
     }
     const earlier = below.flatMap(({ mounts }) => mounts.filter((one) => one.source === source));
-    const lower = [...earlier.flatMap(({ layers }) => layers?.upper ?? []).reverse(), source];
+    const lower = [
+      ...earlier.flatMap(({ layers }) => layers?.upper ?? []).reverse(),
+      ...patches,
+      source,
+    ];
     this.mounts.push({
       source,
       target: join(this.path, at),

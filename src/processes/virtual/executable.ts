@@ -3,11 +3,9 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { cacheFile } from '../../node-runtime/loader/disk-cache.ts';
 import { findProgram } from '../launch.ts';
-import { packageFile } from '../workspace.ts';
+import { cachePath, packageFile } from '../workspace.ts';
 
 const usageExitCode = 64;
 let found: string | undefined;
@@ -31,7 +29,7 @@ function find(): string {
   for (const name of fs.readdirSync(sources, { recursive: true, encoding: 'utf8' }).sort())
     if (name.includes('.')) hash.update(fs.readFileSync(join(sources, name)));
   const name = `supervisor-${hash.digest('hex').slice(0, 16)}`;
-  const path = cacheFile(name) ?? join(homedir(), '.cache/ordeal', name);
+  const path = cachePath(name);
   if (fs.existsSync(path)) return path;
   if (isPacked) {
     // Some package managers drop the permission to execute.

@@ -4,6 +4,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { type FileParts, InstanceFiles } from '../files/instance-files.ts';
+import { upFrom } from '../files/root.ts';
 import { loopback } from '../ports.ts';
 import { Link } from './link.ts';
 import { addSystemFiles } from './system-files.ts';
@@ -51,6 +52,11 @@ export class Sandbox {
   }
 }
 
-/** Each package manager adds other folders. */
-const steadyPath = (): string =>
-  [...new Set(process.env.PATH?.split(':'))].filter((folder) => existsSync(folder)).join(':');
+/** The same under each package manager, and without one. */
+function steadyPath(): string {
+  const ofPackages = upFrom(process.cwd()).map((folder) => join(folder, 'node_modules/.bin'));
+  const all = new Set([...ofPackages, ...(process.env.PATH?.split(':') ?? [])]);
+  return [...all]
+    .filter((one) => existsSync(one) && !/node-gyp-bin|\/bun-node-/.test(one))
+    .join(':');
+}
