@@ -4,8 +4,12 @@
 #define READ_COST 100L
 #define READS_PER_CALL 10
 #define LONGEST_SLICE (100 * US)
-/* In a program that never waits, costs double this often, so that its time passes quickly. */
-#define DOUBLES_EVERY (200 * MS)
+/*
+ * A hot loop would make far more calls in a virtual second than in a real one. So costs double with
+ * each DOUBLES_EVERY of work beyond one part in FAIR_SHARE of the time.
+ */
+#define DOUBLES_EVERY (20 * MS)
+#define FAIR_SHARE 40
 #define MOST_DOUBLINGS 8
 /* A loop of nothing but calls on files must let time pass too. */
 #define MOST_FREE_CALLS 50000
@@ -16,8 +20,6 @@
 FILE *trace;
 static u64 choices;
 static Thread *preferred;
-/* The time for which some thread has always been ready. */
-static Nanos busy;
 
 void seed_scheduler(u64 seed) { choices = seed; }
 
@@ -61,9 +63,13 @@ static void advance(Thread *t) {
 }
 
 static void run_slice(Thread *t) {
+  /* When the work so far, at its least cost, would be within the fair share. */
+  static Nanos fair_at;
   Nanos from = page->now;
-  page->read_cost = READ_COST << LEAST(busy / DOUBLES_EVERY, MOST_DOUBLINGS);
-  page->slice_end = from + 1 + (Nanos)(random_next(&choices) % LONGEST_SLICE);
+  if (fair_at < from) fair_at = from;
+  long doublings = LEAST((fair_at - from) / FAIR_SHARE / DOUBLES_EVERY, MOST_DOUBLINGS);
+  page->read_cost = READ_COST << doublings;
+  page->slice_end = from + 1 + (Nanos)(random_next(&choices) % (LONGEST_SLICE << doublings));
   release_awaited(t);
   do {
     if (t->call.is_open) handle_call(t);
@@ -71,7 +77,7 @@ static void run_slice(Thread *t) {
     advance(t);
   } while (t->state == READY && page->now < page->slice_end);
   t->cpu_time += page->now - from;
-  busy += page->now - from;
+  fair_at += FAIR_SHARE * ((page->now - from) >> doublings);
 }
 
 /* Relays bytes, and wakes the threads whose descriptors are ready. One poll serves all. */
@@ -118,8 +124,8 @@ static Thread *choose(int ready) {
 /* Runs until the clock passes `limit`, or all threads wait for the simulation. Returns when the
  * program next has work. */
 Nanos run_until(Nanos limit) {
+  forget_gone_threads();
   for (int slices = 1;; slices++) {
-    forget_gone_threads();
     Nanos next = fire_timers();
     bool must_return = page->now > limit || emitted_bytes() > MOST_EMITTED_BYTES || exit_code >= 0;
     int ready = count_ready(&next);
@@ -132,7 +138,6 @@ Nanos run_until(Nanos limit) {
       run_slice(choose(ready));
       continue;
     }
-    busy = 0;
     if (must_return || next > limit || emitted_bytes() > 0) return next;
     page->now = next;
   }

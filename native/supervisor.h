@@ -51,11 +51,11 @@ struct Thread {
   Process *process;
   Thread *next;
   enum { READY, BLOCKED, GONE } state;
-  Registers regs;
-  Call call;
   /* While BLOCKED, what makes it READY. `awaited` has pollfds of duplicates, which it owns. */
   Nanos deadline;
   Buffer awaited;
+  Call call;
+  Registers regs;
   /* A signal may be pending. */
   bool is_signalled;
   /* The signal to deliver when it continues. */

@@ -4,7 +4,7 @@ export const id = (record: FlowRecord): string => JSON.parse(record.value).id;
 
 export const BUG = process.env.BUG ?? '0';
 
-/** What the examples share. In real time, a shorter trial is worth more than a longer one. */
+/** What the examples share. */
 export const billing = {
   description: 'Every order is paid.',
   topics: [{ name: 'orders' }, { name: 'payments' }],

@@ -14,7 +14,7 @@ describe.runIf(hasSupervisor())('on the virtual clock', () => {
       { ...crash, atMs: 0, durationMs: 900 },
     ];
     const given = billing(
-      { env: { BUG: '1' } },
+      { env: { BUG: '1' }, catchUpWithinMs: 8_000 },
       { faults: { script: faults.map((one) => ({ ...one, target: 'billing' })) } },
     );
     const file = folder.write(
@@ -27,7 +27,7 @@ describe.runIf(hasSupervisor())('on the virtual clock', () => {
     const ordeal = (command, ...more) => folder.ordeal(command, file, '--seed', '1', ...more);
     const { stdout, stderr } = await ordeal('run', '--verify');
     expect(stdout, stderr).toMatch(/flow-at-least-once.*2 took effect +digest \w+\n/s);
-    expect(JSON.parse(folder.read('reports/billing/1/plan.min.json')).faults).toHaveLength(1);
+    expect(stdout).toMatch(/ 1 fault: /);
     expect((await ordeal('replay')).stdout).toContain('This run matches');
     expect((await ordeal('explain', '--budget', '3t')).stdout).toContain('flow-at-least-once');
   });

@@ -12,4 +12,4 @@ fi
 node "$root/bin/ordeal.js" run read-uncommitted-sees-aborted --seed 1 --kafka "$2" \
   --output-dir "$2/reports" | tee "$2/output"
 grep -q 'pass (expected violation: aborted-read)' "$2/output"
-grep -q '^Apache Kafka 4.3.1 ran in real time' "$2/output"
+grep -q '^Apache Kafka 4.3.1 ran on the virtual clock' "$2/output"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the Python example in a project that has Ordeal installed: the correct service with Ordeal on
-# each runtime, and its bug. The trials mostly wait, so they run at once.
+# Runs the Python example in a project that has Ordeal installed: the correct service, which must have
+# one digest on all runtimes, its bug, and `init --real`.
 set -eu
 example=$(cd "$(dirname "$0")/../../examples/real-processes" && pwd)
 cd "$1"
@@ -16,12 +16,10 @@ check() {
   grep "$expected" "real/$name.txt" || { cat "real/$name.txt" >&2 && false; }
 }
 
-jobs=()
 for command in 'npx ordeal' 'deno x ordeal' 'bun run --bun ordeal'; do
-  check "${command%% *}" '^1 passed, 0 did not' $command run --seed 1 &
-  jobs+=($!)
+  check "${command%% *}" '^1 passed, 0 did not' $command run --seed 1
 done
-status=0
-BUG=1 check bug 'was the last to have it, and committed the offset' npx ordeal run --seed 1 || status=1
-for job in "${jobs[@]}"; do wait "$job" || status=1; done
-exit $status
+[ "$(grep -oh '"digest": *"\w*"' real/{npx,deno,bun}/latest/results.json | sort -u | tee /dev/stderr | wc -l)" = 1 ]
+BUG=1 check bug 'was the last to have it, and committed the offset' npx ordeal run --seed 1
+rm real/python/python-billing.ts
+npx ordeal init real/python --real --scenario-only | tee /dev/stderr | grep 'orders -> payments'

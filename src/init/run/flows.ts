@@ -120,8 +120,14 @@ function flowOf(from: Side, to: readonly Match[]): DraftFlow {
   const isComplete = [from, ...to.filter(({ id }) => id === from.id)].every(({ outputs, id }) =>
     outputs.every(({ values }) => values.has(id)),
   );
+  // A topic can also have records of another kind, such as a health check's.
+  const isJson = (id: string): boolean => id.startsWith('JSON.parse(record.value)');
+  const hasText = ({ outputs }: Side): boolean =>
+    outputs.some(({ values }) => ![...values.keys()].some(isJson));
   const callbackOf = ({ id }: Side): string =>
-    `(record) => ${id}${id === from.id && isComplete && !id.includes('.match(') ? '' : ' ?? null'}`;
+    isJson(id) && [from, ...to].some((one) => one.id === id && hasText(one))
+      ? `(record) => (/^\\s*[{[]/.test(record.value) ? ${id} ?? null : null)`
+      : `(record) => ${id}${id === from.id && isComplete && !id.includes('.match(') ? '' : ' ?? null'}`;
   const endOf = (side: Side): unknown => {
     if (side.id !== from.id) return { ...side.end, id: new Slot(callbackOf(side)) };
     return 'topic' in side.end ? side.end.topic : side.end;

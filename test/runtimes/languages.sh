@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# Builds the Go and Java examples in a checkout, and runs the seed that finds each bug twice.
+set -eu
+cd "$(dirname "$0")/../../examples/real-processes"
+(cd go && go build)
+(cd java && mvn --batch-mode --quiet package)
+cd ../..
+for name in go java; do
+  output=$(BUG=1 node bin/ordeal.js run "examples/real-processes/$name/$name-billing.ts" --seed 1 \
+    --verify --no-shrink --output-dir "reports/$name" 2>&1) || true
+  echo "$output"
+  grep -q 'was the last to have it' <<<"$output"
+  grep -q 'each seed ran twice: no difference' <<<"$output"
+done

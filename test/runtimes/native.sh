@@ -1,0 +1,8 @@
+#!/usr/bin/env bash
+# Lints all C, and runs the supervisor's tests under the address and undefined-behaviour sanitizers.
+set -eu
+cd "$(dirname "$0")/../.."
+clang-tidy --quiet $(git ls-files '*.c') -- -D_GNU_SOURCE
+export ORDEAL_SUPERVISOR=$PWD/node_modules/.cache/ordeal/sanitized NEEDS_SUPERVISOR=1
+sh native/build.sh "$ORDEAL_SUPERVISOR" -Werror -g -fsanitize=address,undefined -fno-sanitize-recover=all
+npm run test:long -- test/processes/supervisor
