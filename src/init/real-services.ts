@@ -6,6 +6,7 @@ import { commandsIn } from '../formats/shell.ts';
 import { checkCommands } from '../processes/launch.ts';
 import { isolation } from '../processes/network/availability.ts';
 import { Ports } from '../processes/ports.ts';
+import { whyRealTime } from '../processes/virtual/availability.ts';
 import { printableLines } from '../report/printable.ts';
 import { machineSchema } from '../services/machines/schema.ts';
 import { UsageError } from '../sweep/exit.ts';
@@ -56,7 +57,8 @@ export async function prepareRealServices(
   }
   const ready = real.filter(({ problem }) => problem === undefined);
   if (ready.length === 0) return;
-  const available = await isolation();
+  const available =
+    whyRealTime({ machines: {} }) === null ? { isSupervised: true } : await isolation();
   const lines = [
     'These run as real processes:',
     ...ready.map(({ name, command }) => `  ${name}: ${command!.join(' ')}`),
@@ -72,7 +74,7 @@ export async function prepareRealServices(
     }
     return;
   }
-  say('Watching them takes a few minutes.\n\n');
+  say('Watching them can take a few minutes.\n\n');
   if (!('whyNot' in available)) {
     // Their own settings then work as they are.
     if (flags.command === undefined) for (const service of ready) service.defaultEnv = false;

@@ -5,6 +5,7 @@ import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findProgram } from '../processes/launch.ts';
 import { isolation } from '../processes/network/availability.ts';
+import { whyRealTime } from '../processes/virtual/availability.ts';
 import type { ApacheKafka, LogFiles } from '../trial/apache/distribution.ts';
 import { UsageError } from './exit.ts';
 
@@ -64,6 +65,7 @@ export async function checkApacheKafka(folder: string): Promise<void> {
     throw new UsageError(
       `--kafka: ${java} is not Java ${leastJava} or later: set JAVA_HOME to one`,
     );
+  if (whyRealTime({ machines: {} }) === null) return;
   const available = await isolation();
   if ('whyNot' in available)
     throw new UsageError(

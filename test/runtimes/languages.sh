@@ -10,5 +10,5 @@ for name in go java; do
     --verify --no-shrink --output-dir "reports/$name" 2>&1) || true
   echo "$output"
   grep -q 'was the last to have it' <<<"$output"
-  grep -q 'each seed ran twice: no difference' <<<"$output"
+  grep -q 'each seed ran twice: 0 differences' <<<"$output"
 done

@@ -85,7 +85,9 @@ export function conclude(session: Session): void {
     // A consumer that has failed to subscribe is idle too, and that must not pass.
     const logged = all.at(-1)?.loggedError?.text ?? '';
     const unset = unsetOf(session, service).slice(0, 12).join(', ');
-    const isConsumer = consumes(session, service) || all.some((one) => one.isConsumer);
+    // Another member of its group may have the only partition.
+    const isConsumer =
+      consumes(session, service) || (draft.reads.length === 0 && all.some((one) => one.isConsumer));
     if (isConsumer && session.topicsReadBy(service).length === 0) {
       const problem = `It has a consumer, but reads no topic. ${logged}`.trim();
       addObstacle(draft, name, problem, 'If it never starts that consumer, set mayIdle.');

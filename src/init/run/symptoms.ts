@@ -1,6 +1,10 @@
 /** Recognises a service that runs, but lacks a variable. */
 
+import { basename, relative } from 'node:path';
+import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { unreachedBy } from '../../services/checks/works.ts';
+import type { DraftService } from '../draft.ts';
+import { Repository } from '../read/repository.ts';
 import type { Session } from './session.ts';
 import { consumes, wordsOf } from './start-up.ts';
 import { supplyVariables, unsetOf } from './variables.ts';
@@ -15,6 +19,7 @@ export function supplyMissing(session: Session, hasHadInputs: boolean): boolean 
     const last = session.processesOf(service).at(-1);
     if (last === undefined) return false;
     if (service.command) {
+      if (service.problem !== undefined && mountExamples(session, service)) return true;
       // Its own settings are not enough, so it gets the usual variables.
       const lacksSettings =
         service.defaultEnv === false &&
@@ -71,4 +76,18 @@ export function supplyMissing(session: Session, hasHadInputs: boolean): boolean 
   if (supplied.length > 0)
     draft.topics.push(...draft.topics.splice(0).filter(({ name }) => !name.includes('undefined')));
   return supplied.length > 0;
+}
+
+/** Gives a real process the committed example of a missing file that its error names. */
+function mountExamples({ draft }: Session, service: DraftService): boolean {
+  const found = new Repository(draft.project.root).files.flatMap((example) => {
+    const file = example
+      .replace(/[.-](example|sample|template|dist)(?=(\.\w+)?$)/, '')
+      .replace(/\/env$/, '/.env');
+    const at = relative(service.cwd, file);
+    const isWanted = service.problem!.includes(basename(file)) && !isFile(file);
+    return isWanted && service.mounts?.[at] === undefined ? [[at, example]] : [];
+  });
+  Object.assign(service, { mounts: { ...service.mounts, ...Object.fromEntries(found) } });
+  return found.length > 0;
 }

@@ -1,5 +1,6 @@
 /** One sweep: replays the known failures, runs the trials, triages the failures, and reports. */
 
+import { whyRealTime } from '../../processes/virtual/availability.ts';
 import { outcomeOf } from '../../report/outcome.ts';
 import { runKey, type SweepEnd, type SweepStart } from '../../report/reporter.ts';
 import { about } from '../about.ts';
@@ -150,7 +151,8 @@ async function runTrials(
   }
   // Trials in real time mostly wait, so the host's load decides how many run at once.
   const isRealTime =
-    settings.kafka !== undefined || selections.every(({ scenario }) => scenario.realTime);
+    (settings.kafka !== undefined && whyRealTime({ machines: {} }) !== null) ||
+    selections.every(({ scenario }) => scenario.realTime);
   const load = isRealTime && !settings.namesWorkers ? new HostLoad() : null;
   const runner = load === null ? workers : workers.growingTo(mostRealTimeWorkers());
   await runSweep({
