@@ -130,7 +130,7 @@ function addTrials(ordeal: Command, done: Done): void {
         'distribute trials to `ordeal worker` processes through Redis, such as redis://host:6379',
       ),
     )
-    .addOption(onApacheKafka().conflicts(['verify', 'queue', 'coverage']))
+    .addOption(onApacheKafka().conflicts(['queue', 'coverage']))
     .option('--reporter <name[=file]>', reporterHelp, collect)
     .addOption(outputDir())
     .action(async (names: string[], flags: RunFlags) => {
@@ -182,7 +182,7 @@ function addReplay(ordeal: Command, done: Done): void {
     .addOption(single('--until <seconds>', 'virtual time for --inspect and --step'))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
     .addOption(strict(' (default with --bug)'))
-    .addOption(onApacheKafka().conflicts(['verify', 'bug', 'debug']))
+    .addOption(onApacheKafka().conflicts(['bug', 'debug']))
     .addOption(outputDir())
     .action(async (name: string, flags: ReplayFlags) => {
       const { replay } = await import('./commands/replay.ts');
@@ -202,6 +202,7 @@ function addShrink(ordeal: Command, done: Done): void {
     .addOption(
       single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
     )
+    .addOption(onApacheKafka().conflicts('bug'))
     .addOption(single('--runs <count>', 'maximum number of plans to try').default('1000'))
     .addOption(single('--budget <time>', 'time limit, such as 90s or 10m').default('2m'))
     .addOption(outputDir())
@@ -249,6 +250,7 @@ function addExplain(ordeal: Command, done: Done): void {
     .addOption(single('--seed <seed>', 'failing seed, when <result> is a scenario'))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
     .addOption(strict(' (default with --bug)'))
+    .addOption(onApacheKafka().conflicts('bug'))
     .addOption(
       single('--budget <time>', 'stop and print the findings after this time').default('60s'),
     )

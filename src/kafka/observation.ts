@@ -131,6 +131,9 @@ export type LogObservation =
   /** The batch just appended at `offset` ends a transaction. */
   | (Replica & {
       readonly kind: 'marker-appended';
+      /** Traces of releases up to 0.7.0 lack these two. */
+      readonly outcome?: 'commit' | 'abort';
+      readonly coordinatorEpoch?: number;
       readonly offset: Offset;
       readonly producerId: ProducerId;
       readonly producerEpoch: ProducerEpoch;

@@ -1,15 +1,20 @@
 /** `--kafka`: finds Java and the jars of Apache Kafka, and reads the files of its nodes. */
 
 import { spawnSync } from 'node:child_process';
-import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readdirSync, readSync, writeSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findProgram } from '../processes/launch.ts';
 import { isolation } from '../processes/network/availability.ts';
 import { whyRealTime } from '../processes/virtual/availability.ts';
+import { cachedOutput } from '../processes/virtual/cached-output.ts';
+import { printable } from '../report/printable.ts';
 import type { ApacheKafka, LogFiles } from '../trial/apache/distribution.ts';
 import { UsageError } from './exit.ts';
+import type { KeptTrial } from './results/result-folder.ts';
+import type { TrialRunner } from './trial/request.ts';
 
 const leastJava = 17;
+const progressEveryMs = 10_000;
 
 const files: LogFiles = {
   list: (folder) => unlessGone(() => readdirSync(folder)) ?? [],
@@ -39,7 +44,7 @@ export function apacheKafkaIn(folder: string): ApacheKafka {
   const [found] = [join(folder, 'libs'), folder].flatMap((jars) =>
     files.list(jars).flatMap((name) => {
       const version = /^kafka_[\d.]+-(\d[\w.]*(?:-SNAPSHOT)?)\.jar$/.exec(name)?.[1];
-      return version === undefined ? [] : [{ version, classPath: join(resolve(jars), '*') }];
+      return version === undefined ? [] : [{ version, jars: resolve(jars) }];
     }),
   );
   if (found === undefined)
@@ -54,7 +59,24 @@ export function apacheKafkaIn(folder: string): ApacheKafka {
     throw new UsageError(
       `--kafka: java is not ${home ? 'in JAVA_HOME' : 'on the PATH'}: install Java ${leastJava} or later`,
     );
-  return { ...found, java, files };
+  const names = files
+    .list(found.jars)
+    .filter((name) => name.endsWith('.jar'))
+    .sort();
+  const inputs = [java, ...names.map((name) => join(found.jars, name))];
+  let saidMs = performance.now();
+  return {
+    ...found,
+    names,
+    java,
+    files,
+    outputOf: (job) => cachedOutput(job, inputs),
+    onProgress(text) {
+      if (performance.now() - saidMs < progressEveryMs) return;
+      saidMs = performance.now();
+      writeSync(2, `${printable(text)}\n`);
+    },
+  };
 }
 
 /** Call it before any trial. Throws a UsageError. */
@@ -71,4 +93,19 @@ export async function checkApacheKafka(folder: string): Promise<void> {
     throw new UsageError(
       `--kafka: each node needs a network of its own, but ${available.whyNot}: see ordeal docs real-processes`,
     );
+}
+
+/** With a `folder`, the runner's trials run on Apache Kafka. Throws a UsageError. */
+export async function onApacheKafka(
+  runner: TrialRunner,
+  folder: string | undefined,
+  kept: KeptTrial | null,
+): Promise<TrialRunner> {
+  if (folder === undefined && kept?.apacheVersion)
+    throw new UsageError(
+      `--kafka: that trial ran on Apache Kafka ${kept.apacheVersion}: give its folder`,
+    );
+  if (folder === undefined) return runner;
+  await checkApacheKafka(folder);
+  return { count: runner.count, run: (request) => runner.run({ ...request, kafka: folder }) };
 }

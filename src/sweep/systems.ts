@@ -105,8 +105,10 @@ export function runAnyTrial(
   const own = { servers: realServers, ...options, strict } as KafkaOptions;
   if (!isKafka(given))
     return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
+  const breaks = options.apache && given.breaksOnApache;
+  const chosen = breaks ? { ...given, breaks } : given;
   const run = (all: KafkaOptions): Promise<AnyOutcome> =>
-    (locates ? runLocated : runTrial)(given, seed, all);
+    (locates ? runLocated : runTrial)(chosen, seed, all);
   return hasProcesses(given, options) ? runWithProcesses(given, own, run) : run(own);
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs one short scenario on Apache Kafka, which must violate the property that it expects.
+# Runs one short scenario twice on Apache Kafka. It must violate the property that it expects.
 # Usage: apache-kafka.sh fetch|run <folder for the jars and the results>. It needs Java 17 and Maven.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -9,7 +9,8 @@ if [ "$1" = fetch ]; then
   cd "$2"
   exec mvn --batch-mode --quiet dependency:copy-dependencies -DoutputDirectory=libs
 fi
-node "$root/bin/ordeal.js" run read-uncommitted-sees-aborted --seed 1 --kafka "$2" \
+node "$root/bin/ordeal.js" run restarted-coordinator --seed 1 --verify --kafka "$2" \
   --output-dir "$2/reports" | tee "$2/output"
-grep -q 'pass (expected violation: aborted-read)' "$2/output"
+grep -q 'pass (expected violation: torn-transaction)' "$2/output"
+grep -q 'each seed ran twice: 0 differences' "$2/output"
 grep -q '^Apache Kafka 4.3.1 ran on the virtual clock' "$2/output"

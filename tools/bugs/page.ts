@@ -1,5 +1,6 @@
 /** The bug catalogue: which historical bugs blind searches found, and which no trial can detect. */
 
+import { currentBugs } from '../../src/kafka-suite/bugs/current.ts';
 import type { Exhibit } from '../../src/kafka-suite/bugs/exhibit.ts';
 import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
 import { propertyLabel } from '../../src/report/text/words.ts';
@@ -64,6 +65,16 @@ an unknown bug. Mutation testing estimates that chance. KAFKA-19012 (a reused se
 in the catalogue, because Ordeal's client has no buffer pool.
 
 ${summary(open, trials)}${head}${open.map((one) => row(one, facts)).join('')}${coveredSection(covered, facts)}${shrunkSection(facts.shrunk)}
+## Still present in Apache Kafka
+
+Here Ordeal's broker is safer than Kafka 4.3.1, so a pass can be false. \`replay --bug <id>\` switches to Kafka's behavior.
+Only [\`restarted-coordinator\`](../torn-transaction.md) has been shown to break a guarantee on Kafka itself.
+Two differences have no switch, because they need a faulty client or operator: Kafka stores records with non-consecutive offsets,
+and allows deleting its internal topics.
+
+| id | what Kafka does | guarantee at risk |
+|---|---|---|
+${currentBugs.map((one) => `| ${one.id} | ${one.sentence} | ${one.promise} |\n`).join('')}
 ## Not detectable in a trial
 
 Each of these has a unit test that runs the wrong rule and shows its effect.

@@ -2,10 +2,12 @@
  * `ordeal explain`: the story of a failure, what it needs and when it became inevitable. It works on
  * the smallest plan, which it makes where there is none yet.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
 import { OutOfTime } from '../../harness/search/explain/needs.ts';
+import { whyRealTime } from '../../processes/virtual/availability.ts';
 import { explanationInWords } from '../../report/explanation.ts';
 import { atSecond, counted, duration } from '../../report/format.ts';
 import { resultVersion } from '../../report/json.ts';
@@ -14,6 +16,7 @@ import type { Story } from '../../report/story/moment.ts';
 import { momentInWords } from '../../report/story/words.ts';
 import { describeFailure } from '../../report/terminal.ts';
 import { headlineOf, violationInWords } from '../../report/text/words.ts';
+import { onApacheKafka } from '../../sweep/apache-kafka.ts';
 import { parseBudget } from '../../sweep/budget.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import {
@@ -44,6 +47,7 @@ export interface ExplainFlags {
   readonly strict?: boolean;
   readonly seed?: string;
   readonly bug?: string;
+  readonly kafka?: string;
   readonly futures: string;
   readonly budget: string;
   readonly workers?: string;
@@ -56,6 +60,7 @@ const shrinkShare = 0.5;
 /** What the steps of one command share. */
 interface Session {
   readonly runner: TrialRunner;
+  readonly kafka: string | undefined;
   readonly progress: ExplainProgress;
   readonly budgetMs: number;
   readonly interrupted: AbortSignal;
@@ -77,7 +82,12 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
       () => progress.runs++,
     );
     const session: Session = {
-      runner: timed,
+      runner: await onApacheKafka(timed, flags.kafka, keptTrial(asked)).catch((error) => {
+        progress.end();
+        timed.end();
+        throw error;
+      }),
+      kafka: flags.kafka,
       progress,
       budgetMs,
       interrupted,
@@ -86,7 +96,8 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
     try {
       progress.step('loading the scenario');
       const described = await timed.inTime(describe(workers, about.scenario));
-      if (described.realTime) throw new UsageError(needsExactReplays);
+      if (described.realTime || (flags.kafka && whyRealTime({ machines: {} })))
+        throw new UsageError(needsExactReplays);
       const bug = flags.bug ?? null;
       const folder =
         about.folder ?? runFolder(flags.outputDir ?? 'reports', described.name, about.seed, bug);
@@ -161,7 +172,10 @@ async function smallestPlan(
   const reduced = await shrinkWithin(runner, subject, untilMs, interrupted, (record) => {
     session.known = describeFailure(
       record,
-      strictIf(record.strict && bug === null, reproduceCommand(asked, seed, plan, null, bug)),
+      strictIf(
+        record.strict && bug === null,
+        reproduceCommand(asked, seed, plan, null, bug, session.kafka),
+      ),
     );
   });
   if (reduced?.isSmallest === true) writeAside(folder, { [smallestName]: planText(reduced.plan) });
@@ -217,7 +231,7 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   process.stdout.write(`What the failure depends on\n${needs.join('')}\n`);
   const reproduce = strictIf(
     record.strict && bug === null,
-    reproduceCommand(described.asked, seed, planFile, null, bug),
+    reproduceCommand(described.asked, seed, planFile, null, bug, session.kafka),
   );
   writeAside(folder, {
     'explanation.json': `${JSON.stringify({ version: resultVersion, ...explanation }, null, 2)}\n`,

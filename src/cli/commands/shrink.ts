@@ -1,8 +1,10 @@
 /** `ordeal shrink`: the smallest plan that still breaks the same property in the same way. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { counted, duration, grouped } from '../../report/format.ts';
 import { describeFailure } from '../../report/terminal.ts';
+import { onApacheKafka } from '../../sweep/apache-kafka.ts';
 import { parseBudget } from '../../sweep/budget.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
@@ -28,6 +30,7 @@ export interface ShrinkFlags {
   readonly seed?: string;
   readonly plan?: string;
   readonly bug?: string;
+  readonly kafka?: string;
   readonly workers?: string;
   readonly runs: string;
   readonly budget: string;
@@ -50,7 +53,8 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     const bug = flags.bug ?? null;
     const subject = { scenario: file, seed, plan, bug, locates: true, counts: false };
     const limits = { runs, wallMs, endMs: wallMs, interrupted };
-    const shrunk = await shrinkFailure(workers, subject, limits, progress.tell);
+    const runner = await onApacheKafka(workers, flags.kafka, kept);
+    const shrunk = await shrinkFailure(runner, subject, limits, progress.tell);
     progress.clear();
     if (shrunk === null) {
       process.stdout.write(
@@ -71,10 +75,10 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     const outputDir = flags.outputDir ?? null;
     const again = strictIf(
       shrunk.record.strict && bug === null,
-      reproduceCommand(scenario, seed, smallest, outputDir, flags.bug),
+      reproduceCommand(scenario, seed, smallest, outputDir, flags.bug, flags.kafka),
     );
     process.stdout.write(`${describeFailure(shrunk.record, again)}${sum(shrunk)}`);
-    if (problem === null && flags.bug === undefined)
+    if (problem === null && (flags.bug ?? flags.kafka) === undefined)
       process.stdout.write(keeping(join(folder, `${regression.name}.ts`)));
     return problem === null ? exitCode.ok : exitCode.internal;
   }).finally(progress.clear);

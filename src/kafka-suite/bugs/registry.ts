@@ -1,7 +1,9 @@
 /** All exhibits of the museum. A new one is an object and a line here. */
+
 import * as clients from './clients.ts';
 import * as compaction from './compaction.ts';
 import * as controllers from './controllers.ts';
+import { currentBugs } from './current.ts';
 import type { Exhibit } from './exhibit.ts';
 import * as groups from './groups.ts';
 import * as logs from './logs.ts';
@@ -122,6 +124,7 @@ export const exhibits: readonly Exhibit[] = [
   streams.kafka7192,
   streams.kafka16017,
   streams.kafka20685,
+  ...currentBugs,
 ];
 
 export function exhibitOf(id: string): Exhibit | undefined {

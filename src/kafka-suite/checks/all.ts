@@ -154,11 +154,11 @@ export const createClientChecks = (
 
 /** What a checker gets when a trial ends. */
 export function caseOf(
-  { logs, groups, deposed, served, deposedResponses }: ClusterModel,
+  { logs, groups, deposed, served, deposedResponses, markers }: ClusterModel,
   trial: Pick<Case, 'history' | 'guarantees' | 'endUs' | 'wasStruck'>,
 ): Case {
   return {
-    ...{ ...trial, groups, deposed, served, deposedResponses },
+    ...{ ...trial, groups, deposed, served, deposedResponses, markers },
     order: versionOrder(trial.history),
     shortened: logs.shortened,
     deletedBelow: (partition, atUs = Infinity) => logs.find(partition)?.deletedBelowAt(atUs) ?? 0,

@@ -14,6 +14,7 @@ import type { DeposedLeaders } from '../model/deposed.ts';
 import type { DeposedResponses } from '../model/groups/deposed-responses.ts';
 import type { GroupLogs } from '../model/groups/group-logs.ts';
 import type { ServedGroups } from '../model/groups/served/served-groups.ts';
+import type { Markers } from '../model/markers.ts';
 import type { Handlers, Seen } from '../model/seen.ts';
 import type { VersionOrder } from '../model/version-order.ts';
 import type { Evidence } from './evidence.ts';
@@ -82,6 +83,7 @@ export interface Case {
   readonly groups: GroupLogs;
   readonly served: ServedGroups;
   readonly deposedResponses: DeposedResponses;
+  readonly markers?: Pick<Markers, 'of'>;
   readonly deposed: DeposedLeaders;
   /** Whether a fault, of one of `kinds` if given, affected a machine during that time. */
   readonly wasStruck: (

@@ -16,6 +16,7 @@ import { GroupLogs } from './groups/group-logs.ts';
 import { type NodeFacts, ServedGroups } from './groups/served/served-groups.ts';
 import type { Incarnations } from './incarnations.ts';
 import { Lives } from './lives.ts';
+import { Markers } from './markers.ts';
 import { MetadataCopies } from './metadata-copies.ts';
 import { ClusterLogs } from './partition-logs.ts';
 import { Standing } from './standing.ts';
@@ -27,6 +28,7 @@ export class ClusterModel {
   readonly lives = new Lives();
   readonly copies = new MetadataCopies();
   readonly throttles = new Throttles();
+  readonly markers = new Markers();
   readonly standing: Standing;
   readonly deposed: DeposedLeaders;
   readonly groups: GroupLogs;
@@ -67,6 +69,7 @@ export class ClusterModel {
     for (const part of [logs, lives, copies, standing, deposed, groups, settings, elections])
       events.subscribe(observationsTo(part));
     events.subscribe(observationsTo(this.throttles));
+    events.subscribe(observationsTo(this.markers));
     events.subscribe({ 'node started': ({ node, former }) => lives.started(node, former) });
   }
 

@@ -81,6 +81,7 @@ export class BrokerRole {
   /** Partitions that have less here than they had. */
   #incomplete: ReadonlySet<string> = new Set();
   #recovered = false;
+  #hasReplicas = false;
   #isListening = false;
   #hasAsked = false;
   /** The partition for whose sake it was last said that we stay fenced. */
@@ -191,6 +192,12 @@ export class BrokerRole {
     return this.#former.clean && this.#incomplete.size === 0;
   }
 
+  /** All of this node's metadata log is committed and applied. */
+  metadataLoaded(): void {
+    if (!this.#hasReplicas && this.#recovered && !this.#options.rules.broker.awaitsRegistration())
+      this.#takeOnReplicas();
+  }
+
   controllerChanged(): void {
     for (const channel of this.#channels) channel.controllerChanged();
   }
@@ -233,13 +240,7 @@ export class BrokerRole {
   #serve(): void {
     const { host, config, publisher, halt, onFailure, intercept } = this.#options;
     const { settings } = config;
-    publisher.subscribe((image, delta) => {
-      this.#replicas.onMetadata(image, delta);
-      this.#askToUnfence();
-    });
-    publisher.subscribe((_, delta) => this.#groups.onMetadata(delta));
-    publisher.subscribe((_, delta) => this.#transactions.onMetadata(delta));
-    publisher.start();
+    this.#takeOnReplicas();
     const withinUs = msToMicros(settings.requestTimeoutMs);
     const served = brokerApis({
       host,
@@ -271,6 +272,19 @@ export class BrokerRole {
       this.#isListening = problem === null;
       this.#askToUnfence();
     });
+  }
+
+  #takeOnReplicas(): void {
+    const { publisher } = this.#options;
+    if (this.#hasReplicas) return;
+    this.#hasReplicas = true;
+    publisher.subscribe((image, delta) => {
+      this.#replicas.onMetadata(image, delta);
+      this.#askToUnfence();
+    });
+    publisher.subscribe((_, delta) => this.#groups.onMetadata(delta));
+    publisher.subscribe((_, delta) => this.#transactions.onMetadata(delta));
+    publisher.start();
   }
 
   /** At most once, as soon as it serves and nothing speaks against its leading. */

@@ -187,6 +187,8 @@ class KafkaNode {
           return;
         }
         this.#controller?.onCommitted(batch.lastOffset);
+        if (!this.#stopping && batch.lastOffset + 1 >= (this.#quorum?.logEndOffset ?? Infinity))
+          this.#broker?.metadataLoaded();
       },
       onSnapshot: (snapshot) => {
         try {

@@ -30,9 +30,12 @@ export interface BrokerRules {
    * that this replica lost nothing since.
    */
   previousBrokerEpoch(clean: boolean, markedEpoch: BrokerEpoch): BrokerEpoch;
+  /** Whether a broker takes on its replicas only once it is registered. Kafka does so before. */
+  awaitsRegistration(): boolean;
 }
 
 export const kafkaBrokerRules: BrokerRules = {
+  awaitsRegistration: () => true,
   removesMarkAtStart: () => true,
   contradictions: (findings) => findings,
   mayMarkCleanShutdown: (outcome) => outcome.recovered && outcome.closed,

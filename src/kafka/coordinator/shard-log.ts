@@ -33,6 +33,8 @@ export interface ShardLogOptions<R> extends LogReader<R> {
   readonly timeoutUs: Micros;
   /** Where loading ends, as the log stands. */
   readonly loadEnd: (log: LedLog) => Offset;
+  /** Asked if it has read records that are not committed yet. */
+  readonly awaitsCommit: () => boolean;
   /** Passed between the end of the load and `onLoaded`. */
   readonly loadedPoint: KafkaPoint;
   readonly onLoaded: (end: Offset) => void;
@@ -144,7 +146,7 @@ export class ShardLog<R> {
     if (problem !== null) {
       this.#state = 'failed';
       host.log('error', `${place.topic}-${place.index} cannot be loaded: ${problem}`);
-    } else if (log.highWatermark >= end) this.#hasLoaded(end);
+    } else if (log.highWatermark >= end || !this.#options.awaitsCommit()) this.#hasLoaded(end);
     else {
       mark('load-awaits-commit');
       // What is read here may have been acknowledged or may yet be lost: only the high watermark

@@ -152,7 +152,8 @@ export class GroupCoordinator implements LeadershipListener {
     if (members instanceof ClassicMembers && !members.isEmpty) {
       if (members.protocolType !== 'consumer') return errorCode.groupIdNotFound;
       // Who has what is known for certain while nothing moves: until then it shall come again.
-      if (members.state !== 'Stable') return errorCode.coordinatorNotAvailable;
+      if (members.state !== 'Stable' && !this.#environment.rules.convertsInRebalance())
+        return errorCode.coordinatorNotAvailable;
       if (!successor.adopt(members.snapshot())) return errorCode.groupIdNotFound;
     }
     group.successor = successor;

@@ -48,9 +48,15 @@ export interface GroupRules {
    * coordinator has not got it either (Redpanda 4900).
    */
   deletionIsPersisted(): boolean;
+  /** Whether a coordinator serves only when all that it has loaded is committed. */
+  awaitsLoadedRecords(): boolean;
+  /** Whether a classic group that is rebalancing can become a consumer group (KIP-848). */
+  convertsInRebalance(): boolean;
 }
 
 export const kafkaGroupRules: GroupRules = {
+  awaitsLoadedRecords: () => true,
+  convertsInRebalance: () => false,
   offsetExpires(age) {
     const { nowMs, retentionMs, commitTimestamp, expireTimestamp, group, emptySince } = age;
     if (group === 'rebalancing') return false;

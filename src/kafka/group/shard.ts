@@ -132,6 +132,7 @@ export class Shard {
       loadBufferBytes: settings.offsetsLoadBufferSize,
       timeoutUs: msToMicros(settings.offsetsCommitTimeoutMs),
       loadEnd: rules.loadEnd,
+      awaitsCommit: () => rules.awaitsLoadedRecords(),
       loadedPoint: 'offsets-loaded',
       decode: decodeGroupRecord,
       onRecord: (record, at, producer) => this.#load(record, at, producer),

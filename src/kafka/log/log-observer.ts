@@ -1,10 +1,11 @@
 /** Tells of one replica's log what its owner's observer wants to know. */
+
 import type { Offset, WallMs } from '../../base/ids.ts';
 import type { TopicSettings } from '../config.ts';
 import type { LogKnowledge, Observe, ProducerHeader } from '../observation.ts';
 import { observeNothing } from '../observation.ts';
 import * as batch from '../records/batch.ts';
-import { partInTransaction } from '../records/control.ts';
+import { partInTransaction, readEndMarker } from '../records/control.ts';
 import type { ReplicaName } from './contract.ts';
 import type { EpochCache } from './epoch-cache.ts';
 import type { Producers } from './producers.ts';
@@ -73,8 +74,19 @@ export class LogObserver {
     const { node, topicId, partition } = this.#replica;
     const producerId = batch.producerId(records, position);
     const producerEpoch = batch.producerEpoch(records, position);
+    const { type: outcome, coordinatorEpoch } = readEndMarker(records, position)!;
     const kind = 'marker-appended';
-    this.#observe({ kind, node, topicId, partition, offset, producerId, producerEpoch });
+    this.#observe({
+      kind,
+      node,
+      topicId,
+      partition,
+      offset,
+      producerId,
+      producerEpoch,
+      outcome,
+      coordinatorEpoch,
+    });
   }
 
   rolled(baseOffset: Offset): void {

@@ -4,6 +4,7 @@
  * In the second protocol (KIP-890) each end raises the epoch, and a request of the epoch before is
  * a repetition of the one that did.
  */
+
 import { mark } from '../../base/mark.ts';
 import { errorCode } from '../protocol/errors.ts';
 import {
@@ -15,7 +16,7 @@ import {
   type TransactionAnswer,
   write,
 } from './decision.ts';
-import type { ProducerClaim } from './rules.ts';
+import type { ProducerClaim, TransactionRules } from './rules.ts';
 import { isNextOf, isPreparing, lastEpoch, type Transaction } from './transaction.ts';
 
 export const endTransaction =
@@ -111,11 +112,15 @@ export function abortedByCoordinator(
  * Also one that began so far in the future: by a clock that was ahead, which else would keep it
  * open, and its partitions' readers waiting, for as long as that clock was wrong.
  */
-export const isOverdue = ({ startMs, status, timeoutMs }: Transaction, nowMs: number): boolean =>
-  status === 'Ongoing' && Math.abs(nowMs - startMs) > timeoutMs;
+export const isOverdue = (
+  { startMs, status, timeoutMs }: Transaction,
+  nowMs: number,
+  rules: TransactionRules,
+): boolean => status === 'Ongoing' && rules.timesOut(nowMs - startMs, timeoutMs);
 
 export const timeOut: Decide = (current, circumstances) => {
-  if (current === null || !isOverdue(current, circumstances.nowMs)) return answer(errorCode.none);
+  if (current === null || !isOverdue(current, circumstances.nowMs, circumstances.rules))
+    return answer(errorCode.none);
   mark('transaction-timed-out');
   return write(abortedByCoordinator(current, circumstances), refusal(errorCode.none));
 };

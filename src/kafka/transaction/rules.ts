@@ -58,9 +58,15 @@ export interface TransactionRules {
    * or the partition has met a later epoch of the producer, and nothing of this one is open there.
    */
   settlesMarker(code: number): boolean;
+  /** Whether a coordinator serves only when all that it has loaded is committed. */
+  awaitsLoadedRecords(): boolean;
+  /** `openMs` is negative if a clock was ahead at its start. Kafka then waits for the clock. */
+  timesOut(openMs: number, timeoutMs: number): boolean;
 }
 
 export const kafkaTransactionRules: TransactionRules = {
+  awaitsLoadedRecords: () => true,
+  timesOut: (openMs, timeoutMs) => Math.abs(openMs) > timeoutMs,
   fencingEpoch: (epoch) => epoch + 1,
   epochAfterEnd: (epoch, clientVersion) => (clientVersion >= 2 ? epoch + 1 : epoch),
   isExhausted: (epoch) => epoch >= lastEpoch,

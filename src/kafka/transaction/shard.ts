@@ -81,6 +81,7 @@ export class TransactionShard {
       loadBufferBytes: settings.transactionStateLogLoadBufferSize,
       timeoutUs: msToMicros(settings.requestTimeoutMs),
       loadEnd: ({ logEndOffset }) => logEndOffset,
+      awaitsCommit: () => this.#environment.rules.awaitsLoadedRecords(),
       loadedPoint: 'transactions-loaded',
       decode: decodeTransactionRecord,
       onRecord: ({ transactionalId, value }) => this.#load(transactionalId, value),
@@ -280,7 +281,8 @@ export class TransactionShard {
       for (const [id, { transaction }] of [...this.#entries]) {
         if (transaction?.status !== 'Ongoing') continue;
         isAnyOpen = true;
-        if (isOverdue(transaction, nowMs)) this.step(id, timeOut, () => {});
+        if (isOverdue(transaction, nowMs, this.#environment.rules))
+          this.step(id, timeOut, () => {});
       }
       if (isAnyOpen) this.#watchOpen();
     });

@@ -18,7 +18,10 @@ export function whyRealTime({ machines }: HasMachines): string | null {
       if (machine[field]) return `${name} sets ${field}`;
   if (process.env.ORDEAL_REAL_TIME === '1') return 'ORDEAL_REAL_TIME is set';
   const folders = Object.values(machines).flatMap((one) => (one.command ? cwdOf(one) : []));
-  const cwd = folders.find(isFolder) ?? '/';
+  return whyNoSupervisor(folders.find(isFolder) ?? '/');
+}
+
+export function whyNoSupervisor(cwd: string): string | null {
   return getOrCreate(known, cwd, () => {
     try {
       probe(cwd);

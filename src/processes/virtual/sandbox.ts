@@ -2,14 +2,22 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { placeholder } from '../../services/commands/fields.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { type FileParts, InstanceFiles } from '../files/instance-files.ts';
 import { upFrom } from '../files/root.ts';
 import { loopback } from '../ports.ts';
+import { ownPort } from './addresses.ts';
 import { Link } from './link.ts';
 import { addSystemFiles } from './system-files.ts';
 
 export const scratchPath = '/ordeal/scratch';
+
+export const fill = (text: string): string =>
+  text.replace(placeholder, (whole, name: string) => {
+    if (name === 'scratch') return scratchPath;
+    return /^port\d?$/.test(name) ? String(ownPort + Number(name.slice(4))) : whole;
+  });
 
 /** Not every processor can hide RDRAND and RDSEED from a program. */
 const withoutHardwareChance = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' };

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { Inconclusive } from '../../harness/system.ts';
-import { placeholder, type RealMachine } from '../../services/commands/fields.ts';
+import type { RealMachine } from '../../services/commands/fields.ts';
 import type {
   CommandMachine,
   CommandRunner,
@@ -16,16 +16,10 @@ import type { Root } from '../files/root.ts';
 import { checkCommands, launchesOf, mapTexts } from '../launch.ts';
 import { loopback, Ports } from '../ports.ts';
 import { Workspace } from '../workspace.ts';
-import { Addresses, newNameServer, ownPort } from './addresses.ts';
+import { Addresses, newNameServer } from './addresses.ts';
 import { type IncarnationParts, VirtualIncarnation } from './incarnation.ts';
 import { OutsideCalls } from './outside-calls.ts';
-import { Sandbox, scratchPath } from './sandbox.ts';
-
-const fill = (text: string): string =>
-  text.replace(placeholder, (whole, name: string) => {
-    if (name === 'scratch') return scratchPath;
-    return /^port\d?$/.test(name) ? String(ownPort + Number(name.slice(4))) : whole;
-  });
+import { fill, Sandbox, scratchPath } from './sandbox.ts';
 
 export class VirtualProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};

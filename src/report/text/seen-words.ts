@@ -34,6 +34,14 @@ const listed = (nodes: unknown, nameOf: (node: number) => string): string =>
   (nodes as number[]).map(nameOf).join(', ') || 'nobody';
 
 const sentences: Readonly<Record<string, Sentence>> = {
+  'marker-appended': ({
+    partition,
+    offset,
+    outcome = 'end',
+    producerEpoch,
+    coordinatorEpoch = '?',
+  }) =>
+    `stores the marker ${String(outcome).toUpperCase()} at offset ${offset} of ${partition} (producer epoch ${producerEpoch}, coordinator epoch ${coordinatorEpoch})`,
   'log-opened': ({ partition, end, clean }) =>
     `opens its log of ${partition} after ${clean === true ? 'a clean' : 'an unclean'} ` +
     `shutdown: the log end offset is ${end}`,

@@ -50,3 +50,13 @@ export interface CommandRunner {
   /** Ends all processes and frees their ports and files. Virtual time runs freely again. */
   close(): Promise<void>;
 }
+
+/** A command that runs alone, before a trial. Its result is what it leaves in its `{{scratch}}`. */
+export interface Job extends Pick<OwnMachine, 'mounts'> {
+  /** What it does, for the user. With the command, it identifies the result. */
+  readonly description: string;
+  readonly command: readonly string[];
+  /** By name, the text of files in its `{{scratch}}` while it runs. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly seed: number;
+}

@@ -12,6 +12,7 @@ export interface KeptTrial {
   readonly seed: string;
   /** Path of its plan. */
   readonly plan: string;
+  readonly apacheVersion?: string;
   readonly strict?: true | undefined;
 }
 
@@ -23,7 +24,13 @@ export function keptTrial(folder: string): KeptTrial | null {
   const plan = join(folder, planName);
   const scenario = file ?? scenarioNamed(record.scenario);
   if (scenario !== null)
-    return { scenario, seed: record.seed, plan, ...(record.strict && { strict: true }) };
+    return {
+      scenario,
+      seed: record.seed,
+      plan,
+      ...(record.strict && { strict: true }),
+      ...(record.apacheKafka && { apacheVersion: record.apacheKafka.version }),
+    };
   throw new UnknownScenarioFile(
     `${path} has format 1, which does not record the scenario's file, and there is no ` +
       `${record.scenario}.ts here or in scenarios/. Run: ordeal replay <scenario file> ` +

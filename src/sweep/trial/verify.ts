@@ -29,7 +29,7 @@ export const verifying = (runner: TrialRunner, other: TrialRunner): TrialRunner 
 /** `first` is the result of `request`. Null if the second run is the same. */
 export async function verify(
   runner: TrialRunner,
-  { scenario, seed, planFile = null, bug = null, files }: TrialRequest,
+  { scenario, seed, planFile = null, bug = null, kafka, files }: TrialRequest,
   first: RunRecord,
 ): Promise<Difference | null> {
   const path = files!.digests!;
@@ -42,7 +42,7 @@ export async function verify(
   // A trace switches the checks of the brokers on, and runs only the saved plan of a regression.
   const wasTraced = files!.trace !== undefined;
   const options = { brokerChecks: wasTraced, isExact: wasTraced };
-  const again = { scenario, seed, planFile, bug, options };
+  const again = { scenario, seed, planFile, bug, kafka, options };
   const { record, realServers } = await runner.run({
     ...again,
     locates: true,

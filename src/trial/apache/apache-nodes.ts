@@ -7,6 +7,7 @@ import { MalformedError } from '../../kafka/protocol/malformed.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import type { OwnMachines } from '../../services/machines/schema.ts';
 import type { Experiment } from '../run/experiment.ts';
+import { wiringOf } from '../run/real-time.ts';
 import { ClusterWatcher } from './cluster-watcher.ts';
 import type { ApacheKafka } from './distribution.ts';
 import { logDirectoriesOf, nodeMachine, nodeProperties, propertiesFile } from './node-command.ts';
@@ -18,7 +19,6 @@ const mostLogLines = 20_000;
 const mostExits = 3;
 
 export class ApacheNodes {
-  readonly machines: OwnMachines;
   /** The last lines that each node has printed. */
   readonly logs = new Map<string, string[]>();
   /** Why the trial cannot go on; null while it can. */
@@ -29,15 +29,15 @@ export class ApacheNodes {
   constructor(experiment: Experiment, apache: ApacheKafka) {
     this.#experiment = experiment;
     this.#apache = apache;
-    const { nodes } = experiment.cluster;
-    this.machines = Object.fromEntries(
-      nodes.map((one) => [one.machine, nodeMachine(apache, one.config)]),
-    );
   }
 
   /** Returns when all brokers have joined. Throws Inconclusive. */
   async start(): Promise<void> {
     const { world, cluster, commands, nodes, model, arena, view } = this.#experiment;
+    const machines: OwnMachines = Object.fromEntries(
+      cluster.nodes.map((one) => [one.machine, nodeMachine(this.#apache, one.config)]),
+    );
+    await commands!.open(wiringOf(this.#experiment, machines));
     const programs = new Map<string, Program>();
     const directories = new Map<NodeId, string[]>();
     for (const { machine: name, config } of cluster.nodes) {
@@ -46,7 +46,7 @@ export class ApacheNodes {
       const { program } = await commands!.add({
         machine,
         name,
-        settings: this.machines[name]!,
+        settings: machines[name]!,
         defaultEnv: {},
         files: { [propertiesFile]: nodeProperties(config) },
         onOutput(line) {
@@ -78,6 +78,9 @@ export class ApacheNodes {
     });
     const poll = (): void => {
       this.#read(() => watcher.poll());
+      this.#apache.onProgress(
+        `${world.seed} on Apache Kafka: at ${Math.floor(world.now / 1e6)} s of virtual time`,
+      );
       world.schedule(pollUs, 'reading of log files', poll);
     };
     poll();

@@ -129,6 +129,8 @@ export class ClusterWatcher {
         if (known === undefined) continue;
         if (errorCode !== 0) this.#pollPartition(known);
         else if (known.state.leader === node) known.shown = Math.max(known.shown, highWatermark);
+        // A story then has a marker before the read that it allows.
+        if (highWatermark > known.end) known.tails.get(node)?.poll();
         // The start of a log can move without a segment being deleted.
         known.tails.get(known.state.leader)?.moveStart(logStartOffset);
       }

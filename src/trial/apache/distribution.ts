@@ -1,12 +1,18 @@
 /** What a trial needs to run on Apache Kafka. `sweep` supplies it, because it reads real files. */
+import type { Job } from '../../services/commands/runner.ts';
 
 export interface ApacheKafka {
   /** As in `4.3.1`. */
   readonly version: string;
   /** The path of the `java` program. */
   readonly java: string;
-  readonly classPath: string;
+  /** The folder of the jars, and their names in order. */
+  readonly jars: string;
+  readonly names: readonly string[];
   readonly files: LogFiles;
+  /** The folder with the job's cached result; null if there can be none. */
+  outputOf(job: Job): string | null;
+  onProgress(text: string): void;
 }
 
 /** A file or folder can vanish at any time. It then reads as empty. */

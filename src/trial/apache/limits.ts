@@ -3,11 +3,11 @@
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 
-/** These act on a node's disk, clock or code. */
+/** These act on a node's disk or code. */
 const simulatedKinds: ReadonlySet<string> = new Set([
   ...['full-disk', 'slow-disk', 'stalled-disk', 'failed-sync', 'ignored-sync', 'read-error'],
   ...['wipe', 'replaced-disk', 'failed-directory', 'bit-rot', 'misdirected-write'],
-  ...['unreadable-sector', 'clock-jump', 'clock-drift', 'reconfigure', 'slow-start'],
+  ...['unreadable-sector', 'reconfigure', 'slow-start'],
 ]);
 
 /** No file and no response shows these. */

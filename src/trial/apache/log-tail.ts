@@ -3,7 +3,7 @@
 import type { NodeId, Offset, Uuid } from '../../base/ids.ts';
 import type { Observe } from '../../kafka/observation.ts';
 import * as batch from '../../kafka/records/batch.ts';
-import { partInTransaction } from '../../kafka/records/control.ts';
+import { partInTransaction, readEndMarker } from '../../kafka/records/control.ts';
 import { type BatchFact, sameBatch } from '../../kafka-suite/model/replica-log.ts';
 import type { LogFiles } from './distribution.ts';
 
@@ -120,6 +120,8 @@ export class LogTail {
           ...this.#replica,
           ...producer,
           offset: fact.baseOffset,
+          outcome: inTransaction,
+          coordinatorEpoch: readEndMarker(bytes, 0)!.coordinatorEpoch,
         });
     }
   }

@@ -1,7 +1,10 @@
 /** The command and the `server.properties` of an Apache Kafka node, from a node's configuration. */
 
+import { shellWord } from '../../base/shell-word.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { NodeConfig } from '../../kafka/config.ts';
 import { brokerConfigs } from '../../kafka/metadata/broker-configs.ts';
+import type { Job } from '../../services/commands/runner.ts';
 import { machineSchema, type OwnMachine } from '../../services/machines/schema.ts';
 import type { ApacheKafka } from './distribution.ts';
 
@@ -20,18 +23,84 @@ const javaOptions = [
   ...['-Dorg.apache.logging.log4j.level=INFO', '-Dorg.slf4j.simpleLogger.showDateTime=true'],
 ];
 
-export function nodeMachine({ java, classPath }: ApacheKafka, config: NodeConfig): OwnMachine {
-  const jvm = [java, ...javaOptions, '-cp', classPath];
-  const file = `{{scratch}}/${propertiesFile}`;
-  const feature = `transaction.version=${config.settings.transactionVersion}`;
-  const format = ['format', '-t', config.clusterId, '-c', file, '--feature', feature];
+const file = `{{scratch}}/${propertiesFile}`;
+const [libs, classes, formatted] = ['/kafka/libs', '/kafka/classes', '/kafka/formatted'] as const;
+
+/** A node's digest depends on neither the shell's variables nor the place of the jars. */
+const jvmOf = ({ java, names }: ApacheKafka): string[] => [
+  ...['/usr/bin/env', '-i', java, ...javaOptions],
+  ...['-cp', names.map((name) => `${libs}/${name}`).join(':')],
+];
+
+const formatting = (apache: ApacheKafka, clusterId: string): string[] => [
+  ...jvmOf(apache),
+  ...['kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', file],
+];
+
+const singleNode = `process.roles=broker,controller
+node.id=1
+controller.quorum.voters=1@localhost:9093
+controller.listener.names=CONTROLLER
+listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093
+log.dirs=/tmp/data
+`;
+
+/** Archives the classes that a node loads, so that each start costs less. */
+function archiving(apache: ApacheKafka): Job {
+  const line = (words: string[]): string => words.map(shellWord).join(' ');
+  const node = [
+    ...jvmOf(apache),
+    '-XX:ArchiveClassesAtExit={{scratch}}/all.jsa',
+    'kafka.Kafka',
+    file,
+  ];
+  const script = `${line(formatting(apache, 'archive'))}; ${line(node)} & sleep 8; kill $!; wait`;
+  return {
+    description: `Archiving the classes of Apache Kafka ${apache.version}`,
+    command: ['/bin/sh', '-c', `${script}; test -s {{scratch}}/all.jsa`],
+    files: { [propertiesFile]: singleNode },
+    mounts: { [libs]: apache.jars },
+    seed: 0,
+  };
+}
+
+/** Throws InvalidInputError for a setting that this version lacks. */
+export function nodeMachine(apache: ApacheKafka, config: NodeConfig): OwnMachine {
+  const { nodeId, roles, clusterId, settings } = config;
+  const properties = nodeProperties(config);
+  if (apache.version.startsWith('4.0.') && properties.includes('internal.log.segment.bytes'))
+    throw new InvalidInputError(
+      `--kafka: Apache Kafka ${apache.version} cannot be given this segment size: use version 4.3`,
+    );
+  const format = [
+    ...formatting(apache, clusterId),
+    '--feature',
+    `transaction.version=${settings.transactionVersion}`,
+  ];
+  const archive = apache.outputOf(archiving(apache));
+  const storage = apache.outputOf({
+    description: `Formatting ${logDirectoriesOf(config).join(', ')} of node ${nodeId} as ${/process.roles=(.*)/.exec(properties)![1]}`,
+    command: format,
+    files: { [propertiesFile]: properties },
+    mounts: { [libs]: apache.jars },
+    seed: nodeId,
+  });
+  const shares = archive ? [`-XX:SharedArchiveFile=${classes}/all.jsa`] : [];
   return machineSchema.parse({
-    command: [...jvm, 'kafka.Kafka', file],
+    command: [...jvmOf(apache), ...shares, 'kafka.Kafka', file],
     cwd: '/',
+    mounts: {
+      [libs]: apache.jars,
+      ...(archive && { [classes]: archive }),
+      ...(storage && { [formatted]: storage }),
+    },
     defaultEnv: false,
+    hostFiles: false,
     server: {
-      port: config.roles.broker ? config.brokerPort : config.controllerPort,
-      prepare: [...jvm, 'kafka.tools.StorageTool', ...format],
+      port: roles.broker ? config.brokerPort : config.controllerPort,
+      prepare: storage
+        ? ['/usr/bin/env', '-i', 'cp', '-R', `${formatted}/.`, '{{scratch}}']
+        : format,
     },
   });
 }

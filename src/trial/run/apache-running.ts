@@ -15,7 +15,6 @@ import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { finishServices } from '../services/service-phases.ts';
 import type { KafkaOptions } from './experiment.ts';
-import { wiringOf } from './real-time.ts';
 import { KafkaRunning } from './running.ts';
 
 /** The phases check these, beside the properties of services and of the checks that run. */
@@ -55,7 +54,6 @@ export class ApacheRunning extends KafkaRunning {
     const { experiment, nodes } = this;
     const why = this.#whySkipped;
     if (why !== null) throw new Inconclusive(`skipped on Apache Kafka, because ${why}`);
-    await experiment.commands!.open(wiringOf(experiment, nodes.machines));
     await nodes.start();
     await this.createTopics();
     await experiment.awaitHealth('the topics were created');

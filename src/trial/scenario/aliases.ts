@@ -12,6 +12,7 @@ interface Aliased {
   readonly checks?: OwnJudging | undefined;
   readonly judge: OwnJudging;
   readonly breaks?: string | undefined;
+  readonly breaksOnApache?: string | undefined;
   readonly mayBreak: readonly string[];
 }
 
@@ -34,6 +35,7 @@ export function resolveAliases<Given extends Aliased>({ checks, ...given }: Give
     ...given,
     judge,
     ...(given.breaks === undefined ? {} : { breaks: idOf(given.breaks) }),
+    ...(given.breaksOnApache && { breaksOnApache: idOf(given.breaksOnApache) }),
     mayBreak: given.mayBreak.map(idOf),
   } as unknown as Given;
 }

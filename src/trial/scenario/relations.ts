@@ -276,7 +276,7 @@ function reconfigureProblems(fault: Fault, index: number, { cluster }: Scenario)
 }
 
 /** Properties that nobody knows. */
-function judgeProblems({ judge, breaks, mayBreak }: Scenario): string[] {
+function judgeProblems({ judge, breaks, breaksOnApache, mayBreak }: Scenario): string[] {
   const own = judge.properties.map(({ name }) => name);
   const known: readonly string[] = [...propertyNames, ...own];
   const twice = own.flatMap((name, index) =>
@@ -286,6 +286,7 @@ function judgeProblems({ judge, breaks, mayBreak }: Scenario): string[] {
   );
   const named = [
     ...(breaks === undefined ? [] : [['breaks', breaks] as const]),
+    ...(breaksOnApache === undefined ? [] : [['breaksOnApache', breaksOnApache] as const]),
     ...mayBreak.map((name, index) => [`mayBreak.${index}`, name] as const),
   ];
   const unknown = named.flatMap(([field, name]) =>

@@ -175,6 +175,8 @@ export const scenarioSchema = z.strictObject({
   promises: z.array(promiseSchema).max(100).default([]),
   /** A property that must be violated. The trial passes only if it is. */
   breaks: propertyNameSchema.optional(),
+  /** Takes the place of `breaks` with `--kafka`. */
+  breaksOnApache: propertyNameSchema.optional(),
   /** Properties whose violations are reported but fail no trial. */
   mayBreak: z.array(propertyNameSchema).default([]),
 });

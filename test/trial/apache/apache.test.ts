@@ -23,7 +23,7 @@ it('skips a scenario whose point needs the simulation', () => {
 });
 
 it('makes a skipped scenario inconclusive, without a claim that it ran', async () => {
-  const apache = { version: '4.3.1', java: 'java', classPath: '', files: {} };
+  const apache = { version: '4.3.1', java: 'java', files: {} };
   const { result } = await runAnyTrial(bitRot, '1', { apache });
   expect(result).toMatchObject({
     verdict: 'inconclusive',
@@ -51,7 +51,7 @@ describe('the folder of --kafka', () => {
     for (const folder of [distribution, join(distribution, 'libs')])
       expect(apacheKafkaIn(folder)).toMatchObject({
         version: '4.3.1',
-        classPath: join(distribution, 'libs/*'),
+        jars: join(distribution, 'libs'),
       });
   });
 

@@ -12,7 +12,7 @@ import type { Place } from '../../model/version-order.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { topicDeleted } from '../delivery/excuses.ts';
 import { whyUnread } from '../delivery/removals.ts';
-import { placeEvidence, sendEvidence } from '../evidence.ts';
+import { type Evidence, placeEvidence, seenEvidence, sendEvidence } from '../evidence.ts';
 import {
   abortedRead,
   lastStableOffsetProgresses,
@@ -43,7 +43,11 @@ function placeOf({ places }: Transaction): RiskPlace {
   return first ? { partition: first.partition } : {};
 }
 
-function checkReads(transaction: Transaction, { history, order }: Case, report: Report): void {
+const markersOf = (transaction: Transaction, { markers }: Case): Evidence[] =>
+  markers?.of(transaction).map(seenEvidence) ?? [];
+
+function checkReads(transaction: Transaction, given: Case, report: Report): void {
+  const { history, order } = given;
   const { endingUs, outcome, values } = transaction;
   if (outcome === 'fail' && values.length > 0) atRisk(abortedRead, placeOf(transaction));
   if (values.length > 0) atRisk(precommittedRead, placeOf(transaction));
@@ -56,7 +60,11 @@ function checkReads(transaction: Transaction, { history, order }: Case, report: 
       about: { value, partition, offset, transaction: nameOf(transaction) },
       atUs,
       partition,
-      evidence: [placeEvidence(value, place), sendEvidence(history.sends[value]!)],
+      evidence: [
+        placeEvidence(value, place),
+        sendEvidence(history.sends[value]!),
+        ...markersOf(transaction, given),
+      ],
     });
   }
 }
@@ -75,7 +83,11 @@ function checkWhole(transaction: Transaction, given: Case, report: Report): void
     report(tornTransaction, {
       about: { transaction: nameOf(transaction), read, missing },
       ...{ atUs: place.atUs, partition: place.partition, excusedBy },
-      evidence: [placeEvidence(read, place), sendEvidence(history.sends[missing]!)],
+      evidence: [
+        placeEvidence(read, place),
+        sendEvidence(history.sends[missing]!),
+        ...(excusedBy ? [] : markersOf(transaction, given)),
+      ],
     });
     if (excusedBy === null) return reported;
   }

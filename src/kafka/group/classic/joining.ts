@@ -142,7 +142,8 @@ function replaceMember(
     state === 'Stable' &&
     core.protocolType === 'consumer' &&
     (owesRejoin(former, core.protocol) ||
-      wantsOthers(former.protocols, request.protocols, core.protocol));
+      wantsOthers(former.protocols, request.protocols, core.protocol)) &&
+    context.rules.outdatedReturnRebalances();
   core.answerJoin(former, failedJoin(former.memberId, errorCode.fencedInstanceId));
   core.answerSync(former, errorCode.fencedInstanceId);
   const member = renameMember(core, former, memberId);

@@ -68,9 +68,12 @@ export interface ClassicRules {
    * since the leader handed it over.
    */
   assignmentStands(assigned: number, state: ClassicState, generation: number): boolean;
+  /** Whether the group rebalances for a static member that had to rejoin, or wants other topics. */
+  outdatedReturnRebalances(): boolean;
 }
 
 export const kafkaClassicRules: ClassicRules = {
+  outdatedReturnRebalances: () => true,
   judgeIdentity({ memberId, instanceId, isMember, holder }) {
     if (instanceId !== null) {
       if (holder === null) return errorCode.unknownMemberId;

@@ -214,6 +214,7 @@ function isOvertaken(core: ConsumerCore, request: HeartbeatRequest): boolean {
   const { assigned, epoch, revoking } = core.state.currentOf(memberId);
   const holds = epoch > 0 && assigned.size + revoking.size > 0;
   if (!holds || core.overtaken.get(memberId) === connection) return false;
+  if (!core.context.rules.rejectsAbandonedJoin()) return false;
   core.overtaken.set(memberId, connection);
   mark('heartbeat-overtaken');
   return true;

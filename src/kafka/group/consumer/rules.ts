@@ -55,9 +55,12 @@ export interface ConsumerRules {
    * does not know it yet: an earlier epoch will do for what it has held since then or longer.
    */
   judgeCommit(question: CommitQuestion): number;
+  /** Whether a join on an older connection of a member that holds partitions is rejected. */
+  rejectsAbandonedJoin(): boolean;
 }
 
 export const kafkaConsumerRules: ConsumerRules = {
+  rejectsAbandonedJoin: () => true,
   judgeEpoch({ claimed, owned, current }) {
     if (claimed === 0 || claimed === current.epoch) return errorCode.none;
     const isPrevious = claimed < current.epoch && claimed === current.previousEpoch;

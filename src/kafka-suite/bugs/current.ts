@@ -1,0 +1,89 @@
+/** Where Ordeal's broker is safer than the current Apache Kafka. Each switches to Kafka's behaviour. */
+
+import { type Exhibit, together } from './exhibit.ts';
+
+const until = 'current';
+
+const uncommittedDecision: Exhibit = {
+  id: 'uncommitted-decision',
+  until,
+  sentence:
+    'A new transaction coordinator sends markers for a decision that is not replicated yet.',
+  promise: 'a transaction is atomic',
+  rules: { transaction: { awaitsLoadedRecords: () => false } },
+};
+
+const leadsUnregistered: Exhibit = {
+  id: 'leads-unregistered',
+  until,
+  sentence: "A restarted broker leads its predecessor's partitions before it is registered.",
+  promise: 'one process leads in each epoch',
+  rules: { broker: { awaitsRegistration: () => false } },
+};
+
+const others: Exhibit[] = [
+  {
+    id: 'uncommitted-offsets',
+    until,
+    sentence: 'A new group coordinator serves offsets and groups that are not replicated yet.',
+    promise: 'a fetched offset is not rolled back',
+    rules: { group: { awaitsLoadedRecords: () => false } },
+  },
+  {
+    id: 'abandoned-join',
+    until,
+    sentence:
+      'A KIP-848 join that its member has abandoned frees the partitions that it still reads.',
+    promise: 'a partition has one owner',
+    rules: { consumer: { rejectsAbandonedJoin: () => false } },
+  },
+  {
+    id: 'converts-in-rebalance',
+    until,
+    sentence:
+      'A classic group becomes a consumer group during a rebalance, with its last assignment.',
+    promise: 'a partition has one owner',
+    rules: { group: { convertsInRebalance: () => true } },
+  },
+  {
+    id: 'outdated-static-member',
+    until,
+    sentence: 'A static member that had to rejoin, or wants other topics, gets its old assignment.',
+    promise: 'every partition has an owner',
+    rules: { classic: { outdatedReturnRebalances: () => false } },
+  },
+  {
+    id: 'future-transaction',
+    until,
+    sentence:
+      'A transaction that began while a clock was ahead stays open until that time has come.',
+    promise: 'no transaction hangs',
+    rules: { transaction: { timesOut: (openMs, timeoutMs) => openMs > timeoutMs } },
+  },
+];
+
+const pair = [uncommittedDecision, leadsUnregistered];
+
+export const currentBugs: readonly Exhibit[] = [
+  ...pair,
+  together(
+    {
+      id: 'restarted-coordinator',
+      until,
+      sentence:
+        'A coordinator that restarts within its session commits a transaction that its successor aborts.',
+      promise: 'a transaction is atomic',
+    },
+    pair,
+  ),
+  ...others,
+  together(
+    {
+      id: 'current-kafka',
+      until,
+      sentence: 'All differences of the current Kafka apply at once.',
+      promise: 'those of its parts',
+    },
+    [...pair, ...others],
+  ),
+];

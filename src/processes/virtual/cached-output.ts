@@ -1,0 +1,69 @@
+/** Runs a job once under the supervisor, so its result is the same whenever it is made again. */
+
+import { createHash } from 'node:crypto';
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import type { Job } from '../../services/commands/runner.ts';
+import { cachePath, Workspace } from '../workspace.ts';
+import { whyNoSupervisor } from './availability.ts';
+import { Connections } from './connections.ts';
+import { fill, Sandbox, scratchPath } from './sandbox.ts';
+
+const endsWithinUs = 300_000_000;
+/** Any fixed time serves, if it is before the trials. */
+const wallMs = Date.UTC(2025, 0);
+
+/**
+ * The folder with the job's result, which is valid while the files in `inputs` do not change. Null
+ * if the supervisor cannot run, the cache cannot be written, or the job fails.
+ */
+export function cachedOutput(job: Job, inputs: readonly string[]): string | null {
+  if (whyNoSupervisor('/') !== null) return null;
+  const versions = inputs.map((path) => [path, Math.floor(fs.statSync(path).mtimeMs)]);
+  const key = createHash('sha256').update(JSON.stringify([job.description, job.command, versions]));
+  const path = cachePath(`output-${key.digest('hex').slice(0, 16)}`);
+  if (fs.existsSync(path)) return path;
+  const draft = `${path}.${process.pid}`;
+  fs.writeSync(2, `${job.description}, once…\n`);
+  try {
+    fs.mkdirSync(draft, { recursive: true });
+    for (const [name, text] of Object.entries(job.files))
+      fs.writeFileSync(join(draft, name), fill(text));
+    run(job, draft);
+    for (const name of Object.keys(job.files)) fs.rmSync(join(draft, name));
+    for (const name of fs.readdirSync(draft, { recursive: true, encoding: 'utf8' }))
+      fs.utimesSync(join(draft, name), wallMs / 1000, wallMs / 1000);
+    // Another worker may have been first.
+    if (!fs.existsSync(path)) fs.renameSync(draft, path);
+  } catch (error) {
+    fs.writeSync(2, `That failed, so each trial takes longer: ${(error as Error).message}\n`);
+  }
+  fs.rmSync(draft, { recursive: true, force: true });
+  return fs.existsSync(path) ? path : null;
+}
+
+function run({ command, mounts, seed }: Job, folder: string): void {
+  const workspace = new Workspace();
+  const launch = { words: command.map(fill), env: {} };
+  const parts = { workspace, machine: 'job', settings: { cwd: '/', mounts }, launches: [launch] };
+  const sandbox = new Sandbox({ ...parts, usesHostFiles: false, below: [] });
+  sandbox.files.root.bind(folder, scratchPath);
+  const link = sandbox.start(launch, seed);
+  const connections = new Connections(link.send);
+  let output = '';
+  try {
+    link.send('wall', 0, wallMs * 1000);
+    for (let nowUs = 0; nowUs >= 0 && nowUs < endsWithinUs; )
+      for (const { type, id, value, bytes } of link.run(nowUs)) {
+        output = (output + bytes).slice(-500);
+        if (type === 'exit' && value === 0) return;
+        if (['exit', 'failure', 'unsupported'].includes(type)) throw new Error(output);
+        if (type === 'connect') connections.connect(id, () => null);
+        if (type === 'idle' && !link.hasUnsent) nowUs = value;
+      }
+    throw new Error(`it did not end: ${output}`);
+  } finally {
+    link.close();
+    void workspace.close();
+  }
+}
