@@ -82,7 +82,11 @@ export class ProcessPoints {
     }
     if (due?.action === 'crash-before') this.#crash(due);
     send();
-    if (due?.action === 'crash-after') this.#crash(due);
+    if (due?.action === 'crash-after') {
+      // The reset of a crash could overtake the response.
+      connection.close();
+      this.#crash(due);
+    }
     if (due?.action !== 'sigterm') return;
     due.begin('restart');
     machine.stop();
