@@ -86,6 +86,11 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
     'It serves at once.',
   ],
   [
+    'A broker that restarts within its session',
+    'It takes on its replicas once it is registered.',
+    'It leads its predecessor’s partitions at once, before it listens.',
+  ],
+  [
     'A transaction whose start lies further in the future than its timeout',
     'It is aborted.',
     'It stays open until the clock has caught up.',

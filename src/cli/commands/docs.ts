@@ -51,6 +51,7 @@ const readingOrder: readonly string[] = [
   'limits',
   'results',
   'clients',
+  'torn-transaction',
   'upgrading',
   'reference/',
   'architecture',
