@@ -41,6 +41,7 @@ export class RealProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};
   readonly shared = new Map<string, string>();
   readonly usedFixed = new Set<string>();
+  readonly files = new Map<string, InstanceFiles>();
   readonly isRealTime = true;
   whyInexact: string;
   /** Grows while it waits for a fixed port, as a sign of life. */
@@ -175,6 +176,7 @@ export class RealProcesses implements CommandRunner {
       isSupervised: false,
     });
     if (settings.setUp) this.#setUps.push(files.root);
+    else this.files.set(machine.name, files);
     return files;
   }
 

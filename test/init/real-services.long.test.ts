@@ -89,6 +89,17 @@ describe('Python', () => {
     });
   });
 
+  it('mounts what the image has at other paths, and hides no folder of the system', () => {
+    const { services } = read({
+      'requirements.txt': 'aiokafka',
+      'main.py': 'import aiokafka',
+      'conf/a.json': '{}',
+      Dockerfile: `FROM python\nWORKDIR /app\nCOPY main.py ./\nCOPY conf /etc/\nCOPY conf/a.json b.json
+COPY conf/a.json /etc/app/\nCMD python main.py`,
+    });
+    expect(Object.keys(services[0].mounts)).toEqual(['/app', '/etc/app/a.json', 'b.json']);
+  });
+
   it('reads the template of a .env file that the image copies from another folder', () => {
     const { services } = read({
       '.env.example': 'BROKERS=kafka:9092',

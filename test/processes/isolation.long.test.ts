@@ -141,6 +141,7 @@ describe.runIf('privilege' in (await isolation())).each(['0', '1'])(
         }),
       );
       expect(result.verdict, result.reason).toBe('pass');
+      expect(result.standIns[0].message).toContain('wrote given to its own copy');
       expect(result.processes.at(-1).output).toEqual(['/ordeal/work/project /ordeal/home']);
       expect([readdirSync(cwd), readdirSync(process.env.HOME)]).toEqual([
         ['given', 'socket'],

@@ -1,4 +1,4 @@
-/** Short scenarios for Apache Kafka, aimed at restarts within a session, coordinators and transactions. */
+/** Short scenarios that aim at restarts within a session, coordinators and transactions. */
 
 import { type Scenario, type ScenarioInput, scenario } from '../../src/index.ts';
 import { SimRandom } from '../../src/sim/random.ts';

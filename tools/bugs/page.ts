@@ -67,7 +67,8 @@ in the catalogue, because Ordeal's client has no buffer pool.
 ${summary(open, trials)}${head}${open.map((one) => row(one, facts)).join('')}${coveredSection(covered, facts)}${shrunkSection(facts.shrunk)}
 ## Still present in Apache Kafka
 
-Here Ordeal's broker is safer than Kafka 4.3.1, so a pass can be false. \`replay --bug <id>\` switches to Kafka's behavior.
+Here Ordeal's broker is safer than Kafka 4.3.1, so a pass can be false.
+\`replay --bug <id>\` switches to Kafka's behavior.
 Only [\`restarted-coordinator\`](../torn-transaction.md) has been shown to break a guarantee on Kafka itself.
 Two differences have no switch, because they need a faulty client or operator: Kafka stores records with non-consecutive offsets,
 and allows deleting its internal topics.

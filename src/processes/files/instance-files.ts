@@ -3,7 +3,7 @@
  * and at their own, and what it writes there lasts until the end of the trial.
  */
 
-import { chmodSync, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Launch } from '../../services/commands/wiring.ts';
@@ -74,6 +74,20 @@ export class InstanceFiles {
       env: { ...inheritedEnv(), ...home, TMPDIR: '/ordeal/tmp', ...env },
     };
     return mapTexts(whole, (text) => this.#inside(text));
+  }
+
+  /** A file that it has written to its copy of the project, which no other instance sees. */
+  get written(): string | undefined {
+    const upper = this.root.mounts.find((one) => one.layers && one.source === this.#project)
+      ?.layers!.upper;
+    const isData = (name: string): boolean =>
+      !name.endsWith('.pyc') && lstatSync(join(upper!, name)).isFile();
+    try {
+      return upper && readdirSync(upper, { recursive: true, encoding: 'utf8' }).sort().find(isData);
+    } catch {
+      // A process in real time may still be changing them.
+      return undefined;
+    }
   }
 
   #inside(text: string): string {

@@ -19,7 +19,7 @@ export interface IncarnationParts {
   onProblem(problem: string): void;
 }
 
-/** Computing takes no virtual time, so a delay stands for it. All first starts are near each other. */
+/** Computing takes no virtual time, so a delay stands for it. First starts differ little. */
 const leastStartUs = 40_000;
 const [firstDoublings, laterDoublings] = [2, 7];
 const sigterm = 15;

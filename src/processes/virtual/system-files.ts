@@ -1,4 +1,4 @@
-/** The /proc and /sys of a supervised process: a machine with one core and 8 GiB that never changes. */
+/** The /proc and /sys of a supervised process: one core and 8 GiB, which never change. */
 
 import type { Root } from '../files/root.ts';
 

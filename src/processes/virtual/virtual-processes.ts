@@ -25,6 +25,7 @@ export class VirtualProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};
   readonly shared = new Map<string, string>();
   readonly usedFixed = new Set<string>();
+  readonly files = new Map<string, Sandbox['files']>();
   readonly isRealTime = false;
   whyInexact: string | null = null;
   readonly #world: World;
@@ -111,6 +112,7 @@ export class VirtualProcesses implements CommandRunner {
     });
     const { root } = sandbox.files;
     if (settings.setUp) this.#setUps.push(root);
+    else this.files.set(name, sandbox.files);
     if (usesHostFiles) this.whyInexact ??= `${given.name} uses the host's files`;
     const port = await this.#serve(given);
     const scratch = workspace.folder(name);

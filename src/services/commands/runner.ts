@@ -36,6 +36,8 @@ export interface CommandRunner {
   readonly shared: ReadonlyMap<string, string>;
   /** The addresses of `Wiring.fixedOf` to which a process has connected. */
   readonly usedFixed: ReadonlySet<string>;
+  /** By isolated instance that is no set-up program. */
+  readonly files: ReadonlyMap<string, { readonly written: string | undefined }>;
   readonly isRealTime: boolean;
   /** Why the seed does not determine the trial so far; null if it does. */
   readonly whyInexact: string | null;

@@ -89,6 +89,13 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
   }
   if (trial.commands === null) return;
   for (const end of services.readEnds) await end.finish(trial);
+  const { files } = trial.commands;
+  for (const [name, { written }] of files.size > 1 ? files : [])
+    if (written !== undefined)
+      findings.standIn(
+        `files of ${name}`,
+        `It wrote ${written} to its own copy of the project. If processes must share files, set hostFiles: true.`,
+      );
   // The others are nodes of the cluster, which is still to be read.
   const real = Object.keys(trial.commands.machines);
   const own = [...instancesOf(trial.scenario).values()].flat();

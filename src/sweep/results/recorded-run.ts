@@ -83,7 +83,7 @@ export function compareRuns(recorded: RecordedRun, now: RunRecord, bug: string |
   return { source, ordealVersion, digest, matches, message };
 }
 
-/** Without an exact replay, two runs match if they violate the same property, or have the same verdict. */
+/** Inexact runs match if they violate the same property, or have the same verdict. */
 function recurrence(
   { source, record }: RecordedRun,
   now: RunRecord,

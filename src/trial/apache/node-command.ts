@@ -37,13 +37,15 @@ const formatting = (apache: ApacheKafka, clusterId: string): string[] => [
   ...['kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', file],
 ];
 
-const singleNode = `process.roles=broker,controller
-node.id=1
-controller.quorum.voters=1@localhost:9093
-controller.listener.names=CONTROLLER
-listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093
-log.dirs=/tmp/data
-`;
+const singleNode = [
+  'process.roles=broker,controller',
+  'node.id=1',
+  'controller.quorum.voters=1@localhost:9093',
+  'controller.listener.names=CONTROLLER',
+  'listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093',
+  'log.dirs=/tmp/data',
+  '',
+].join('\n');
 
 /** Archives the classes that a node loads, so that each start costs less. */
 function archiving(apache: ApacheKafka): Job {
@@ -79,7 +81,7 @@ export function nodeMachine(apache: ApacheKafka, config: NodeConfig): OwnMachine
   ];
   const archive = apache.outputOf(archiving(apache));
   const storage = apache.outputOf({
-    description: `Formatting ${logDirectoriesOf(config).join(', ')} of node ${nodeId} as ${/process.roles=(.*)/.exec(properties)![1]}`,
+    description: `Formatting ${logDirectoriesOf(config).join(', ')} of node ${nodeId} as ${/\.roles=(.*)/.exec(properties)![1]}`,
     command: format,
     files: { [propertiesFile]: properties },
     mounts: { [libs]: apache.jars },

@@ -32,7 +32,14 @@ it('an observer hears of all that happens to a log, and of nothing else', () => 
   };
   begin(7);
   const marker = buildEndMarker(7, 2, { type: 'abort', coordinatorEpoch: 0, timestamp: startMs });
-  const ended = { kind: 'marker-appended', offset: 1, producerId: 7, producerEpoch: 2 };
+  const ended = {
+    kind: 'marker-appended',
+    outcome: 'abort',
+    coordinatorEpoch: 0,
+    offset: 1,
+    producerId: 7,
+    producerEpoch: 2,
+  };
   hears(
     write(marker),
     {

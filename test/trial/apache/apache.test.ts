@@ -1,4 +1,5 @@
 /** The parts of `--kafka` that need no Java. `test/runtimes/apache-kafka.sh` runs real nodes. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +13,8 @@ import { apacheKafkaIn } from '../../../src/sweep/apache-kafka.ts';
 import { runAnyTrial } from '../../../src/sweep/systems.ts';
 import { whySimulatedOnly } from '../../../src/trial/apache/limits.ts';
 import { LogTail } from '../../../src/trial/apache/log-tail.ts';
+import { nodeMachine } from '../../../src/trial/apache/node-command.ts';
+import { clusterOf } from '../../../src/trial/scenario/machines.ts';
 
 it('skips a scenario whose point needs the simulation', () => {
   expect([leaderCrash, bitRot, powerLoss, hundredBrokers].map(whySimulatedOnly)).toEqual([
@@ -23,6 +26,7 @@ it('skips a scenario whose point needs the simulation', () => {
 });
 
 it('makes a skipped scenario inconclusive, without a claim that it ran', async () => {
+  vi.stubEnv('ORDEAL_REAL_TIME', '1');
   const apache = { version: '4.3.1', java: 'java', files: {} };
   const { result } = await runAnyTrial(bitRot, '1', { apache });
   expect(result).toMatchObject({
@@ -33,6 +37,19 @@ it('makes a skipped scenario inconclusive, without a claim that it ran', async (
     [],
     undefined,
   ]);
+});
+
+it('refuses a segment size on 4.0, and formats in the trial where nothing can be cached', () => {
+  const [{ config }] = clusterOf(leaderCrash).nodes;
+  const { settings } = config;
+  const topicDefaults = { ...settings.topicDefaults, segmentBytes: 4_096 };
+  const machineOn = (version) =>
+    nodeMachine(
+      { version, java: 'java', jars: '.', names: [], outputOf: () => null },
+      { ...config, settings: { ...settings, topicDefaults } },
+    );
+  expect(() => machineOn('4.0.1')).toThrow('cannot be given this segment size');
+  expect(machineOn('4.3.1').server.prepare).toContain('format');
 });
 
 describe('the folder of --kafka', () => {

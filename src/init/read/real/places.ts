@@ -45,8 +45,9 @@ export const commandPath = (cwd: string, path: string): string =>
   relative(cwd, path).replace(/^(?!\.\.?\/)(?=[^/]*$)/, './');
 
 /** A copy into one of these adds to the image's files, and a mount would hide the host's. */
-const ofSystem =
-  /^\/((usr\/(local\/)?)?(s?bin|lib\w*|share)|usr(\/local)?|etc|opt|var|tmp|run|root|home|(proc|sys|dev)(\/.*)?)?$/;
+const systemFolders =
+  '(usr/(local/)?)?(s?bin|lib\\w*|share)|usr(/local)?|etc|opt|var|tmp|run|root|home';
+const ofSystem = new RegExp(`^/(${systemFolders}|(proc|sys|dev)(/.*)?)?$`);
 
 /** What the container has at another path than a program that runs in `cwd` would. */
 export function mountsOf(container: Container, cwd: string, root: string): Record<string, string> {

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { kafkaConsumerRules } from '../../../../src/kafka/group/consumer/rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import { wrongRulesOf } from '../../../kafka-suite/bugs/wrong-rules-of.ts';
 import { Lab, sessionTimeoutMs } from './lab.ts';
 import { Process } from './process.ts';
 
@@ -51,4 +53,17 @@ it('a join that is retried on the older connection succeeds', () => {
   a.forget();
   for (const _ of [1, 2]) a.heartbeat((answer) => codes.push(answer.errorCode));
   expect(codes).toEqual([errorCode.coordinatorNotAvailable, errorCode.none]);
+});
+
+it('with the rule of Kafka, an abandoned join gives partitions a second owner', () => {
+  const lab = new Lab({
+    rules: { ...kafkaConsumerRules, ...wrongRulesOf('abandoned-join', 'consumer') },
+  });
+  const [a, b] = [new Process(lab, 'a'), new Process(lab, 'b')];
+  const request = a.request();
+  a.heartbeat(undefined, false, { connection: 2 });
+  b.heartbeat();
+  lab.step({ kind: 'heartbeat', request, respond: lab.asked(() => {}) });
+  b.heartbeat();
+  expect([a.ownedNames.length, b.ownedNames.length]).toEqual([4, 2]);
 });
