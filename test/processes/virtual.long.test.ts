@@ -29,7 +29,17 @@ describe.runIf(hasSupervisor())('on the virtual clock', () => {
     expect(stdout, stderr).toMatch(/flow-at-least-once.*2 took effect +digest \w+\n/s);
     expect(stdout).toMatch(/ 1 fault: /);
     expect((await ordeal('replay')).stdout).toContain('This run matches');
-    expect((await ordeal('explain', '--budget', '3t')).stdout).toContain('flow-at-least-once');
+    // The story comes first. The analysis after it would take minutes.
+    const { process: child, ended } = folder.start(
+      'explain',
+      file,
+      '--seed',
+      '1',
+      '--budget',
+      '20m',
+    );
+    child.stdout.on('data', (text) => text.includes('What happened') && child.kill('SIGINT'));
+    expect((await ended).stdout).toMatch(/What happened.*crashes/s);
   });
 
   it('a scenario that reads the real clock runs in real time, without clock faults', async () => {

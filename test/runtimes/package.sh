@@ -19,6 +19,7 @@ package=$(npm pack --silent --prefer-offline "$url" | tail -n 1)
 names=$(tar -tzf "$project/$package")
 wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs|dist/node_modules)/' <<<"$names")" || true)
 [ -z "$wrong" ] || fail "the package holds sources or tests: $wrong"
+grep -qx package/dist/supervisor <<<"$names" || fail "the package lacks the supervisor"
 
 echo '{}' >package.json
 npm install --prefer-offline --no-audit --no-fund --loglevel=error "./$package"
