@@ -40,7 +40,13 @@ export async function sendRecords(
   const id = new Slot(`\`${prefix}\${n}\``, (n) => `${prefix}${n}`);
   const templateOf = (body: unknown): object => {
     const value = fields(marked(body, markings[2]!, 800 + index));
-    return { key, headers, value: fields(body).id === 'o0' ? { ...value, id } : value };
+    // Only a value of its own shows which writes of a real process a record has caused.
+    const isConstant = declared && written(filled(value, 1)) === written(filled(value, 2));
+    return {
+      key,
+      headers,
+      value: fields(body).id === 'o0' || isConstant ? { ...value, id } : value,
+    };
   };
   const inputOf = (record: { key: string; value: unknown }): Candidate['inputs'][number] => ({
     key: record.key,
