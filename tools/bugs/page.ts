@@ -71,9 +71,7 @@ Here Ordeal's broker is safer than Kafka 4.3.1, so a pass can be false.
 \`replay --bug <id>\` switches to Kafka's behavior.
 Only [\`restarted-coordinator\`](../torn-transaction.md) has been shown
 to break a guarantee on Kafka itself.
-Two differences have no switch, because they need a faulty client or operator:
-Kafka stores records with non-consecutive offsets,
-and allows deleting its internal topics.
+Kafka also lets an operator delete its internal topics, which Ordeal always refuses.
 
 | id | what Kafka does | guarantee at risk |
 |---|---|---|

@@ -23,6 +23,13 @@ const leadsUnregistered: Exhibit = {
 
 const others: Exhibit[] = [
   {
+    id: 'misnumbered-records',
+    until,
+    sentence: 'Uncompressed records keep the wrong offsets that a faulty producer gave them.',
+    promise: 'a consumer reads every record',
+    rules: { log: { renumbers: (isCompressed) => isCompressed } },
+  },
+  {
     id: 'uncommitted-offsets',
     until,
     sentence: 'A new group coordinator serves offsets and groups that are not replicated yet.',

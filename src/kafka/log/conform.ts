@@ -8,6 +8,7 @@
  *   numbered anew.
  * The usual batch passes as it is: one pass over its records, nothing copied.
  */
+
 import { joinBytes } from '../../base/bytes.ts';
 import type { WallMs } from '../../base/ids.ts';
 import type { TopicSettings } from '../config.ts';
@@ -19,13 +20,19 @@ import { TooLargeError } from '../records/unpacked-bytes.ts';
 import { RecordCursor, RecordsError, varintSize, writeVarint } from '../records/varint.ts';
 import { type RecordsSummary, RecordWalk, summarize } from '../records/walk.ts';
 import { isTimely, type RecordDemands, refuse } from './record-errors.ts';
+import type { LogRules } from './rules.ts';
 
 /** `records` are whole batches with sound headers. The same array, unless a batch was rewritten. */
-export function conform(records: Uint8Array, settings: TopicSettings, nowMs: WallMs): Uint8Array {
+export function conform(
+  records: Uint8Array,
+  settings: TopicSettings,
+  nowMs: WallMs,
+  rules: LogRules,
+): Uint8Array {
   let parts: Uint8Array[] | null = null;
   for (let position = 0; position < records.length; ) {
     const end = position + batch.sizeInBytes(records, position);
-    const rewritten = conformBatch(records, position, settings, nowMs);
+    const rewritten = conformBatch(records, position, settings, nowMs, rules);
     if (rewritten !== null) parts ??= [records.subarray(0, position)];
     parts?.push(rewritten ?? records.subarray(position, end));
     position = end;
@@ -39,6 +46,7 @@ function conformBatch(
   position: number,
   settings: TopicSettings,
   nowMs: WallMs,
+  rules: LogRules,
 ): Uint8Array | null {
   const count = batch.recordCount(records, position);
   const cursor = open(records, position);
@@ -56,7 +64,7 @@ function conformBatch(
   const timeMs = type === 'LogAppendTime' ? nowMs : summary.maxTimestamp;
   const codec = batch.compression(records, position);
   const wanted = codecFor(records, position, settings);
-  if (wanted === codec && summary.isNumbered) {
+  if (wanted === codec && (summary.isNumbered || !rules.renumbers(codec !== 'none'))) {
     batch.setMaxTimestamp(records, position, type, timeMs);
     return null;
   }

@@ -213,7 +213,7 @@ export class Log {
   append(records: Uint8Array, leaderEpoch: LeaderEpoch, terms = this.#terms): AppendResult {
     this.#checkUsable();
     const nowMs = this.#wallMs();
-    const valid = validateForLeader(records, this.#settings, terms.origin, nowMs);
+    const valid = validateForLeader(records, this.#settings, terms.origin, nowMs, this.#rules);
     const retried = this.#producers.check(valid, 0, this.#segments.endOffset, terms);
     if (retried !== null) {
       const { baseOffset, lastOffset, timestamp } = retried;

@@ -40,6 +40,8 @@ export interface ArrivingMarker {
 }
 
 export interface LogRules extends CompactionRules {
+  /** Whether records with non-consecutive offsets are renumbered. Kafka keeps uncompressed ones. */
+  renumbers(isCompressed: boolean): boolean;
   /** KAFKA-10778: no append after a failed write or sync, not even before the owner has noticed. */
   acceptsAppend(hasFailed: boolean): boolean;
   /** KAFKA-13773: a log that failed, in recovery too, must not lead to a clean-shutdown mark. */
@@ -116,6 +118,7 @@ function judgeSequence(
 
 export const kafkaLogRules: LogRules = {
   ...kafkaCompactionRules,
+  renumbers: () => true,
   acceptsAppend: (hasFailed) => !hasFailed,
   closesCleanly: (hasFailed) => !hasFailed,
   recoveredSize: (soundBytes) => soundBytes,

@@ -4,11 +4,13 @@
  * makes the batch what the topic wants (`conform.ts`); a follower believes its leader, and checks
  * only that the bytes came as they were sent.
  */
+
 import type { LeaderEpoch, Offset, WallMs } from '../../base/ids.ts';
 import type { TopicSettings } from '../config.ts';
 import { errorCode, KafkaError } from '../protocol/errors.ts';
 import * as batch from '../records/batch.ts';
 import { conform } from './conform.ts';
+import { kafkaLogRules, type LogRules } from './rules.ts';
 
 /**
  * Who appends as a leader: a producer's request, a coordinator (markers), or the quorum's leader.
@@ -25,6 +27,7 @@ export function validateForLeader(
   settings: TopicSettings,
   origin: AppendOrigin,
   nowMs: WallMs,
+  rules: LogRules = kafkaLogRules,
 ): Uint8Array {
   let batches = 0;
   let position = 0;
@@ -49,7 +52,7 @@ export function validateForLeader(
   }
   // What the quorum's leader wrote, it wrote itself a moment ago.
   if (origin === 'raft-leader') return records;
-  const conforming = conform(records, settings, nowMs);
+  const conforming = conform(records, settings, nowMs, rules);
   if (conforming !== records) checkSize(conforming.length, settings);
   return conforming;
 }

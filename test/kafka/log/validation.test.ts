@@ -1,6 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TopicSettings } from '../../../src/kafka/config.ts';
+import { defaultTopicSettings } from '../../../src/kafka/config.ts';
+import { conform } from '../../../src/kafka/log/conform.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
 import { RecordsRefused } from '../../../src/kafka/log/record-errors.ts';
 import { errorCode, KafkaError } from '../../../src/kafka/protocol/errors.ts';
@@ -8,6 +10,7 @@ import * as batch from '../../../src/kafka/records/batch.ts';
 import { buildBatch, type NewRecord } from '../../../src/kafka/records/builder.ts';
 import { compress } from '../../../src/kafka/records/compression.ts';
 import { readRecords, type StoredRecord } from '../../../src/kafka/records/reader.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { cases } from '../../seed.ts';
 import { type OddRecord, oddBatch, oddRecords, varint } from '../records/odd-batches.ts';
 import { batchOf, joined, ofTimes, openLog, startMs } from './logs.ts';
@@ -310,6 +313,15 @@ describe('whatever a producer sends', () => {
       }),
       { numRuns: cases(150) },
     );
+  });
+
+  it('keeps wrong offsets with the rule of Kafka', () => {
+    const odd = oddBatch({
+      records: [{ offsetDelta: 1 }, { offsetDelta: 0 }],
+      baseTimestamp: startMs,
+    });
+    const rules = wrongRulesOf('misnumbered-records', 'log');
+    expect(conform(odd, defaultTopicSettings, startMs, rules)).toBe(odd);
   });
 
   it('and numbers wrong, is numbered right and nothing else', () => {
