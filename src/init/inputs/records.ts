@@ -104,7 +104,7 @@ export async function sendRecords(
       // A consumer that parses no JSON shows nothing that another attempt could use.
       hasFailed = errors.length > 0 && reads.wasParsed;
       // A consumer may drop what its validator rejects, without an error.
-      const isDropped = reads.wasParsed && writesOf(session) === writes;
+      const isDropped = reads.missed.length > 0 && writesOf(session) === writes;
       return { isAccepted: !hasFailed && !isDropped, error: errors.join('\n') };
     });
   const { input } = learned;
