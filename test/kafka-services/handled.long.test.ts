@@ -1,9 +1,9 @@
-import { redis } from '../../src/redis.ts';
 import { symlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { flow, handled, trial } from '../../src/index.ts';
+import { redis } from '../../src/redis.ts';
 import { writePackage } from '../node-runtime/stage.ts';
 import { base, id, topics } from './kit.ts';
 

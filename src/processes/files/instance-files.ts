@@ -78,8 +78,8 @@ export class InstanceFiles {
 
   /** A file that it has written to its copy of the project, which no other instance sees. */
   get written(): string | undefined {
-    const upper = this.root.mounts.find((one) => one.layers && one.source === this.#project)
-      ?.layers?.upper;
+    const upper = this.root.mounts.find((one) => one.layers && one.source === this.#project)?.layers
+      ?.upper;
     const isData = (name: string): boolean =>
       !name.endsWith('.pyc') && lstatSync(join(upper!, name)).isFile();
     try {
