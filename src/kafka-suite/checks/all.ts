@@ -158,7 +158,12 @@ export function caseOf(
   trial: Pick<Case, 'history' | 'guarantees' | 'endUs' | 'wasStruck'>,
 ): Case {
   return {
-    ...{ ...trial, groups, deposed, served, deposedResponses, markers },
+    ...trial,
+    groups,
+    deposed,
+    served,
+    deposedResponses,
+    markers,
     order: versionOrder(trial.history),
     shortened: logs.shortened,
     deletedBelow: (partition, atUs = Infinity) => logs.find(partition)?.deletedBelowAt(atUs) ?? 0,
