@@ -25,7 +25,8 @@ static _Noreturn void become_program(char **words, char **variables, int output)
   set_limit(RLIMIT_NOFILE, 1 << 16, true);
   set_limit(RLIMIT_STACK, 8 << 20, false);
   environ = variables;
-  if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0 && install_filter()) execvp(words[0], words);
+  /* In this order: an allocator may read the host's clock, which repeats RDTSC unpredictably. */
+  if (install_filter() && prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0) execvp(words[0], words);
   perror(words[0]);
   _exit(CANNOT_EXECUTE);
 }
