@@ -69,6 +69,9 @@ describe('the guard', () => {
   afterEach(() => remove());
 
   it.each(present)('turns %s into an error that names the call site', (call, tryIt) => {
+    // Vitest may reset `process.nextTick` between a hook and its test.
+    remove();
+    remove = installGuard();
     let caught: unknown = null;
     try {
       const result = tryIt();
