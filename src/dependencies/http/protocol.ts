@@ -8,6 +8,9 @@ const statuses = [
   '502 Bad Gateway',
 ];
 
+const responseWith = (status: string): Buffer =>
+  Buffer.from(`HTTP/1.1 ${status}\r\ncontent-length: 0\r\nconnection: close\r\n\r\n`);
+
 export function httpProtocol(host: string): Protocol {
   let sent = 0;
   return {
@@ -24,9 +27,9 @@ export function httpProtocol(host: string): Protocol {
         effect: { effect: 'http', operation: `${line[1]} ${host}${path}`.slice(0, 300) },
         fail(isRetriable, variant = 0) {
           const status = statuses[isRetriable ? variant % statuses.length : 1];
-          const head = `HTTP/1.1 ${status}\r\ncontent-length: 0\r\nconnection: close\r\n\r\n`;
-          return { request: null, response: Buffer.from(head) };
+          return { request: null, response: responseWith(status!) };
         },
+        failAfter: () => responseWith('504 Gateway Timeout'),
       };
     },
     response(bytes) {

@@ -16,6 +16,8 @@ export function postgresProtocol(): Protocol {
   const statements = new Map<string, string>();
   let [sent, received] = [0, 0];
   let awaitsEncryption = false;
+  /** The client last asked for a level above READ COMMITTED. */
+  let isIsolated = false;
 
   function startUp(bytes: Buffer): RequestFrame | null {
     if (bytes.length < 8 || bytes.length < bytes.readInt32BE(0)) return null;
@@ -39,13 +41,13 @@ export function postgresProtocol(): Protocol {
         if (type === 'Q' || type === 'S') {
           const text = type === 'Q' ? first : sql;
           const effect = effectOf(text);
-          const fail: RequestFrame['fail'] = (isRetriable, variant) =>
-            failure(
-              effect!,
-              { text, parameters: bind ? parametersOf(bind) : [] },
-              isRetriable,
-              variant,
-            );
+          if (/^\s*(begin|start|set.*isolation)\b/i.test(text))
+            isIsolated = /serializable|repeatable\s+read/i.test(text);
+          const fail: RequestFrame['fail'] = (isRetriable, variant = 0) => {
+            const possible = isRetriable ? passingErrors.slice(isIsolated ? 0 : 1) : [diskFull];
+            const statement = { text, parameters: bind ? parametersOf(bind) : [] };
+            return failure(effect!, statement, possible[variant % possible.length]!);
+          };
           return { length: at, id: sent++, effect, fail };
         }
         if (!'PBDEC'.includes(type)) return { length: at, id: null };
@@ -69,6 +71,7 @@ const passingErrors = [
   ['40P01', 'deadlock detected'],
   ['57014', 'canceling statement due to statement timeout'],
 ];
+const diskFull = ['53100', 'could not extend file: No space left on device'];
 
 type Statement = Pick<SqlEvent, 'text' | 'parameters'>;
 
@@ -81,10 +84,7 @@ export function replacedBy(text: string): Statement | undefined {
 }
 
 /** The server raises the error itself, so that the transaction is aborted as by a real one. */
-function failure({ effect }: Effect, sent: Statement, isRetriable: boolean, variant = 0): Failure {
-  const [code, message] = isRetriable
-    ? passingErrors[variant % passingErrors.length]!
-    : ['53100', 'could not extend file: No space left on device'];
+function failure({ effect }: Effect, sent: Statement, [code, message]: string[]): Failure {
   const raise = `do $$ begin raise '${message}' using errcode = '${code}'; end $$${inPlaceOf}${JSON.stringify(sent)}`;
   return { request: query(effect === 'sql-commit' ? `rollback; ${raise}` : raise), response: null };
 }

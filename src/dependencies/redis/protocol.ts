@@ -45,6 +45,7 @@ export function redisProtocol(): Protocol {
         length,
         id,
         effect: { effect: 'redis', operation },
+        retryKey: () => bytes.toString('latin1', 0, length),
         fail: (isRetriable, variant = 0) => ({
           request: Buffer.from(`*1\r\n$7\r\n${harmless}\r\n`),
           response: Buffer.from(

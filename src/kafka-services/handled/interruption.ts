@@ -63,7 +63,8 @@ export function interruptionOf(
   if (hasError(input))
     return faultsReaching(context, machines, 0, cutoffUs).length > 0 ? 'error' : null;
   const isUnseen = handlings.length === 0 || delayUs >= 0;
-  const isFailing = ({ kind }: { kind: string }): boolean => /error|cut|lost-response/.test(kind);
+  const isFailing = ({ kind }: { kind: string }): boolean =>
+    /error|cut|lost-response|retries/.test(kind);
   return isUnseen &&
     faultsReaching(context, machines, receipts.at(-1)!.atUs, untilUs).some(isFailing)
     ? 'error'

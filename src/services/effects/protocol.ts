@@ -30,6 +30,10 @@ export interface RequestFrame extends Frame {
   readonly isHeartbeat?: boolean;
   /** `variant`, from 0, may select among retriable errors. `lasts`: retries fail too. */
   fail?(isRetriable: boolean, variant?: number, lasts?: boolean): Failure;
+  /** An error in place of the `response` to a handled request. Null resets the connection. */
+  failAfter?(response: NodeBuffer): Uint8Array | null;
+  /** Equal for a request and its retries by the client library. The default is its operation. */
+  retryKey?(): string;
 }
 
 /** Each method reads the first frame of `bytes`, and returns null while that is incomplete. */

@@ -59,7 +59,7 @@ interface ActionInfo {
   readonly description: string;
   readonly on: readonly EffectKind[];
   /** The default of `forMs`. The session timeout is that of the process's consumer group. */
-  forMs(sessionMs: number): number;
+  forMs(sessionMs: number, effect?: EffectKind): number;
 }
 
 const briefly = (): number => 500;
@@ -138,6 +138,18 @@ export const effectActions = {
     description: 'For 500 ms, the connection is reset before each such request is sent.',
     on: requests,
     forMs: briefly,
+  },
+  'error-after': {
+    description:
+      'The request is handled, and fails with status 504 or a writeConcernError. Without such an error, the response is lost.',
+    on: ['http', 'request'],
+    forMs: briefly,
+  },
+  'failed-retries': {
+    description:
+      "The request is handled, its response is lost, and the client library's retries fail: for 25 s with Kafka, and otherwise for 2 s.",
+    on: ['produce', 'transaction', 'redis', 'request'],
+    forMs: (_, effect) => (effect === 'produce' || effect === 'transaction' ? 25_000 : 2_000),
   },
   'late-request': {
     description: 'The request is held for 500 ms, so that those of other connections overtake it.',

@@ -42,11 +42,16 @@ interface Due {
 /** For a process without a session. */
 const defaultSessionMs = 10_000;
 
+const retryKeyOf = ({ request }: Exchange): string =>
+  request.retryKey?.() ?? request.effect!.operation;
+
 export class ProcessPoints {
   readonly #parts: ProcessParts;
   /** The faults that have failed a request of this process. */
   readonly #met = new Set<ArmedFault>();
   readonly #places = new Map<SourceSite, string>();
+  /** The keys of the requests whose retries fail. */
+  readonly #failing = new Set<string>();
   #failsHeartbeat = false;
   #lastWrite = '';
 
@@ -60,6 +65,12 @@ export class ProcessPoints {
     if (request.effect === undefined) {
       if (this.#failsHeartbeat) exchange.fail(request.fail!(true));
       this.#failsHeartbeat = false;
+      return;
+    }
+    if (this.#failing.size > 0 && this.#failing.has(retryKeyOf(exchange))) {
+      // Clients of Kafka and Redis would repeat a request after any number of resets.
+      if (request.effect.effect === 'request') exchange.reset();
+      else exchange.fail(request.fail!(true, 1, true));
       return;
     }
     const due = this.#visit(
@@ -143,8 +154,13 @@ export class ProcessPoints {
     const { armed, action, begin } = due;
     if (action === 'crash-after') this.#crash(due);
     else begin();
-    if (action === 'crash-after' || action === 'lost-response') exchange.reset();
-    else armed.atEnd.push(exchange.holdResponses());
+    if (action === 'failed-retries') {
+      const key = retryKeyOf(exchange);
+      this.#failing.add(key);
+      armed.atEnd.push(() => this.#failing.delete(key));
+    }
+    if (action === 'delay' || action === 'rebalance') armed.atEnd.push(exchange.holdResponses());
+    else if (action !== 'error-after' || !exchange.failResponse()) exchange.reset();
     if (action !== 'rebalance') return;
     const { machine, instances } = this.#parts;
     const other = instances().find((one) => one !== machine && one.state === 'running');
@@ -174,8 +190,10 @@ export class ProcessPoints {
     const armed =
       (findsPoints && !isFetch ? this.#visitPoint(effect, site, server) : undefined) ?? atEffect;
     if (armed === undefined) return null;
-    const { action, forMs = effectActions[action].forMs(watched.sessionMs ?? defaultSessionMs) } =
-      armed;
+    const {
+      action,
+      forMs = effectActions[action].forMs(watched.sessionMs ?? defaultSessionMs, effect.effect),
+    } = armed;
     const begin: Due['begin'] = (kind = action, { name } = machine) =>
       points.act(armed, forMs, {
         kind,

@@ -14,6 +14,8 @@ export interface Exchange {
   /** Calls `act` when the response has arrived, before the process gets it. */
   beforeResponse(act: () => void): void;
   fail(failure: Failure): void;
+  /** Replaces the response that has just arrived with an error. False if there is none for it. */
+  failResponse(): boolean;
   reset(): void;
   /** Each holds all later traffic in its direction, until the returned function is called. */
   holdRequests(): () => void;
@@ -58,10 +60,11 @@ export class TappedConnection implements Partial<Link> {
   readonly #out = new Lane();
   readonly #in = new Lane();
   /** By the id of a response: what happens to it. It may return other bytes. */
-  readonly #awaited = new Map<number | null, () => unknown>();
+  readonly #awaited = new Map<number | null, (response: Buffer) => unknown>();
   #unsent = Buffer.alloc(0);
   #unread = Buffer.alloc(0);
   #offset = 0;
+  #dropsInput = false;
   #state: 'open' | 'muted' | 'reset' | 'closed' = 'open';
 
   constructor(host: Host, next: Link, connection: Connection, options: TapOptions) {
@@ -113,6 +116,7 @@ export class TappedConnection implements Partial<Link> {
     if (request.effect === undefined && !request.isHeartbeat) return null;
     const { timers } = this.#host;
     let replacement: Uint8Array | null = null;
+    let arrived: Uint8Array | null = null;
     this.#options.onRequest({
       request,
       port: this.#connection.port!,
@@ -120,7 +124,17 @@ export class TappedConnection implements Partial<Link> {
       beforeResponse: (act) =>
         void (request.id === null
           ? timers.after(arrivalUs, act)
-          : this.#awaited.set(request.id, act)),
+          : this.#awaited.set(request.id, (response) => {
+              arrived = response;
+              act();
+              return arrived;
+            })),
+      failResponse: () => {
+        arrived = (arrived && request.failAfter?.(Buffer.from(arrived))) ?? null;
+        // More of an HTTP response can follow. The error has told the client to close.
+        this.#dropsInput = request.effect?.effect === 'http';
+        return arrived !== null;
+      },
       fail: ({ request: harmless, response }) => {
         replacement = harmless;
         if (harmless !== null && response !== null) this.#awaited.set(request.id, () => response);
@@ -139,16 +153,16 @@ export class TappedConnection implements Partial<Link> {
   }
 
   onData(bytes: Uint8Array): void {
+    if (this.#dropsInput) return;
     const frames: Uint8Array[] = [];
     this.#unread = Buffer.concat([this.#unread, bytes]);
     while (this.#unread.length > 0) {
       const response = this.#options.protocol.response(this.#unread);
       if (response === null) break;
-      const replaced = this.#awaited.get(response.id)?.();
+      const frame = this.#unread.subarray(0, response.length);
+      const replaced = this.#awaited.get(response.id)?.(frame);
       this.#awaited.delete(response.id);
-      frames.push(
-        replaced instanceof Uint8Array ? replaced : this.#unread.subarray(0, response.length),
-      );
+      frames.push(replaced instanceof Uint8Array ? replaced : frame);
       this.#unread = this.#unread.subarray(response.length);
     }
     if (frames.length > 0)

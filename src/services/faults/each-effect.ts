@@ -55,6 +55,7 @@ export const lengthsMs: Partial<Record<EffectAction, number>> = {
   'repeated-error': 25_000,
   'retriable-error': 1,
   'lost-response': 1,
+  'error-after': 1,
 };
 
 export class EachEffect {

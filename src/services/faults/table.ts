@@ -12,6 +12,8 @@ const parts = {
   'retriable-error': 'errors',
   'lost-response': 'errors',
   'repeated-error': 'errors',
+  'error-after': 'errors',
+  'failed-retries': 'errors',
   cut: 'errors',
   delay: 'delays',
   'late-request': 'delays',
@@ -24,9 +26,10 @@ export type TableAction = keyof typeof parts;
 export const tableActions = (without: readonly string[] = []): TableAction[] =>
   (Object.keys(parts) as TableAction[]).filter((action) => !without.includes(parts[action]));
 
-/** To stop a process at a read is to stop it before its next write. */
+/** To stop a process at a read is to stop it before its next write. A read has no outcome. */
 export const isInTable = (action: EffectAction, effect: Effect): boolean =>
-  appliesTo(action, effect.effect) && !(onlyReads(effect) && /^(crash|sigterm|pause)/.test(action));
+  appliesTo(action, effect.effect) &&
+  !(onlyReads(effect) && /^(crash|sigterm|pause|error-after|failed-retries)/.test(action));
 
 /** `once`: it restarts the service to reach the effects of start-up and shutdown too. */
 export type Round =
@@ -37,9 +40,9 @@ export type Round =
 /** Seeds 1 to 10, the likeliest bugs first. A repeated action takes the next of its errors. */
 export const rounds: readonly Round[] = [
   { actions: ['crash-after'], once: false },
-  { actions: ['retriable-error', 'lost-response', 'retriable-error'], once: true },
+  { actions: ['retriable-error', 'lost-response', 'retriable-error', 'error-after'], once: true },
   { actions: ['crash-before', 'sigterm'], once: false },
-  { actions: ['repeated-error', 'cut'], once: true },
+  { actions: ['repeated-error', 'cut', 'failed-retries'], once: true },
   { parts: ['broker-outages', 'bursts'] },
   { actions: ['late-request', 'delay'], once: true },
   { actions: ['pause'], once: true },
