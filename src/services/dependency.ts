@@ -97,6 +97,8 @@ export interface DependencyTrial<Context extends ServiceContext = ServiceContext
   losesCommitResponse(client: string): boolean;
   /** How long a fault delays this commit of `client`. */
   commitDelayMs?(client: string, random: RandomStream): number;
+  /** Whether chaos is over. */
+  haveFaultsEnded?(): boolean;
   /** Ends the trial as inconclusive, before a limit of the stand-in causes a false alarm. */
   giveUp(reason: string): void;
 }

@@ -27,6 +27,8 @@ export interface Description {
   readonly hasDeadLetter: boolean;
   readonly brokers: number;
   readonly partitions: number;
+  /** How it writes to MongoDB or MySQL. Only MongoDB has change streams. */
+  readonly pattern: 'upsert' | 'transaction' | 'lock' | 'change-stream';
 }
 
 type Feature = 'kip-848' | 'static-classic' | 'static-consumer' | 'redelivery';
@@ -116,5 +118,11 @@ export function describeService(seed: number): Description {
     hasDeadLetter: consumes && chance(0.2),
     brokers: client === null ? 0 : pick(1, 1, 1, 3),
     partitions: pick(1, 2, 3),
+    pattern: pick(
+      'upsert',
+      'transaction',
+      'lock',
+      output === 'mongodb' ? 'change-stream' : 'upsert',
+    ),
   };
 }

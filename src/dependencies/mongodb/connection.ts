@@ -1,7 +1,10 @@
 /** A connection to the real mongod. */
+
 import { ServerError } from '../../services/lock-step/real-server.ts';
 import { type Parse, ServerSocket } from '../../services/lock-step/socket.ts';
-import { type Document, decode, encodeRequest, errorOf, lengthOf, nameOf } from './wire.ts';
+import type { Document } from './bson.ts';
+import { isSystemDatabase, partsOf } from './commands.ts';
+import { decode, encodeRequest, errorOf, lengthOf, nameOf } from './wire.ts';
 
 export const parseResponse: Parse<Document> = (bytes) => {
   const length = lengthOf(bytes);
@@ -25,7 +28,24 @@ export class MongoConnection extends ServerSocket {
     return response;
   }
 
-  find(database: string, collection: string, filter: Document): Document[] {
+  /** Those of the trial. */
+  databases(): string[] {
+    return this.run({ listDatabases: 1, nameOnly: true })
+      .databases.map(({ name }: Document) => name)
+      .filter((name: string) => !isSystemDatabase(name));
+  }
+
+  /** The namespaces of the trial's collections that match `filter`, sorted. */
+  collections(filter: Document): string[] {
+    const namesIn = (database: string): string[] =>
+      this.run({ listCollections: 1, nameOnly: true, filter }, database).cursor.firstBatch.map(
+        ({ name }: Document) => `${database}.${name}`,
+      );
+    return this.databases().flatMap(namesIn).sort();
+  }
+
+  find(namespace: string, filter: Document): Document[] {
+    const [database, collection] = partsOf(namespace);
     let { cursor } = this.run({ find: collection, filter, batchSize: 1e6 }, database);
     let found: Document[] = cursor.firstBatch;
     while (!cursor.id.isZero()) {

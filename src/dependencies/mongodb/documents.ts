@@ -1,8 +1,10 @@
 /** The committed documents of one machine, for flows and invariants. */
+
 import { getOrCreate } from '../../base/collections.ts';
 import type { DependencyTrial } from '../../services/dependency.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
 import { Invariant } from '../sql/invariant.ts';
+import { partsOf } from './commands.ts';
 import type { Change } from './oplog.ts';
 import type { MongoInvariant } from './options.ts';
 
@@ -19,8 +21,8 @@ export class Documents {
     this.#invariants = invariants.map((one) => [one, new Invariant(trial, one)]);
   }
 
-  /** `changes` are those of one command. */
-  apply(changes: readonly Change[], origin: EventOrigin): void {
+  /** `changes` are those of one command. For a flow, a document that has expired has arrived. */
+  apply(changes: readonly Change[], origin: EventOrigin, isExpiry = false): void {
     const { name, queries, context } = this.#trial;
     for (const [namespace, id, text] of changes) {
       const [database, collection] = partsOf(namespace);
@@ -39,7 +41,7 @@ export class Documents {
           type: 'document',
           record: { key: collection, value: text },
         });
-      for (const query of queries)
+      for (const query of isExpiry ? [] : queries)
         if (
           query.sql === collection &&
           [name, `${name}/${database}`].includes(query.database ?? name)
@@ -49,7 +51,12 @@ export class Documents {
     if (changes.length > 0) this.#evaluate(origin);
   }
 
-  conclude(origin: EventOrigin): void {
+  /** `found` comes from a final read. No document that it has is reported as lost. */
+  conclude(found: readonly Change[], origin: EventOrigin): void {
+    this.apply(
+      found.filter(([name, id, text]) => this.#stored.get(name)?.get(id!)?.text !== text),
+      origin,
+    );
     this.#evaluate(origin);
     for (const [, invariant] of this.#invariants) invariant.conclude();
   }
@@ -75,9 +82,4 @@ export class Documents {
       else invariant.problem = `it returned ${typeof result}, not true or false`;
     }
   }
-}
-
-function partsOf(namespace: string): [database: string, collection: string] {
-  const dot = namespace.indexOf('.');
-  return [namespace.slice(0, dot), namespace.slice(dot + 1)];
 }

@@ -1,14 +1,16 @@
-/**
- * Runs commands on the real mongod. It returns nothing that differs between runs: no times, and
- * its own ids for sessions and cursors.
- */
-import { Long, UUID } from 'bson';
+/** Runs commands on the real mongod. It returns nothing that differs between runs. */
+
 import type { RealServer } from '../../services/lock-step/real-server.ts';
 import { settle } from '../../services/lock-step/socket.ts';
+import { bytesOf, type Document, jsonOf } from './bson.ts';
+import { outputOf, partsOf, streamOptionsOf } from './commands.ts';
 import { MongoConnection, parseResponse } from './connection.ts';
+import { expiryCommands } from './expiry.ts';
+import { FieldOrder } from './field-order.ts';
 import { type Change, Oplog } from './oplog.ts';
 import { reads } from './protocol.ts';
-import { bytesOf, type Document, encodeRequest, errorOf, jsonOf, nameOf, without } from './wire.ts';
+import { Translation } from './translation.ts';
+import { encodeRequest, errorOf, nameOf } from './wire.ts';
 
 export interface Completion {
   readonly id: number;
@@ -20,6 +22,22 @@ export interface Completion {
   /** The error has a label that tells the client to try again. */
   readonly isTransient: boolean;
   readonly changes: Change[];
+  /** The virtual cluster time, as a decimal number. */
+  readonly time?: string;
+  /** A cursor that awaits data has none. */
+  readonly awaitsData?: boolean;
+  /** An upsert made the server generate an id. */
+  readonly hasGeneratedId?: boolean;
+}
+
+export interface Situation {
+  readonly wallMs: number;
+  /** A transaction is open. */
+  readonly mayWait: boolean;
+  /** The command can end one. */
+  readonly mayRelease: boolean;
+  /** The fields that it may create in a random order. */
+  readonly unordered: Parameters<FieldOrder['add']>[];
 }
 
 interface Running {
@@ -31,18 +49,14 @@ interface Running {
   conflicts?: number | undefined;
 }
 
-const volatile = ['$clusterTime', 'operationTime', 'electionId', 'opTime', 'topologyVersion'];
-const anyUuid = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g;
-const noUuid = '00000000-0000-0000-0000-000000000000';
-
 export class MongoDriver {
   readonly #server: RealServer;
   readonly #admin: MongoConnection;
   readonly #idle: MongoConnection[] = [];
   /** The commands that wait for a transaction, the oldest first. */
   #waiting: Running[] = [];
-  /** The server's ids. A client knows a cursor by its place here, from 1. */
-  readonly #cursors: Long[] = [];
+  readonly #order = new FieldOrder();
+  #translation!: Translation;
   #oplog!: Oplog;
 
   constructor(server: RealServer) {
@@ -54,15 +68,16 @@ export class MongoDriver {
     const admin = this.#admin;
     if (!admin.run({ isMaster: 1 }).ismaster) this.#initiate();
     this.#killAll();
-    for (const { name } of admin.run({ listDatabases: 1, nameOnly: true }).databases)
-      if (!/^(admin|config|local)$/.test(name)) admin.run({ dropDatabase: 1 }, name);
-    this.#oplog = new Oplog(admin);
+    for (const name of admin.databases()) admin.run({ dropDatabase: 1 }, name);
+    this.#keepSnapshots(0);
+    this.#oplog = new Oplog(admin, this.#order);
+    this.#translation = new Translation(this.#oplog.time, this.#order, this.#server.uses);
     const { version } = admin.run({ buildInfo: 1 });
     return { version, maxWireVersion: Number(admin.run({ isMaster: 1 }).maxWireVersion) };
   }
 
   /** Ends the waiting commands, and then all transactions and cursors. Returns what they wrote. */
-  recover(): Change[] {
+  recover(wallMs: number): Change[] {
     for (const { connection } of this.#waiting.toReversed()) {
       const { opid } = this.#operationOf(connection) ?? {};
       if (opid !== undefined) this.#admin.attempt({ killOp: 1, op: opid });
@@ -71,17 +86,42 @@ export class MongoDriver {
     }
     this.#waiting = [];
     this.#killAll();
-    return this.#oplog.read().flatMap(({ changes }) => changes);
+    return this.#oplog.read(wallMs).flatMap(({ changes }) => changes);
   }
 
-  /**
-   * Returns the commands that have ended: this one unless it waits, and those that it released.
-   * `mayWait`: a transaction is open. `mayRelease`: it can end one.
-   */
-  run(id: number, command: Document, mayWait: boolean, mayRelease: boolean): Completion[] {
+  /** All documents of the collections and views with these names. */
+  readAll(names: readonly string[]): Change[] {
+    const named = (type: string): string[] =>
+      this.#admin.collections({ type, name: { $in: names } });
+    return [
+      ...named('view').flatMap((name) => this.#oplog.scan(name)),
+      ...named('collection').flatMap((name) => this.#oplog.current(name, {})),
+    ];
+  }
+
+  expiryCommands(wallMs: number): string[] {
+    return expiryCommands(this.#admin, wallMs);
+  }
+
+  /** Whether a committed document matches. */
+  has(namespace: string, query: Document): boolean {
+    const [database, count] = partsOf(namespace);
+    return Number(this.#admin.attempt({ count, query, limit: 1 }, database).n) !== 0;
+  }
+
+  /** Returns the commands that have ended: this one unless it waits, and those that it released. */
+  run(
+    id: number,
+    command: Document,
+    { wallMs, mayWait, mayRelease, unordered }: Situation,
+  ): Completion[] {
+    for (const one of unordered) this.#order.add(...one);
+    if (command.readConcern) this.#keepSnapshots(3_600);
+    if (streamOptionsOf(command) || this.#translation.cursorOf(command.getMore)?.isStream)
+      this.#awaitMajority();
     const connection = this.#idle.pop() ?? new MongoConnection(this.#server);
     const running: Running = { id, command, connection };
-    connection.send(encodeRequest(this.#withRealIds(command)));
+    connection.send(encodeRequest(this.#translation.toReal(command)));
     if (mayWait) this.#settle(running);
     else running.response = connection.read(parseResponse);
     const hasFailed = running.response !== undefined && errorOf(running.response) !== null;
@@ -89,16 +129,26 @@ export class MongoDriver {
     const ended = [running, ...this.#waiting].filter(({ response }) => response !== undefined);
     this.#waiting = [...this.#waiting, running].filter((one) => !ended.includes(one));
     this.#idle.push(...ended.map((one) => one.connection));
-    const completions = ended.map((one) => this.#completionOf(one));
+    const written = ended.map((): Change[] => []);
     const writers = ended
       .filter(({ command }) => mayCommit(command))
       .sort((a, b) => a.response!.operationTime?.compare(b.response!.operationTime ?? 0) ?? 0);
-    for (const { time, changes } of writers.length > 0 ? this.#oplog.read() : []) {
+    for (const { time, changes } of writers.length > 0 ? this.#oplog.read(wallMs) : []) {
       const writer =
         writers.find(({ response }) => response!.operationTime?.gte(time)) ?? writers.at(-1)!;
-      for (const change of changes) completions[ended.indexOf(writer)]!.changes.push(change);
+      for (const change of changes) written[ended.indexOf(writer)]!.push(change);
     }
-    return completions;
+    return ended.map((one, at) => this.#completionOf(one, written[at]!));
+  }
+
+  /** A change stream shows a write only once a background thread has declared it committed. */
+  #awaitMajority(): void {
+    const readConcern = { level: 'majority', afterClusterTime: this.#oplog.time.last.real };
+    this.#admin.run({ find: 'system.version', limit: 1, readConcern });
+  }
+
+  #keepSnapshots(minSnapshotHistoryWindowInSeconds: number): void {
+    this.#admin.attempt({ setParameter: 1, minSnapshotHistoryWindowInSeconds });
   }
 
   #initiate(): void {
@@ -111,6 +161,7 @@ export class MongoDriver {
       admin.poll(parseResponse, waitMs);
       return admin.run({ isMaster: 1 }).ismaster === true;
     });
+    admin.attempt({ setParameter: 1, indexBuildMinAvailableDiskSpaceMB: 0 });
     admin.run({ setDefaultRWConcern: 1, defaultWriteConcern: { w: 1 } });
   }
 
@@ -153,54 +204,35 @@ export class MongoDriver {
     });
   }
 
-  #withRealIds(given: Document): Document {
-    const command = { ...given };
-    const cursorOf = (id: unknown): unknown => this.#cursors[Number(id) - 1] ?? id;
-    if (command.getMore) command.getMore = cursorOf(command.getMore);
-    if (command.killCursors) command.cursors = command.cursors?.map(cursorOf);
-    if (command.lsid?.id?.buffer?.length === 16) {
-      // A seed repeats its session ids, and the server remembers their transaction numbers.
-      const id = Buffer.from(command.lsid.id.buffer);
-      id.writeUInt32BE(this.#server.uses, 0);
-      command.lsid = { id: new UUID(id) };
-    }
-    return command;
-  }
-
-  #completionOf({ id, command, response: given }: Running): Completion {
-    const response = without(given!, volatile);
-    const { cursor } = response;
-    if (cursor !== undefined) {
-      delete cursor.atClusterTime;
-      if (!cursor.id.isZero())
-        cursor.id = command.getMore ?? Long.fromNumber(this.#cursors.push(cursor.id));
-    }
-    if (command.killCursors)
-      Object.assign(response, { cursorsKilled: command.cursors, cursorsNotFound: [] });
-    if (command.listCollections && cursor) {
-      for (const one of cursor.firstBatch) delete one.info?.uuid;
-      cursor.firstBatch.sort((a: Document, b: Document) => (a.name < b.name ? -1 : 1));
-    }
-    for (const one of response.databases ?? []) if (one.sizeOnDisk) one.sizeOnDisk = 0;
-    if (response.databases && response.totalSize)
-      Object.assign(response, { totalSize: 0, totalSizeMb: 0 });
-    for (const one of [response, ...(response.writeErrors ?? [])])
-      one.errmsg &&= one.errmsg.replace(anyUuid, noUuid);
-    const error = errorOf(response);
+  #completionOf({ id, command, response: given }: Running, changes: Change[]): Completion {
+    const response = this.#translation.toVirtual(command, given!);
+    const [{ cursor }, error] = [response, errorOf(response)];
     const batch = cursor?.firstBatch ?? cursor?.nextBatch;
+    const operationTime = this.#oplog.time.last.virtual;
+    const isEmpty = batch?.length === 0 && !cursor.id.isZero();
+    const upserted = [
+      response.lastErrorObject?.upserted,
+      ...(response.upserted ?? []).map(({ _id }: Document) => _id),
+    ].filter((one) => one?._bsontype === 'ObjectId');
+    const sent = upserted.length > 0 ? bytesOf(command) : null;
     return {
       id,
-      response: bytesOf(response).toString('latin1'),
+      response: bytesOf({ ...response, operationTime }).toString('latin1'),
       reply: error ?? (batch?.map(jsonOf).join('\n') || jsonOf(batch ?? response)),
       error,
       isTransient: response.errorLabels?.length > 0,
-      changes: [],
+      changes,
+      time: operationTime.toString(),
+      awaitsData: isEmpty && this.#translation.cursorOf(command.getMore)?.awaitsData === true,
+      // A retried write responds with the id of its first attempt, and changes nothing.
+      hasGeneratedId:
+        (changes.length > 0 || command.autocommit === false) &&
+        upserted.some((one) => !sent!.includes(one.id)),
     };
   }
 }
 
 function mayCommit(command: Document): boolean {
   if (command.autocommit === false) return nameOf(command) === 'commitTransaction';
-  const last = command.pipeline?.at(-1) ?? {};
-  return !reads.test(nameOf(command)) || '$out' in last || '$merge' in last;
+  return !reads.test(nameOf(command)) || outputOf(command) !== undefined;
 }

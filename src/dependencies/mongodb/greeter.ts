@@ -1,17 +1,21 @@
 /** The commands that the simulated machine handles itself: discovery, logins and users. */
+import type { Timestamp } from 'bson';
 import type { Host } from '../../host/host.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import type { DependencyTrial } from '../../services/dependency.ts';
 import type { Client } from '../../services/lock-step/server.ts';
+import type { Document } from './bson.ts';
+import { startTime } from './cluster-time.ts';
 import { login, salt } from './login.ts';
 import { port } from './options.ts';
-import { type Document, nameOf } from './wire.ts';
+import { nameOf } from './wire.ts';
 
 const accepted =
   /^(ping|logout|(end|refresh|kill)Sessions|(create|update|drop)(User|Role)|grantRolesToUser)$/;
 
 export class Greeter {
   maxWireVersion = 0;
+  clusterTime: Timestamp = startTime;
   readonly #trial: DependencyTrial;
   readonly #given: string | undefined;
   readonly #keys = new Set<string>();
@@ -49,12 +53,19 @@ export class Greeter {
       const isHello = /^(hello|ismaster)$/i.test(name);
       const service = context.processes.of(originOf(peer))?.service ?? '';
       this.#greeted.set(service, !isHello || this.#greeted.get(service) === true);
-      if (isHello) return this.#hello(service, host);
+      if (isHello) return { ...this.#hello(service, host), ...this.#timesFor(command) };
       if (name.startsWith('sasl')) return logIn(command);
       if (name === 'replSetInitiate')
         return { ok: 0, errmsg: 'already initialized', code: 23, codeName: 'AlreadyInitialized' };
-      return accepted.test(name) ? { ok: 1 } : undefined;
+      return accepted.test(name) ? { ok: 1, ...this.#timesFor(command) } : undefined;
     };
+  }
+
+  /** A service can start a change stream at them. A driver's own `hello` has no session. */
+  #timesFor({ lsid }: Document): Document {
+    const { clusterTime } = this;
+    const signature = { hash: new Uint8Array(20), keyId: 0n };
+    return lsid ? { operationTime: clusterTime, $clusterTime: { clusterTime, signature } } : {};
   }
 
   /** Without `topologyVersion`, a driver polls on its own timer, which is virtual. */

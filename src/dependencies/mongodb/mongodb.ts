@@ -8,14 +8,13 @@ import { mongodbProtocol } from './protocol.ts';
 const standIn =
   'ran in lock-step, as a replica set of one member. A command runs alone until it waits for a ' +
   'transaction, and a crash keeps every write. A transaction ends 5 s after its connection. ' +
-  'Read and write concerns, maxTimeMS and TTL indexes have no effect.';
+  'Write concerns and maxTimeMS have no effect.';
 
 /** The server's own timeouts would count real time. */
 const parameters = [
   'ttlMonitorEnabled=false',
   'transactionLifetimeLimitSeconds=86400',
   'diagnosticDataCollectionEnabled=false',
-  'minSnapshotHistoryWindowInSeconds=0',
 ];
 
 export function mongodb(options: MongodbOptions = {}): DependencyMachine {

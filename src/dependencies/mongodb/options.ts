@@ -1,4 +1,5 @@
 /** The options of `mongodb()`. */
+import seedrandom from 'seedrandom';
 import * as z from 'zod';
 import { readText } from '../../node-runtime/loader/package-files.ts';
 import { aFunction } from '../../services/flow/flow.ts';
@@ -11,8 +12,8 @@ import {
   type ServerOptions,
   serverOptions,
 } from '../sql/server-options.ts';
-import { commandsOf } from './shell-script.ts';
-import type { Document } from './wire.ts';
+import type { Document } from './bson.ts';
+import { commandsOf } from './shell/script.ts';
 
 export const port = 27017;
 
@@ -37,9 +38,13 @@ const schema = serverOptions.extend({
 export type MongoSettings = z.output<typeof schema> & { readonly steps: InitStep<Document>[] };
 
 /** Throws InvalidInputError. */
-export const settingsOf = (options: MongodbOptions): MongoSettings =>
-  readOptions('mongodb', schema, options, (given, field) => {
+export function settingsOf(options: MongodbOptions): MongoSettings {
+  const random = seedrandom('mongosh');
+  return readOptions('mongodb', schema, options, (given, field) => {
     const path = typeof given === 'string' ? null : decodeURIComponent(given.pathname);
     const name = path === null ? field : `${field} (${path.replace(/.*\//, '')})`;
-    return inField(name, () => commandsOf(path === null ? String(given) : readText(path), name));
+    return inField(name, () =>
+      commandsOf(path === null ? String(given) : readText(path), name, random),
+    );
   });
+}

@@ -1,11 +1,13 @@
-/** The commands of one connection as fault points, and the errors that faults inject. */
+/** The commands of one connection as fault points. */
+
 import type { Protocol } from '../../services/effects/protocol.ts';
-import { type Document, decode, encodeRequest, lengthOf, nameOf } from './wire.ts';
+import { bytesOf, type Document, jsonOf } from './bson.ts';
+import { decode, encodeRequest, encodeResponse, lengthOf, nameOf } from './wire.ts';
 
 export const writes = /^(insert|update|delete|findAndModify|bulkWrite|commitTransaction)$/;
 export const reads = /^(find|getMore|aggregate|count|distinct)$/;
 
-/** A field that makes the simulated server respond with this error. */
+/** A field that makes the simulated server respond with an error. It holds an `Injection`. */
 export const injected = 'ordealError';
 
 /** Such as `insert payments`. */
@@ -31,9 +33,15 @@ export function mongodbProtocol(): Protocol {
         id,
         effect: { effect: 'request', operation: operationOf(body) },
         fail(isRetriable, variant = 0) {
-          const failing = { ...body, [injected]: errorFor(body, isRetriable, variant) };
+          const failing = { ...body, [injected]: { isRetriable, variant } };
           return { request: encodeRequest(failing, message.id, expectsResponse), response: null };
         },
+        failAfter(given) {
+          const response = decode(given)?.body ?? {};
+          if (!awaitsReplicas(body) || Number(response.ok) !== 1) return null;
+          return encodeResponse(bytesOf({ ...response, writeConcernError }), message);
+        },
+        retryKey: () => jsonOf([nameOf(body), body.lsid, body.txnNumber ?? message.id]),
       };
     },
     response(bytes) {
@@ -43,28 +51,15 @@ export function mongodbProtocol(): Protocol {
   };
 }
 
-/** The labels are those by which a driver decides what to retry. */
-function errorFor(command: Document, isRetriable: boolean, variant: number): Document {
-  const error = (code: number, codeName: string, errmsg: string, label?: string): Document => ({
-    ok: 0,
-    errmsg,
-    code,
-    codeName,
-    ...(label && { errorLabels: [label] }),
-  });
-  const name = nameOf(command);
-  if (!isRetriable)
-    return writes.test(name)
-      ? error(14031, 'OutOfDiskSpace', 'No space left on device')
-      : error(13, 'Unauthorized', `not authorized on ${command.$db} to execute command`);
-  const transient = 'TransientTransactionError';
-  if (name === 'commitTransaction')
-    return error(251, 'NoSuchTransaction', 'Transaction has been aborted.', transient);
-  const isInTransaction = command.autocommit === false;
-  if (isInTransaction && writes.test(name))
-    return error(112, 'WriteConflict', 'Write conflict during plan execution', transient);
-  const label = isInTransaction ? transient : command.txnNumber && 'RetryableWriteError';
-  return variant % 2 === 0 && writes.test(name)
-    ? error(10107, 'NotWritablePrimary', 'not primary', label)
-    : error(11602, 'InterruptedDueToReplStateChange', 'operation was interrupted', label);
-}
+const writeConcernError = {
+  code: 64,
+  codeName: 'WriteConcernFailed',
+  errmsg: 'waiting for replication timed out',
+  errInfo: { wtimeout: true },
+};
+
+/** The default concern is the majority. In a transaction, only the commit has one. */
+const awaitsReplicas = (command: Document): boolean =>
+  !reads.test(nameOf(command)) &&
+  !(Number(command.writeConcern?.w) <= 1) &&
+  (command.autocommit !== false || 'commitTransaction' in command);

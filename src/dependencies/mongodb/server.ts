@@ -1,6 +1,7 @@
 /** One MongoDB machine in one trial. It is the only member of a replica set. */
-import { ObjectId } from 'bson';
-import { secondsToMicros } from '../../base/time.ts';
+
+import { ObjectId, Timestamp } from 'bson';
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { DependencyTrial } from '../../services/dependency.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
@@ -8,24 +9,17 @@ import type { FlowEnd } from '../../services/flow/flow.ts';
 import { ServerError, type ServerProgram } from '../../services/lock-step/real-server.ts';
 import { Recording } from '../../services/lock-step/recording.ts';
 import { type Client, type Conversation, LockStepServer } from '../../services/lock-step/server.ts';
+import { bytesOf, type Document, documentOf, jsonOf, without } from './bson.ts';
 import type { Command } from './calls.ts';
-import { prepared, statistics } from './commands.ts';
+import { checkSupported, statistics, streamOptionsOf } from './commands.ts';
 import { Documents } from './documents.ts';
-import { type Completion, MongoDriver } from './driver.ts';
+import { type Completion, MongoDriver, type Situation } from './driver.ts';
+import { errorFor } from './errors.ts';
 import { Greeter } from './greeter.ts';
 import { type MongoSettings, port } from './options.ts';
 import { injected, operationOf, reads, writes } from './protocol.ts';
-import {
-  bytesOf,
-  type Document,
-  decode,
-  encodeResponse,
-  jsonOf,
-  lengthOf,
-  type Message,
-  nameOf,
-  without,
-} from './wire.ts';
+import { rewritten } from './rewrites.ts';
+import { decode, encodeResponse, lengthOf, type Message, nameOf } from './wire.ts';
 
 interface Transaction {
   readonly session: Document;
@@ -38,6 +32,10 @@ interface Transaction {
 const lifetimeUs = secondsToMicros(60);
 /** Otherwise a restarted service would retry its write conflicts for a minute. */
 const abandonedUs = secondsToMicros(5);
+/** The default of `ttlMonitorSleepSecs`. */
+const expiryIntervalUs = secondsToMicros(60);
+/** After the faults, the wait for the monitor must not use up a service's time to catch up. */
+const finalExpiryIntervalUs = secondsToMicros(5);
 const unshown = [
   'lsid',
   'txnNumber',
@@ -47,6 +45,7 @@ const unshown = [
   'ordered',
   '$clusterTime',
   '$readPreference',
+  'readConcern',
 ];
 
 export class MongoServer extends LockStepServer<MongoDriver> {
@@ -58,6 +57,17 @@ export class MongoServer extends LockStepServer<MongoDriver> {
   readonly #transactions = new Map<string, Transaction>();
   readonly #running = new Map<number, (completion: Completion) => void>();
   readonly #initialized: Set<string>;
+  /** By session, the `txnNumber` of the last write or commit that the server has run. */
+  readonly #executed = new Map<string, number>();
+  /** The cursor ids of change streams. */
+  readonly #streams = new Set<number>();
+  readonly #timeSeries = new Set<string>();
+  /** Each repeats a `getMore` that awaits data. */
+  readonly #awaiting = new Set<() => void>();
+  /** What the next step tells the driver. */
+  readonly #unordered: Situation['unordered'] = [];
+  #hasTtlIndex = false;
+  #expiredUs = 0;
   #ids = 0;
 
   constructor(trial: DependencyTrial, settings: MongoSettings, program: ServerProgram) {
@@ -88,8 +98,10 @@ export class MongoServer extends LockStepServer<MongoDriver> {
   protected recover(): void {
     this.#transactions.clear();
     this.#running.clear();
+    this.#awaiting.clear();
+    const { wallMs } = this;
     this.#documents.apply(
-      this.recording.step('recover', '', (one) => one.recover()),
+      this.recording.step('recover', '', (one) => one.recover(wallMs)),
       this.#self,
     );
   }
@@ -117,15 +129,33 @@ export class MongoServer extends LockStepServer<MongoDriver> {
     };
   }
 
-  protected tick(): void {
+  protected override tick(): void {
     const rejection = this.#greeter.rejection;
     if (rejection !== null) throw new ServerError(rejection);
     for (const [session, { endsUs }] of this.#transactions)
       if (endsUs <= this.trial.context.now()) this.#abort(session);
+    if (this.#hasTtlIndex) this.#expire();
+  }
+
+  #expire(): void {
+    const [{ context }, { wallMs }] = [this.trial, this];
+    const intervalUs = this.trial.haveFaultsEnded?.() ? finalExpiryIntervalUs : expiryIntervalUs;
+    if (context.now() < this.#expiredUs + intervalUs) return;
+    this.#expiredUs = context.now();
+    for (const bson of this.recording.step('TTL', `${wallMs}`, (one) => one.expiryCommands(wallMs)))
+      this.#run(documentOf(Buffer.from(bson, 'base64')), false, ({ changes }) =>
+        this.#documents.apply(changes, this.#self, true),
+      );
   }
 
   protected conclude(): void {
-    this.#documents.conclude(this.#self);
+    const names = this.trial.queries.map(({ sql }) => sql);
+    // The responses that 0.7.0 has stored end before the final read.
+    const found =
+      names.length === 0 || this.recording.isReplayed
+        ? []
+        : this.recording.step('the final read', names.join(), (one) => one.readAll(names));
+    this.#documents.conclude(found, this.#self);
   }
 
   get #self(): EventOrigin {
@@ -148,7 +178,7 @@ export class MongoServer extends LockStepServer<MongoDriver> {
   }
 
   #handle(client: Client, message: Message): void {
-    const { [injected]: error, ...body } = message.body;
+    const { [injected]: injection, ...body } = message.body;
     if (!this.#initialized.has(body.$db)) {
       this.#initialized.add(body.$db);
       this.#initialize(body.$db);
@@ -169,6 +199,8 @@ export class MongoServer extends LockStepServer<MongoDriver> {
     };
     if (reads.test(name) || writes.test(name)) this.commands.push(command);
     if (statistics.test(name) && !/^buildInfo$/i.test(name)) this.warnOfChance(name);
+    if (reads.test(name) && this.#timeSeries.has(body[name]))
+      this.warnOfChance('the order of fields in a time series');
     const transaction = this.#track(client, body, command);
     const respond = (response: Uint8Array, reply: string): void => {
       command.doneUs = this.trial.context.now();
@@ -176,22 +208,48 @@ export class MongoServer extends LockStepServer<MongoDriver> {
         command.reply = message.expectsResponse ? reply : 'no response is asked for (w: 0)';
       });
     };
-    if (error !== undefined) {
+    if (injection !== undefined) {
+      const error = errorFor(body, injection, {
+        isRepeated: Number(body.txnNumber) <= (this.#executed.get(session) ?? -1),
+        isChangeStream: this.#streams.has(Number(body.getMore)),
+      });
       Object.assign(command, { error: error.errmsg, isTransient: true });
-      this.#abort(session);
+      if (transaction !== undefined) this.#abort(session);
       respond(bytesOf(error), error.errmsg);
       return;
     }
     const isEnd = /Transaction$/.test(name);
-    this.#run(this.#prepared(body), isEnd, (completion) => {
-      const { response, reply, changes, isTransient } = completion;
+    if (body.txnNumber && (body.autocommit !== false || name === 'commitTransaction'))
+      this.#executed.set(
+        session,
+        Math.max(Number(body.txnNumber), this.#executed.get(session) ?? 0),
+      );
+    const untilUs = this.trial.context.now() + msToMicros(Number(body.maxTimeMS ?? 1_000));
+    const run = (): void => this.#run(this.#prepared(body), isEnd, onEnd);
+    const onEnd = (completion: Completion): void => {
+      const { reply, changes, isTransient, awaitsData, hasGeneratedId } = completion;
+      if (awaitsData && client.isOpen && this.trial.context.now() < untilUs) {
+        this.#awaitData(untilUs, run);
+        return;
+      }
+      const response = Buffer.from(completion.response, 'latin1');
+      if (streamOptionsOf(body)) this.#streams.add(Number(documentOf(response).cursor?.id ?? 0));
+      if (hasGeneratedId) this.warnOfChance(`the id of an upsert in "${operation}"`);
       Object.assign(command, { error: completion.error, isTransient });
-      if (isEnd) this.#transactions.delete(session);
+      if (isEnd && transaction !== undefined) this.#transactions.delete(session);
       for (const one of changes.length === 0 ? [] : (transaction?.commands ?? [command]))
         one.isWrite = writes.test(one.operation.split(' ')[0]!);
       this.#documents.apply(changes, command);
-      respond(Buffer.from(response, 'latin1'), reply);
-    });
+      respond(response, reply);
+    };
+    run();
+  }
+
+  /** Calls `repeat` after the next write, or at `untilUs`. */
+  #awaitData(untilUs: number, repeat: () => void): void {
+    const wake = (): unknown => this.#awaiting.delete(wake) && this.attempt(repeat);
+    this.#awaiting.add(wake);
+    this.host.timers.after(untilUs - this.trial.context.now(), wake);
   }
 
   /** The transaction that a command belongs to. A higher number ends the session's earlier one. */
@@ -204,12 +262,14 @@ export class MongoServer extends LockStepServer<MongoDriver> {
     if (txnNumber === undefined) return undefined;
     if (Number(txnNumber) > Number(this.#transactions.get(key)?.session.txnNumber))
       this.#abort(key);
-    if (startTransaction) {
+    if (startTransaction && !this.#transactions.has(key)) {
       const endsUs = this.trial.context.now() + lifetimeUs;
       this.#transactions.set(key, { session: { lsid, txnNumber }, commands: [], client, endsUs });
     }
     const transaction = this.#transactions.get(key);
-    if (transaction === undefined) return undefined;
+    // A late request can belong to an earlier transaction.
+    if (!transaction || Number(transaction.session.txnNumber) !== Number(txnNumber))
+      return undefined;
     transaction.client = client;
     transaction.commands.push(command);
     return transaction;
@@ -223,23 +283,41 @@ export class MongoServer extends LockStepServer<MongoDriver> {
   }
 
   #prepared(body: Document): Document {
+    checkSupported(body);
+    this.#hasTtlIndex ||= jsonOf([body.indexes, body.index]).includes('"expireAfterSeconds"');
+    if (body.timeseries) this.#timeSeries.add(body.create);
     const nowMs = this.wallMs;
     const hex = (value: number, digits: number): string =>
       Math.floor(value).toString(16).padStart(digits, '0');
-    return prepared(body, {
+    return rewritten(body, {
       now: new Date(nowMs),
       newId: () => new ObjectId(hex(nowMs / 1000, 8) + hex(++this.#ids, 16)),
       onChance: (operator) => this.warnOfChance(operator),
+      onUnordered: (...given) => this.#unordered.push(given),
+      showsReplacement: (namespace, filter) =>
+        this.#streams.size > 0 &&
+        this.recording.step('a match', namespace + jsonOf(filter), (one) =>
+          one.has(namespace, filter),
+        ),
     });
   }
 
   #run(command: Document, mayRelease: boolean, onEnd: (completion: Completion) => void): void {
-    const [id, mayWait] = [++this.#ids, this.#transactions.size > 0];
+    const id = ++this.#ids;
+    const situation = {
+      wallMs: this.wallMs,
+      mayWait: this.#transactions.size > 0,
+      mayRelease,
+      unordered: this.#unordered.splice(0),
+    };
     this.#running.set(id, onEnd);
     const request = bytesOf(command).toString('latin1');
     for (const one of this.recording.step(operationOf(command), request, (driver) =>
-      driver.run(id, command, mayWait, mayRelease),
+      driver.run(id, command, situation),
     )) {
+      if (one.time) this.#greeter.clusterTime = new Timestamp(BigInt(one.time));
+      if (one.changes.length > 0)
+        for (const wake of this.#awaiting) this.host.timers.after(0, wake);
       this.#running.get(one.id)!(one);
       this.#running.delete(one.id);
     }

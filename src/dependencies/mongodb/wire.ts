@@ -1,7 +1,5 @@
-/** MongoDB's messages. Values keep their BSON types, so a document can be encoded again. */
-import { type Document, deserialize, serialize } from 'bson';
-
-export type { Document };
+/** MongoDB's messages. */
+import { bytesOf, type Document, documentOf } from './bson.ts';
 
 export interface Message {
   readonly id: number;
@@ -13,7 +11,6 @@ export interface Message {
 }
 
 const [opReply, opQuery, opMessage] = [1, 2004, 2013];
-const exactly = { promoteValues: false, bsonRegExp: true } as const;
 
 export const lengthOf = (bytes: Buffer): number | null =>
   bytes.length < 16 || bytes.length < bytes.readInt32LE(0)
@@ -23,7 +20,7 @@ export const lengthOf = (bytes: Buffer): number | null =>
 /** Null for anything but a well-formed command or response. */
 export function decode(bytes: Buffer): Message | null {
   const documentAt = (at: number): Document =>
-    deserialize(bytes.subarray(at, at + bytes.readInt32LE(at)), exactly);
+    documentOf(bytes.subarray(at, at + bytes.readInt32LE(at)));
   const [id, code] = [bytes.readInt32LE(4), bytes.readInt32LE(12)];
   try {
     if (code === opQuery) {
@@ -54,8 +51,6 @@ export function decode(bytes: Buffer): Message | null {
   }
 }
 
-export const bytesOf = (body: Document): Buffer => Buffer.from(serialize(body));
-
 export function encodeRequest(body: Document, id = 0, expectsResponse = true): Buffer {
   const bytes = framed(bytesOf(body), 21, opMessage);
   bytes.writeInt32LE(id, 4);
@@ -77,17 +72,8 @@ function framed(body: Uint8Array, headerLength: number, code: number): Buffer {
   return bytes;
 }
 
-export const nameOf = (command: Document): string => Object.keys(command)[0] ?? '';
-
-/** An ObjectId, a date, a decimal and an integer beyond 53 bits become strings. */
-export const jsonOf = (value: unknown): string =>
-  JSON.stringify(value, (_, one) => {
-    if (one?._bsontype !== 'Long') return one?.$numberDecimal ?? one;
-    return Number.isSafeInteger(one.toNumber()) ? one.toNumber() : one.toString();
-  });
-
-export const without = (document: Document, names: readonly string[]): Document =>
-  Object.fromEntries(Object.entries(document).filter(([name]) => !names.includes(name)));
+export const nameOf = (command: Document): string =>
+  (Object.keys(command)[0] ?? '').replace('findandmodify', 'findAndModify');
 
 /** The message of a failed command, or of its first failed write. */
 export const errorOf = (response: Document): string | null =>

@@ -1,13 +1,24 @@
 /** Runs the requests of services on the real server. Its results are the same in each run. */
-import { getOrCreate } from '../../base/collections.ts';
+
 import type { RealServer } from '../../services/lock-step/real-server.ts';
 import { settle } from '../../services/lock-step/socket.ts';
+import { CommittedRows } from './committed-rows.ts';
 import { MysqlConnection, ownLogin } from './connection.ts';
-import { waitingThreads } from './locks.ts';
+import { type WaitKind, waitingThreads } from './locks.ts';
 import { hasResponse } from './protocol.ts';
 import { parserFor, type Response } from './response.ts';
-import { binaryRow, jsonOf, textRow } from './values.ts';
-import { command, type Login, packet, query, quoted } from './wire.ts';
+import { SetUp } from './set-up.ts';
+import { mayOutliveTrial } from './text.ts';
+import {
+  defaultTimeouts,
+  endlessS,
+  namesTimeout,
+  scale,
+  type Timeouts,
+  timeoutVariables,
+} from './timeouts.ts';
+import { binaryRow, textRow } from './values.ts';
+import { command, type Login, packet, preparedIn, query } from './wire.ts';
 
 export interface Completion extends Pick<Response, 'error' | 'isInTransaction' | 'affected'> {
   readonly id: number;
@@ -15,12 +26,9 @@ export interface Completion extends Pick<Response, 'error' | 'isInTransaction' |
   readonly response: string;
   /** By column name. */
   readonly rows: Record<string, string | null>[];
+  /** Set if the request may have changed them. */
+  readonly timeouts?: Timeouts | undefined;
 }
-
-/** Rows as JSON. */
-export type RowChanges =
-  | { readonly error: string }
-  | { readonly removed: string[]; readonly added: string[] };
 
 interface Session {
   readonly id: number;
@@ -29,73 +37,87 @@ interface Session {
   readonly statements: number[];
   /** The command of each response that has not been read. Only the last is the client's. */
   readonly awaited: number[];
+  /** Resetting the connection undoes this statement. */
+  readonly setUp: string;
+  timeouts: Timeouts;
+  /** The real session has the service's timeouts, and no endless ones. */
+  hasOwnTimeouts?: boolean;
+  isScaled?: boolean;
 }
 
-/** A service cannot read files, change global settings or start replication. */
-const privileges =
-  'select, insert, update, delete, create, drop, index, alter, references, trigger, execute, create view, show view, ' +
-  'create routine, alter routine, create temporary tables, lock tables, show databases';
-const systemDatabases = /^(mysql|sys|(information|performance)_schema)$/;
+export interface RunOptions {
+  /** The virtual time, or null to leave the session's clock as it is. */
+  readonly seconds: number | null;
+  readonly text: string;
+  /** The value of `scale`, if the statement has it. */
+  readonly factor: number | undefined;
+}
+
+const assignments = (values: Timeouts): string =>
+  Object.entries(values)
+    .map(([name, value]) => `${name} = ${value}`)
+    .join();
 
 export class MysqlDriver {
   readonly #server: RealServer;
   readonly #admin: MysqlConnection;
   readonly #sessions = new Map<number, Session>();
-  readonly #readers = new Map<string, MysqlConnection>();
-  /** By watch and database, the rows of the previous read. Each character is one byte. */
-  readonly #results = new Map<string, string[]>();
+  readonly setUp: SetUp;
+  readonly rows: CommittedRows;
 
   constructor(server: RealServer) {
     this.#server = server;
     this.#admin = new MysqlConnection(server, 'root', ownLogin());
-  }
-
-  /** Returns the server's version. */
-  reset(): string {
-    const admin = this.#admin;
-    for (const [id, user] of admin.run('show processlist'))
-      if (user === 'service') admin.attempt(`kill ${id}`);
-    for (const [name] of admin.run('show databases'))
-      if (!systemDatabases.test(name!))
-        admin.run(`set foreign_key_checks = 0; drop database ${quoted(name!)}`);
-    const more = admin.version.includes('MariaDB') ? '' : ', session_variables_admin';
-    if (this.#server.uses === 1)
-      admin.run(
-        `create user service@localhost; grant ${privileges}${more} on *.* to service@localhost`,
-      );
-    return admin.version;
-  }
-
-  /** Creates a database, and runs the statements of a script in it. Returns the error of each. */
-  initialize(database: string, statements: readonly string[], seconds: number): (string | null)[] {
-    this.#admin.attempt(`create database if not exists ${quoted(database)}`);
-    if (statements.length === 0) return [];
-    const connection = new MysqlConnection(this.#server, 'root', ownLogin(database));
-    connection.run(`set timestamp = ${seconds}, rand_seed1 = 1, rand_seed2 = 1`);
-    const errors = statements.map((sql) => connection.attempt(sql).error?.text ?? null);
-    connection.run('commit; unlock tables');
-    connection.close();
-    return errors;
+    this.setUp = new SetUp(server, this.#admin);
+    this.rows = new CommittedRows(server);
   }
 
   logIn(id: number, login: Login, seed: number): void {
     const connection = new MysqlConnection(this.#server, 'service', login);
-    connection.run(`set rand_seed1 = ${seed}, rand_seed2 = ${id}`);
-    this.#sessions.set(id, { id, connection, statements: [], awaited: [] });
+    const setUp = `set rand_seed1 = ${seed}, rand_seed2 = ${id}, innodb_lock_wait_timeout = ${endlessS}`;
+    connection.run(setUp);
+    this.#sessions.set(id, {
+      id,
+      connection,
+      setUp,
+      statements: [],
+      awaited: [],
+      timeouts: defaultTimeouts,
+    });
   }
 
-  /**
-   * Returns the requests that have ended: this one unless it waits for a lock, and those that it
-   * released. `seconds` is the virtual time, or null to leave the session's clock as it is.
-   */
-  run(id: number, given: Buffer, seconds: number | null): Completion[] {
-    const { connection, statements, awaited } = this.#sessions.get(id)!;
+  /** The session whose `CONNECTION_ID()` is `thread`. */
+  idOf(thread: number): number | undefined {
+    return [...this.#sessions.values()].find((one) => one.connection.thread === thread)?.id;
+  }
+
+  waitOf(id: number): WaitKind | undefined {
+    return waitingThreads(this.#admin)?.get(this.#sessions.get(id)!.connection.thread);
+  }
+
+  /** Lets real time pass for a waiting request. */
+  waitFor(id: number, ms: number): Completion[] {
+    return [this.#poll(this.#sessions.get(id)!, ms) ?? [], this.settle()].flat();
+  }
+
+  /** Returns the requests that have ended: this one unless it waits, and those that it released. */
+  run(id: number, given: Buffer, { seconds, text, factor }: RunOptions): Completion[] {
+    const session = this.#sessions.get(id)!;
+    const { connection, statements, awaited } = session;
     const request = Buffer.from(given);
     const kind = request[4]!;
     if (kind >= command.execute && kind <= command.resetStatement && request.length >= 9)
-      request.writeUInt32LE(statements[request.readUInt32LE(5) - 1] ?? 0, 5);
-    if (seconds !== null) {
-      connection.send(query(`set timestamp = ${seconds}`));
+      request.writeUInt32LE(preparedIn(request, statements) ?? 0, 5);
+    if (mayOutliveTrial(text)) this.#server.discard?.();
+    session.hasOwnTimeouts = namesTimeout(text);
+    session.isScaled = factor !== undefined;
+    const variables = assignments({
+      ...(seconds !== null && { timestamp: seconds }),
+      ...(factor !== undefined && { [scale]: factor }),
+      ...(session.hasOwnTimeouts && session.timeouts),
+    });
+    if (variables !== '') {
+      connection.send(query(`set ${variables}`));
       awaited.push(command.query);
     }
     connection.send(request);
@@ -153,42 +175,33 @@ export class MysqlDriver {
           .map(({ id }) => id)
           .join(),
       ];
-      blocked = busy().every(({ connection }) => waiting?.has(connection.thread)) ? ids : 'none';
+      const isBlocked = ({ connection: { thread }, isScaled }: Session): unknown =>
+        waiting?.get(thread) === 'sleep' ? isScaled : waiting?.has(thread);
+      blocked = busy().every(isBlocked) ? ids : 'none';
       // A thread shows that it waits for a table or a name until it has woken up, so ask twice.
       return before === ids && blocked === ids;
     });
     return ended.sort((a, b) => Number(b.id === first) - Number(a.id === first) || a.id - b.id);
   }
 
-  /** How the committed rows of a query differ from those of this watch's previous read. */
-  read(watch: number, database: string, sql: string, seconds: number): RowChanges {
-    const reader = getOrCreate(this.#readers, database, () => {
-      const connection = new MysqlConnection(this.#server, 'service', ownLogin(database));
-      connection.run(
-        'set session transaction read only; set lock_wait_timeout = 1, innodb_lock_wait_timeout = 1',
-      );
-      return connection;
-    });
-    const { error, bytes, rows, columns } = reader.attempt(`set timestamp = ${seconds}; ${sql}`);
-    if (error) return { error: error.text };
-    const text = bytes.toString('latin1');
-    const [before, after] = [
-      this.#results.get(`${watch} ${database}`) ?? [],
-      rows.map((row) => text.slice(...row)),
-    ];
-    this.#results.set(`${watch} ${database}`, after);
-    const most = Math.min(before.length, after.length);
-    let [head, tail] = [0, 0];
-    while (head < most && before[head] === after[head]) head++;
-    while (head + tail < most && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
-    const middleOf = (all: string[]): string[] =>
-      all
-        .slice(head, all.length - tail)
-        .map((row) => jsonOf(textRow(Buffer.from(row, 'latin1'), columns), columns));
-    return { removed: middleOf(before), added: middleOf(after) };
+  /** Reads the timeouts that a request may have set, and makes them endless again. */
+  #timeoutsAfter(session: Session, kind: number): Timeouts | undefined {
+    const { connection } = session;
+    if (kind === command.reset) {
+      connection.run(session.setUp);
+      session.timeouts = defaultTimeouts;
+    } else if (session.hasOwnTimeouts) {
+      const names = timeoutVariables(connection.version);
+      const [row] = connection.run(`select @@${names.join(', @@')} limit 1`);
+      session.timeouts = Object.fromEntries(names.map((name, at) => [name, Number(row![at])]));
+      const endless = names.map((name) => [name, session.timeouts[name] && endlessS]);
+      connection.run(`set ${assignments(Object.fromEntries(endless))}`);
+    } else return undefined;
+    return session.timeouts;
   }
 
-  #poll({ id, connection, awaited, statements }: Session, waitMs: number): Completion | undefined {
+  #poll(session: Session, waitMs: number): Completion | undefined {
+    const { id, connection, awaited, statements } = session;
     for (;;) {
       const kind = awaited[0]!;
       const response = connection.poll(parserFor(kind), waitMs);
@@ -202,6 +215,7 @@ export class MysqlDriver {
       return {
         id,
         ...rest,
+        timeouts: this.#timeoutsAfter(session, kind),
         response: bytes.toString('latin1'),
         rows: rows.map((row) =>
           Object.fromEntries(

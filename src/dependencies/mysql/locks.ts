@@ -1,8 +1,10 @@
 /** Asks the real server which connections wait for a lock. */
 import type { MysqlConnection } from './connection.ts';
 
+export type WaitKind = 'row' | 'table' | 'name' | 'sleep';
+
 /** Null while a lock is being handed over, or a deadlock is not yet resolved. */
-export function waitingThreads(admin: MysqlConnection): Set<number> | null {
+export function waitingThreads(admin: MysqlConnection): Map<number, WaitKind> | null {
   // Unlike the tables of information_schema, this text is not cached.
   const status = admin.run('show engine innodb status')[0]![2]!;
   const transactions = status.slice(status.lastIndexOf('\nTRANSACTIONS\n'));
@@ -10,11 +12,13 @@ export function waitingThreads(admin: MysqlConnection): Set<number> | null {
     ...transactions.matchAll(/^LOCK WAIT.*\n(?:MySQL|MariaDB) thread id (\d+)/gm),
   ].map(([, id]) => Number(id));
   if (forRows.length > 1 && mayBeDeadlocked(admin, forRows.length)) return null;
-  const others = admin
-    .run('show processlist')
-    .filter((row) => /^(Waiting for .* lock|User lock)$/.test(row[6] ?? ''))
-    .map(([id]) => Number(id));
-  return new Set([...forRows, ...others]);
+  const waiting = new Map<number, WaitKind>(forRows.map((id) => [id, 'row']));
+  for (const { 0: id, 6: state } of admin.run('show processlist')) {
+    if (/^Waiting for .* lock$/.test(state ?? '')) waiting.set(Number(id), 'table');
+    if (state === 'User lock') waiting.set(Number(id), 'name');
+    if (state === 'User sleep') waiting.set(Number(id), 'sleep');
+  }
+  return waiting;
 }
 
 function mayBeDeadlocked(admin: MysqlConnection, waiting: number): boolean {

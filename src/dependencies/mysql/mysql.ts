@@ -9,12 +9,12 @@ import { mysqlProtocol } from './protocol.ts';
 const standIn =
   'ran in lock-step. A statement runs alone until it waits for a lock, and a crash keeps every commit.';
 
-/** The real server never crashes, so it need not sync. Its own timeouts would count real time. */
+/** The real server never crashes, so it need not sync. */
 const serverSettings = [
   ...['datadir={{dir}}/data', 'socket={{dir}}/socket', 'pid-file={{dir}}/pid', 'user=root'],
   ...['skip-networking', 'secure-file-priv={{dir}}/data', 'local-infile=0', 'event-scheduler=OFF'],
   ...['innodb-flush-log-at-trx-commit=0', 'innodb-flush-method=nosync', 'skip-innodb-doublewrite'],
-  ...['innodb-buffer-pool-size=64M', 'innodb-stats-persistent=0', 'innodb-lock-wait-timeout=86400'],
+  ...['innodb-buffer-pool-size=64M', 'innodb-stats-persistent=0', 'loose-skip-symbolic-links'],
   ...['character-set-server=utf8mb4', 'default-time-zone=+00:00', 'max-connections=500'],
 ];
 

@@ -28,8 +28,11 @@ export type MysqlSettings = z.output<typeof schema> & { readonly steps: InitStep
 /** Throws InvalidInputError. */
 export const settingsOf = (options: MysqlOptions): MysqlSettings =>
   readOptions('mysql', schema, options, (given, field) =>
-    inField(field, () => textsOf(given)).flatMap(([file, sql]) => {
+    inField(field, () => textsOf(given, true)).flatMap(([file, sql]) => {
       const name = file === null ? field : `${field} (${file})`;
-      return inField(name, () => statementsOf(withoutDownSections(sql), name));
+      const steps = inField(name, () => statementsOf(withoutDownSections(sql), name));
+      // All scripts share a session, but not an encoding.
+      const setsEncoding = steps.some(({ command }) => /\bset\s+(names|char)/i.test(command));
+      return setsEncoding ? [...steps, { ...steps.at(-1)!, command: 'set names utf8mb4' }] : steps;
     }),
   );

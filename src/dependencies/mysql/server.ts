@@ -1,4 +1,5 @@
 /** One MySQL machine in one trial. It accepts any login, which the real server never sees. */
+
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { isReal } from '../../services/commands/tls.ts';
@@ -7,20 +8,30 @@ import type { EventOrigin } from '../../services/effects/effects.ts';
 import { ServerError, type ServerProgram } from '../../services/lock-step/real-server.ts';
 import { Recording } from '../../services/lock-step/recording.ts';
 import { type Client, type Conversation, LockStepServer } from '../../services/lock-step/server.ts';
+import { deadlineOf } from './deadline.ts';
 import { type Completion, MysqlDriver } from './driver.ts';
+import type { WaitKind } from './locks.ts';
 import { defaultDatabase, type MysqlSettings, port } from './options.ts';
-import { endsTransaction, errorPacket, errors, hasResponse, lockTimeout } from './protocol.ts';
-import { Session, type Statement, verbOf } from './session.ts';
+import {
+  commitFailed,
+  endsTransaction,
+  errors,
+  hasResponse,
+  interrupted,
+  withError,
+} from './protocol.ts';
+import { Session, type Statement } from './session.ts';
+import { verbOf } from './text.ts';
+import { endlessS, namesTimeout, ownTimeoutOf, withoutScale } from './timeouts.ts';
 import { Watches } from './watches.ts';
 import { command, greeting, lengthOf, ok, packet, query, readLogin } from './wire.ts';
 
-/** No thread of the real server has such an id, so a client's KILL hits nothing. */
+/** No thread of the real server has such an id. */
 const firstId = 1_000_000_000;
 const ofChance = /\b(uuid(_short)?|sysdate|random_bytes|connection_id)\s*\(/i;
-const setsLockTimeout =
-  /^(\s*set\s+(?:session\s+|@@(?:session\.)?)?innodb_lock_wait_timeout\s*=\s*)(\d+)/i;
+const kills = /^\s*kill\s+(?:(query)\s+|connection\s+)?'?(\d+|\?)'?[\s;]*$/i;
 /** Setting the clock would change what these return. */
-const readsDiagnostics = /^\s*show\s+(warnings|errors)|\brow_count\s*\(/i;
+const readsDiagnostics = /^\s*(show\s+(warnings|errors)|get\s)|\brow_count\s*\(|@@\S*_count\b/i;
 
 export class MysqlServer extends LockStepServer<MysqlDriver> {
   readonly #settings: MysqlSettings;
@@ -40,17 +51,11 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
   }
 
   protected reset(): string {
-    this.#version = this.recording.step('reset', '', (driver) => driver.reset());
+    this.#version = this.recording.step('reset', '', (driver) => driver.setUp.reset());
     const { steps } = this.#settings;
-    // Statements of one script share a session, as long as they stay in one database.
-    for (let [from, to] = [0, 1]; to <= steps.length; to++) {
-      if (steps[to]?.database === steps[from]!.database) continue;
-      const part = steps.slice(from, to);
-      const failures = this.#initialize(part[0]!.database ?? defaultDatabase, part);
-      const at = failures.findIndex((one) => one !== null);
-      if (at >= 0) throw new InvalidInputError(`${part[at]!.place}: ${failures[at]}`);
-      from = to;
-    }
+    const failures = steps.length === 0 ? [] : this.#initialize(defaultDatabase, steps);
+    const at = failures.findIndex((one) => one !== null);
+    if (at >= 0) throw new InvalidInputError(`${steps[at]!.place}: ${failures[at]}`);
     const [number] = /[\d.]+/.exec(this.#version.replace(/^5\.5\.5-/, ''))!;
     return `${this.#version.includes('MariaDB') ? 'MariaDB' : 'MySQL'} ${number}`;
   }
@@ -78,20 +83,6 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
         if (this.#sessions.has(session.id)) this.#close([session]);
       },
     };
-  }
-
-  protected tick(): void {
-    for (const { id, running, lockTimeoutS } of this.#sessions.values()) {
-      if (
-        running === null ||
-        running.sinceUs + secondsToMicros(lockTimeoutS) > this.trial.context.now()
-      )
-        continue;
-      running.hasTimedOut = true;
-      this.#complete(
-        this.recording.step('a lock timeout', `${id}`, (driver) => driver.interrupt(id)),
-      );
-    }
   }
 
   protected conclude(): void {
@@ -122,9 +113,12 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
   #initialize(database: string, steps: MysqlSettings['steps']): (string | null)[] {
     const [statements, seconds] = [steps.map((one) => one.command), this.#seconds];
     for (const sql of statements) this.#noteChance(sql);
-    return this.recording.step('init', `${database} ${statements}`, (driver) =>
-      driver.initialize(database, statements, seconds),
-    );
+    const placed = steps.map((one) => [one.database ?? database, one.command] as const);
+    return this.recording.step('init', `${database} ${statements}`, ({ setUp }) => {
+      if (steps.length > 0) return setUp.run(placed, seconds);
+      setUp.create(database);
+      return [];
+    });
   }
 
   /** A database exists as soon as a service asks for it. */
@@ -157,7 +151,8 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
   }
 
   #handle(session: Session, given: Buffer): void {
-    const injected = given[4] === command.fail ? given.readUInt16LE(5) : undefined;
+    let injected = given[4] === command.fail ? given.readUInt16LE(5) : undefined;
+    if (injected === commitFailed && !session.hasWritten) injected = interrupted;
     const request = injected === undefined ? given : packet(0, given.subarray(7));
     const kind = request[4]!;
     if (kind === command.quit) {
@@ -194,22 +189,36 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
     given: Buffer,
     statement: Statement | null,
     injected: number | undefined,
+    isRepeated = false,
   ): void {
     const { id, client } = session;
     const { site, atUs: startedUs, machine } = this.trial.originOf(client.peer);
     const text = statement?.text ?? '';
     this.#noteChance(text);
-    const timeout = setsLockTimeout.exec(text);
-    if (timeout !== null) session.lockTimeoutS = Number(timeout[2]);
-    let request = timeout === null ? given : query(text.replace(setsLockTimeout, '$1default'));
+    const hasText = given[4] === command.query || given[4] === command.prepare;
+    const timeout = ownTimeoutOf(
+      hasText ? given.toString('latin1', 5) : text,
+      statement?.parameters ?? [],
+    );
+    let request =
+      timeout && hasText ? packet(0, [given[4]!], Buffer.from(timeout.sql, 'latin1')) : given;
     if (injected !== undefined) request = query(endsTransaction(injected) ? 'rollback' : 'do 0');
+    else if (statement !== null && this.#kill(statement)) request = query('do 0');
+    if (!this.#sessions.has(id)) return;
     const onEnd = (real: Completion): void => {
-      const code = session.running!.hasTimedOut && real.error ? lockTimeout : injected;
+      const { outcome } = session.running!;
       session.running = null;
+      session.timeouts = real.timeouts ?? session.timeouts;
+      if (outcome === 'repeat') {
+        this.#run(session, given, statement, undefined, true);
+        return;
+      }
+      const code = injected ?? (real.error && outcome);
       const completion =
         code === undefined ? real : { ...real, error: { code, text: errors[code]! } };
-      const response =
-        code === undefined ? Buffer.from(real.response, 'latin1') : errorPacket(code);
+      let response: Buffer = Buffer.from(real.response, 'latin1');
+      if (timeout?.isScaled) response = withoutScale(response);
+      if (code !== undefined) response = withError(response, code);
       if (given[4] === command.prepare) session.onPrepared(given, response);
       if (given[4] === command.reset)
         Object.assign(session, { hasWritten: false, isInTransaction: false });
@@ -232,16 +241,63 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
           for (const event of events) event.isAcknowledged = true;
         });
     };
-    if (hasResponse(given[4]!)) session.running = { sinceUs: startedUs, hasTimedOut: false, onEnd };
+    if (hasResponse(given[4]!)) session.running = { sinceUs: startedUs, text, timeout, onEnd };
     else client.respond(null);
     const seconds = statement === null || readsDiagnostics.test(text) ? null : this.#seconds;
+    const stretch = isRepeated ? 0 : Math.ceil(endlessS / (timeout?.seconds ?? 1)) || 1;
+    const factor = timeout?.isScaled ? stretch : undefined;
     this.#complete(
       this.recording.step(
         text.slice(0, 60),
         `${id} ${seconds} ${request.toString('latin1')}`,
-        (driver) => driver.run(id, request, seconds),
+        (driver) => driver.run(id, request, { seconds, text, factor }),
       ),
     );
+    this.#watchWait(session);
+  }
+
+  /** Ends a waiting statement at its deadline. It asks each second, because a wait can change. */
+  #watchWait(session: Session, known?: WaitKind): void {
+    const { id, running, timeouts } = session;
+    if (running === null) return;
+    const leftUs = deadlineOf(running, timeouts, known).atUs - this.trial.context.now();
+    const check = (): void => {
+      if (session.running !== running || !this.#sessions.has(id)) return;
+      const kind = this.recording.step('a wait', `${id}`, (one) => one.waitOf(id)) ?? 'row';
+      const { atUs, outcome } = deadlineOf(running, timeouts, kind);
+      if (namesTimeout(running.text) || (kind === 'name' && !running.timeout?.isScaled)) {
+        this.warnOfChance(`the timeout of a ${verbOf(running.text)} statement`);
+        this.#complete(this.recording.step('real time', `${id}`, (one) => one.waitFor(id, 1_000)));
+      } else if (atUs <= this.trial.context.now()) {
+        running.outcome = outcome;
+        this.#interrupt(session);
+      }
+      if (session.running === running) this.#watchWait(session, kind);
+    };
+    const secondUs = secondsToMicros(1);
+    this.host.timers.after(leftUs > 0 ? Math.min(leftUs, secondUs) : secondUs, () =>
+      this.attempt(check),
+    );
+  }
+
+  #interrupt({ id }: Session): void {
+    this.#complete(this.recording.step('an interrupt', `${id}`, (one) => one.interrupt(id)));
+  }
+
+  /** Carries out a KILL, by the id of the greeting or of `CONNECTION_ID()`. False for all else. */
+  #kill({ text, parameters }: Statement): boolean {
+    const [, onlyQuery, written] = kills.exec(text) ?? [];
+    if (written === undefined) return false;
+    const id = Number(written === '?' ? parameters[0] : written);
+    const target =
+      this.#sessions.get(id) ??
+      this.#sessions.get(this.recording.step('KILL', `${id}`, (one) => one.idOf(id))!);
+    if (target === undefined) return false;
+    if (!onlyQuery) {
+      this.#close([target]);
+      target.client.close();
+    } else if (target.running !== null) this.#interrupt(target);
+    return true;
   }
 
   #noteChance(sql: string): void {

@@ -1,35 +1,38 @@
 /** The statements and transactions of one connection, as events of the observed history. */
+
 import type { DependencyTrial } from '../../services/dependency.ts';
 import type { Client } from '../../services/lock-step/server.ts';
 import type { SqlEvent } from '../sql/events.ts';
 import type { Completion } from './driver.ts';
 import { endsTransaction } from './protocol.ts';
+import { verbOf } from './text.ts';
+import { defaultTimeouts, type OwnTimeout, type Timeouts } from './timeouts.ts';
 import { type Column, parametersOf } from './values.ts';
-import { command } from './wire.ts';
+import { command, preparedIn } from './wire.ts';
 
 export type Statement = Pick<SqlEvent, 'text' | 'parameters'>;
 
 const mostCharacters = 2_000;
 
-/** Its first word, in upper case. */
-export const verbOf = (sql: string): string =>
-  /\w+/.exec(sql.replace(/\/\*.*?\*\/|(--\s|#)[^\n]*/gs, ' '))?.[0].toUpperCase() ?? '';
+/** The request that the real server has. */
+export interface Running {
+  readonly sinceUs: number;
+  readonly text: string;
+  readonly timeout: OwnTimeout | null;
+  /** Set when a timeout interrupts it: its error, or that it runs again without waiting. */
+  outcome?: number | 'repeat';
+  onEnd(completion: Completion): void;
+}
 
 export class Session {
   readonly id: number;
   readonly client: Client;
   database = '';
-  /** `innodb_lock_wait_timeout`, which the simulation applies. */
-  lockTimeoutS = 50;
+  timeouts: Timeouts = defaultTimeouts;
   /** It has written in a transaction that is still open. */
   hasWritten = false;
   isInTransaction = false;
-  /** The request that the real server has. */
-  running: {
-    readonly sinceUs: number;
-    hasTimedOut: boolean;
-    onEnd(completion: Completion): void;
-  } | null = null;
+  running: Running | null = null;
   readonly #trial: DependencyTrial;
   readonly #nextTransaction: () => number;
   readonly #prepared: {
@@ -50,9 +53,7 @@ export class Session {
   statementOf(request: Buffer): Statement | null {
     if (request[4] === command.query) return { text: request.toString('utf8', 5), parameters: [] };
     const found =
-      request[4] === command.execute &&
-      request.length >= 14 &&
-      this.#prepared[request.readUInt32LE(5) - 1];
+      request[4] === command.execute && request.length >= 14 && preparedIn(request, this.#prepared);
     return found
       ? { text: found.text, parameters: parametersOf(request, found.count, found.types) }
       : null;

@@ -50,7 +50,7 @@ export class Watches {
       const names = databases.filter((name) => (watch.database ?? name) === name);
       const results = names.map((name) => {
         const result = this.#recording.step('a watched query', `${name} ${watch.sql}`, (driver) =>
-          driver.read(at, name, watch.sql, seconds),
+          driver.rows.read(at, name, watch.sql, seconds),
         );
         if ('error' in result) return result;
         const rows = watch.rows.get(name) ?? new Map<string, number>();

@@ -17,8 +17,8 @@ export const command = {
 } as const;
 
 export const capability = { database: 0x8, tls: 0x800, multipleStatements: 0x1_0000 } as const;
-/** Protocol 4.1 with plugins and multiple results, without compression or attributes. */
-export const capabilities = 0x000f_a70f;
+/** Protocol 4.1 with plugins, multiple results and session tracking, without compression. */
+export const capabilities = 0x008f_a70f;
 
 export class Reader {
   at: number;
@@ -64,6 +64,19 @@ export function lengthOf(bytes: Buffer, at = 0): number | null {
   return bytes.length < at + length ? null : length;
 }
 
+export function packetsOf(response: Buffer): Buffer[] {
+  const packets: Buffer[] = [];
+  for (let at = 0; at < response.length; at += packets.at(-1)!.length)
+    packets.push(response.subarray(at, at + lengthOf(response, at)!));
+  return packets;
+}
+
+/** The statement that a request names. In MariaDB, the id -1 is the one that was prepared last. */
+export function preparedIn<T>(request: Buffer, statements: readonly T[]): T | undefined {
+  const id = request.length < 9 ? 0 : request.readInt32LE(5);
+  return id === -1 ? statements.at(-1) : statements[id - 1];
+}
+
 export function littleEndian(value: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
   bytes.writeUIntLE(value, 0, length);
@@ -75,7 +88,7 @@ export function packet(sequence: number, ...parts: (Uint8Array | string | number
   return Buffer.concat([littleEndian(payload.length, 3), Buffer.of(sequence), payload]);
 }
 
-export const query = (sql: string): Buffer => packet(0, [command.query], sql);
+export const query = (sql: string | Buffer): Buffer => packet(0, [command.query], sql);
 
 export const ok = (sequence: number): Buffer => packet(sequence, [0, 0, 0, 2, 0, 0, 0]);
 

@@ -1,27 +1,35 @@
 /** Reads the SQL that an `init` option names. */
 import { Inflate } from 'pako';
 import { isDirectory, readDataFile } from '../../node-runtime/loader/package-files.ts';
-import { decodeText } from '../../node-runtime/loader/text-encoding.ts';
+import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
 import { migrationFiles } from './migrations.ts';
 
 const mostScriptBytes = 32 << 20;
 
-export function textsOf(given: string | URL): [file: string | null, sql: string][] {
+/** With `asBytes`, each character is one byte, and a file that is not UTF-16 keeps its encoding. */
+export function textsOf(
+  given: string | URL,
+  asBytes = false,
+): [file: string | null, sql: string][] {
   if (typeof given === 'string') {
-    if (!/^\S+\.sql(\.gz)?$/.test(given)) return [[null, given]];
+    if (!/^\S+\.sql(\.gz)?$/.test(given)) return [[null, asBytes ? bytesOf(given) : given]];
     throw new Error(`a string is SQL text: write new URL('${given}', import.meta.url)`);
   }
   const path = decodeURIComponent(given.pathname).replace(/\/$/, '');
-  if (!isDirectory(path)) return [[path.slice(path.lastIndexOf('/') + 1), readSql(given)]];
+  if (!isDirectory(path)) return [[path.slice(path.lastIndexOf('/') + 1), readSql(given, asBytes)]];
   const files = migrationFiles(path);
   if (files.length === 0) throw new Error(`${path} has no .sql file`);
-  return files.map((file) => [file.slice(path.length + 1), readSql(file)]);
+  return files.map((file) => [file.slice(path.length + 1), readSql(file, asBytes)]);
 }
 
-function readSql(file: string | URL): string {
-  const bytes = readDataFile(file, mostScriptBytes);
-  const sql = decodeText(String(file).endsWith('.gz') ? gunzip(bytes, file) : bytes);
-  if (sql.includes('\0'))
+const bytesOf = (text: string | Uint8Array): string => Buffer.from(text).toString('latin1');
+
+function readSql(file: string | URL, asBytes: boolean): string {
+  const stored = readDataFile(file, mostScriptBytes);
+  const bytes = String(file).endsWith('.gz') ? gunzip(stored, file) : stored;
+  let sql = decodeText(bytes);
+  if (asBytes) sql = bytesOf(isMisencoded(sql) ? bytes : sql).replace(/^\xef\xbb\xbf/, '');
+  if ((asBytes ? sql.slice(0, 16) : sql).includes('\0'))
     throw new Error(`${file} is not UTF-8 text: save it as UTF-8, or dump with --format=plain`);
   // Without any line feed, a comment would hide the rest of the file.
   return sql.includes('\n') ? sql : sql.replaceAll('\r', '\n');

@@ -67,6 +67,7 @@ function acquire(program: ServerProgram): RealServer {
   const { directory } = server;
   // After a call that threw or a response that never came, the server's state is unknown.
   let isSound = true;
+  let isDiscarded = false;
   const checked = <T>(act: () => T): T => {
     isSound = false;
     const result = act();
@@ -83,7 +84,11 @@ function acquire(program: ServerProgram): RealServer {
       return received;
     },
     close: (socket) => call('close', socket),
+    discard() {
+      isDiscarded = true;
+    },
     release() {
+      isSound &&= !isDiscarded;
       call(isSound ? 'closeAll' : 'stop', directory);
       if (isSound) free.push(server);
     },

@@ -4,6 +4,7 @@
  */
 
 import { spawnSync } from 'node:child_process';
+import { statfsSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,12 +23,23 @@ interface Link {
 
 const { port, flag } = workerData as { port: MessagePort; flag: Int32Array };
 const startsWithinMs = 120_000;
+/** A server allocates its logs in large pieces, and may free one when it fails. */
+const [roomToRunMiB, roomToStartMiB] = [8, 128];
 const servers = new Map<string, { workspace: Workspace; output: string[] }>();
 const links = new Map<number, Link>();
 let sockets = 0;
 
-const outputOf = (directory: string): string =>
+const whyEnded = (directory: string): string =>
+  whyFull(directory, roomToStartMiB) ??
   `Its last output: ${servers.get(directory)!.output.join(' | ').slice(-600)}`;
+
+/** On a full disk, a server hangs, aborts, or fails the requests of a correct service. */
+function whyFull(directory: string, neededMiB: number): string | null {
+  const { bavail, bsize, blocks } = statfsSync(directory);
+  const freeMiB = Math.floor((bavail * bsize) / 2 ** 20);
+  if (freeMiB >= neededMiB || blocks === 0) return null;
+  return `The disk of ${directory} is full (${freeMiB} MiB free): make room, or set TMPDIR`;
+}
 
 const open = (directory: string): Promise<Socket> =>
   new Promise((resolve, reject) => {
@@ -60,7 +72,7 @@ const operations = {
       socket?.destroy();
       if (socket !== undefined) return directory;
     }
-    const problem = `${words[0]} did not start. ${outputOf(directory)}`;
+    const problem = `${words[0]} did not start. ${whyEnded(directory)}`;
     await operations.stop(directory);
     throw new Error(problem);
   },
@@ -88,7 +100,9 @@ const operations = {
       clearTimeout(timer);
     }
     if (link.chunks.length === 0 && link.isClosed)
-      throw new Error(`the server closed a connection. ${outputOf(link.directory)}`);
+      throw new Error(`the server closed a connection. ${whyEnded(link.directory)}`);
+    const full = bytes && whyFull(link.directory, roomToRunMiB);
+    if (full) throw new Error(full);
     return new Uint8Array(Buffer.concat(link.chunks.splice(0)));
   },
 

@@ -35,6 +35,8 @@ export interface RealServer {
   /** Sends `bytes`, and returns what has arrived as soon as anything has, or after `waitMs`. */
   exchange(socket: number, bytes: Uint8Array | null, waitMs: number): Uint8Array;
   close(socket: number): void;
+  /** Keeps it from later trials, because this one has changed what a reset does not undo. */
+  discard?(): void;
   /** Closes its sockets, and leaves it to the next trial unless it has failed. */
   release(): void;
 }

@@ -46,6 +46,11 @@ export class Recording<Driver> {
     return this.#steps;
   }
 
+  /** Every step so far came from an earlier run, which has no more. */
+  get isReplayed(): boolean {
+    return this.#live === null && this.#recorded.length === 0;
+  }
+
   /**
    * `request` must determine what `run` does, and `run` may change nothing but the driver. `label`
    * names the step in a warning.

@@ -54,7 +54,7 @@ export abstract class LockStepServer<Driver> implements RunningDependency {
   protected abstract recover(): void;
   protected abstract accept(client: Client): Conversation;
   /** Called every virtual second, for timeouts. */
-  protected abstract tick(): void;
+  protected tick(): void {}
   protected abstract conclude(): void;
 
   /** Call it once, outside any event. Throws InvalidInputError or Inconclusive. */

@@ -56,6 +56,7 @@ export async function startDependencies(
         if (delay !== undefined) delay.held++;
         return delay?.holdMs ?? 0;
       },
+      haveFaultsEnded: () => trial.times.healingUs < Infinity,
       giveUp(reason) {
         findings.inconclusive.push(reason);
         services.isHopeless = true;

@@ -25,3 +25,17 @@ export async function runClient(file, name, db, { env = {}, ...more } = {}) {
 export const crash = {
   faults: { script: [{ kind: 'crash', target: 'db', atMs: 2_000, durationMs: 100 }] },
 };
+
+/** One fault after another at an operation of the client. */
+export const at = (operation, ...actions) => ({
+  faults: {
+    script: actions.map((action, atMs) => ({
+      kind: 'at-effect',
+      target: 'app',
+      operation,
+      actions: [action],
+      atMs,
+      durationMs: 7_000,
+    })),
+  },
+});

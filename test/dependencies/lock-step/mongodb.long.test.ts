@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { flow } from '../../../src/index.ts';
 import { mongodb } from '../../../src/mongodb.ts';
-import { crash, lacks, runClient } from './kit.ts';
+import { at, crash, lacks, runClient } from './kit.ts';
 
 const run = (name, options = {}, more = {}) =>
   runClient('./mongodb-clients.mjs', name, mongodb(options), more);
@@ -50,10 +51,58 @@ describe.skipIf(lacks(mongodb()))('mongodb() (needs mongod)', () => {
     expect(violations.map(({ about }) => about.cause)).toEqual(['small']);
   });
 
+  it('gives the fields of an upsert one order', async () => {
+    expect((await run('compound')).facts).toEqual({ orders: ['_id,a,b,c,n', '_id,n'] });
+  });
+
+  it('serves a change stream across a crash, and resumes it', async () => {
+    const [first, second] = [await run('watch', {}, crash), await run('watch', {}, crash)];
+    expect(first.facts).toEqual({
+      types: 'insert,replace,delete,drop,invalidate',
+      isPrompt: true,
+      resumed: ['replace', 'insert', 'delete', 260, 'insert', 9],
+    });
+    expect(second.digest).toBe(first.digest);
+  });
+
+  it('keeps the snapshot of a session', async () => {
+    expect((await run('snapshot')).facts).toEqual({ counts: [1, 1] });
+  });
+
+  it('deletes expired documents each virtual minute', async () => {
+    const phases = { warmUpMs: 0, chaosMs: 70_000, calmMs: 0 };
+    expect((await run('expiry', {}, { phases })).facts).toEqual({ minutes: 1, left: 3 });
+  });
+
+  it.each([
+    ['lost-response', 'none'],
+    ['error-after', 'MongoWriteConcernError'],
+    ['failed-retries', 'MongoNetworkError'],
+  ])('applies a write at %s, and the error is %s', async (action, error) => {
+    expect((await run('once', {}, at('insert items', action))).facts).toEqual({ error, count: 1 });
+  });
+
+  it('never reports a committed transaction as aborted', async () => {
+    const faults = at('commitTransaction', 'lost-response', 'retriable-error');
+    expect((await run('transaction', {}, faults)).facts).toEqual({ count: 1 });
+  });
+
+  it.each([
+    ['items', "db.createCollection('items', { timeseries: { timeField: 'at' } })", 'pass'],
+    ['shown', "db.createView('shown', 'items', [])", 'pass'],
+    ['shown', "db.createView('shown', 'items', [{ $limit: 1 }])", 'fail'],
+  ])('ends a flow in %s after %s: %s', async (collection, init, verdict) => {
+    const id = ({ value }) => JSON.parse(value).id;
+    const flows = [
+      flow({ from: { report: 'stored' }, to: { collection }, id, delivery: 'exactly-once' }),
+    ];
+    expect((await run('readings', { init }, { expect: flows })).verdict).toBe(verdict);
+  });
+
   it('names what cannot work, and what can differ', async () => {
-    expect(await run('watch')).toMatchObject({
+    expect(await run('out')).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('a change stream is not supported'),
+      reason: expect.stringContaining('the system database admin'),
     });
     expect((await run('sample')).warnings[0].rule).toBe('server-not-deterministic');
   });

@@ -46,6 +46,49 @@ const cases = {
       waitedS: Math.floor((Date.now() - began) / 1_000),
     };
   },
+  async timeouts() {
+    const [a, b] = [await connect(), await connect()];
+    await a.beginTransaction().then(() => add(a, 1));
+    await a.query("select get_lock('a', 0)");
+    async function timed(promise) {
+      const began = Date.now();
+      const result = await promise.then(
+        ([rows]) => JSON.stringify(rows[0]),
+        (error) => error.errno,
+      );
+      return `${result} after ${Math.round((Date.now() - began) / 1_000)} s`;
+    }
+    const later = (ms, sql) => sleep(ms).then(() => a.query(sql));
+    const results = [
+      await timed(b.query("select GET_LOCK('a', 70)")),
+      await timed(b.execute('select get_lock(?, ?) as ok', ['a', 2])),
+      await timed(b.query("select get_lock('a', 2 - 1) as ok")),
+      await timed(b.query('select sleep(20)')),
+    ];
+    await b.query("set time_zone = '+00:00', innodb_lock_wait_timeout = 4, lock_wait_timeout = 6");
+    results.push(await timed(add(b, 1)), await timed(b.query('lock tables items write')));
+    later(1_000, `kill query ${b.threadId}`);
+    results.push(await timed(add(b, 1)));
+    later(2_000, "do release_lock('a')");
+    results.push(await timed(b.query("select get_lock('a', 9) as ok")));
+    const wait = await timed(b.query('select * from items for update wait 2'));
+    await a.query(`kill ${b.threadId}`);
+    results.push(await timed(a.query("select is_free_lock('a') as ok")));
+    return { results, wait };
+  },
+  async dump() {
+    const one = await connect({ uri: url.replace('app', 'shop') });
+    await one.query("insert into t values ('', '')");
+    const [rows] = await one.query('select concat(s, hex(b), charset(s)) as text from v');
+    return { rows: rows.map(({ text }) => text) };
+  },
+  async system() {
+    const one = await connect();
+    const created = await outcome(one.query('create table mysql.kept (id int)'));
+    await one.query("xa start 'a'").then(() => add(one, 1));
+    for (const step of ['end', 'prepare']) await one.query(`xa ${step} 'a'`);
+    return { created };
+  },
   async crash() {
     const one = await connect();
     await add(one, 1);

@@ -1,0 +1,108 @@
+/**
+ * Evaluates an init script for mongosh, and collects its commands. It has no modules and no
+ * variables of the host. No server runs yet, so it cannot read data.
+ */
+
+import { runInNewContext } from 'node:vm';
+import { type AnyNode, parse } from 'acorn';
+import { serialize } from 'bson';
+import MagicString from 'magic-string';
+import { anyOf } from '../../../base/patterns.ts';
+import type { InitStep } from '../../sql/server-options.ts';
+import { type Document, documentOf } from '../bson.ts';
+import { databaseOf, type Shell } from './database.ts';
+import { valueFunctions } from './values.ts';
+
+const filename = 'mongosh-script';
+const [timeoutMs, mostBytes] = [30_000, 64 << 20];
+/** Every user is accepted, and the replica set exists. */
+const withoutEffect =
+  /^(print(json)?|sleep|console\.\w+|rs\.\w+|.*\.(createUser|createRole|auth|grantRolesToUser))$/s;
+const onlyReads = anyOf(
+  /^(_getEnv|passwordPrompt|cat|require|tojson|String|Number|Date|(E?JSON|Object|Math|rs)\.\w+)$/,
+  /\.(find(One)?|distinct|\w*[cC]ount\w*|(get|list|to|read)\w+|stats|version|createUser|auth)$/,
+  /\.(sort|limit|pretty|map|filter|join|trim|split|slice|repeat|replace|includes)$/,
+);
+
+const lineOf = (error: unknown): string =>
+  new RegExp(`${filename}:(\\d+)`).exec(String((error as Error)?.stack))?.[1] ?? '1';
+
+/** `random` generates ids. Throws an Error that names the line. */
+export function commandsOf(
+  script: string,
+  name: string,
+  random: () => number,
+): InitStep<Document>[] {
+  const steps: InitStep<Document>[] = [];
+  const source = prepared(script.replace(/^[ \t]*use ([\w-]+);?/gm, "use('$1');"));
+  const values = valueFunctions(random);
+  let failure: unknown;
+  let size = 0;
+  const shell: Shell = {
+    newId: () => values.ObjectId(),
+    send(database, command) {
+      const bytes = Buffer.from(serialize(command, { ignoreUndefined: false }));
+      size += bytes.length;
+      if (size > mostBytes) shell.refuse(`more than ${mostBytes >> 20} MiB of commands`);
+      const place = `${name}, line ${lineOf(new Error(name))}`;
+      steps.push({ place, database, command: documentOf(bytes) });
+    },
+    // It counts even if the script catches it.
+    refuse(what) {
+      failure ??= new Error(`${what} is not supported: do that in a program with setUp: true`);
+      throw failure;
+    },
+  };
+  const globals = {
+    ...values,
+    db: databaseOf(shell, null),
+    use: (database: string): unknown => Object.assign(globals, { db: databaseOf(shell, database) }),
+    require: (module: string) => shell.refuse(`require('${module}')`),
+    process: new Proxy({}, { get: (_, key) => shell.refuse(`process.${String(key)}`) }),
+    // mongosh may have what is missing here.
+    $caught(error: Error): void {
+      if (/^(Reference|Type)Error$/.test(error?.name)) failure ??= error;
+    },
+  };
+  try {
+    runInNewContext(source, globals, { filename, timeout: timeoutMs });
+  } catch (error) {
+    failure ??= error;
+  }
+  if (failure === undefined) return steps;
+  throw new Error(`line ${lineOf(failure)}: ${(failure as Error).message ?? failure}`);
+}
+
+function* nodesOf(node: AnyNode): Generator<AnyNode> {
+  yield node;
+  for (const one of Object.values(node).flat()) if (one?.type) yield* nodesOf(one);
+}
+
+/** Removes the calls without effect, which often read variables or data. Lines stay the same. */
+function prepared(source: string): string {
+  const textOf = ({ start, end }: AnyNode): string => source.slice(start, end);
+  const nodes = [...nodesOf(parse(source, { ecmaVersion: 'latest', locations: true }))];
+  const changes = (node: AnyNode): boolean =>
+    /^(Assignment|Update)Expression$/.test(node.type) ||
+    (node.type === 'CallExpression' && !onlyReads.test(textOf(node.callee)));
+  const edited = new MagicString(source);
+  let removedTo = 0;
+  for (const node of nodes) {
+    if (node.start < removedTo) continue;
+    if (node.type === 'ImportExpression' || ('async' in node && node.async))
+      throw new Error(
+        `line ${node.loc!.start.line}: asynchronous code is not supported: remove it`,
+      );
+    if (node.type === 'CatchClause' && node.param?.type === 'Identifier')
+      edited.appendLeft(node.body.start + 1, `$caught(${node.param.name});`);
+    if (node.type === 'CatchClause' && !node.param)
+      edited.update(node.body.start, node.body.start + 1, '($error) { $caught($error);');
+    if (node.type !== 'CallExpression' || !withoutEffect.test(textOf(node.callee))) continue;
+    const isKept = node.arguments.some((one) => [...nodesOf(one)].some(changes));
+    const removed = isKept ? node.callee : node;
+    const lines = textOf(removed).replace(/[^\n]/g, '');
+    edited.update(removed.start, removed.end, `void ${lines}${isKept ? 'Array.of' : '0'}`);
+    removedTo = removed.end;
+  }
+  return edited.toString();
+}
