@@ -44,7 +44,7 @@ describe('through an outbox', () => {
     const fault = { kind: 'at-effect', target: 'billing', actions: ['retriable-error'] };
     const { history } = await run(null, {
       machines: { db, billing: stage('orders insert') },
-      ...script({ ...fault, operation: 'INSERT outbox', choice: 1_000 }),
+      ...script({ ...fault, operation: 'INSERT outbox', choice: 0 }),
     });
     expect(history.observed.of('sql').find(({ error }) => error)).toMatchObject({
       text: expect.stringContaining('insert into outbox'),

@@ -1,4 +1,5 @@
 /** The examples pass, and fail at their planted bugs. A failure replays without its server. */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +9,7 @@ import { payments } from '../../../examples/databases/payments.ts';
 import { statementsOf } from '../../../src/dependencies/mysql/script.ts';
 import { trial } from '../../../src/index.ts';
 import { readResponses, responsesText } from '../../../src/sweep/results/responses-file.ts';
+import { hasSupervisor } from '../../processes/kit.ts';
 import { lacks } from './kit.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -87,6 +89,30 @@ it.skipIf(lacks(payments('mongodb', false).machines.db)).each(['SIGINT', 'SIGKIL
     await expect
       .poll(() => readdirSync(TMPDIR).filter((one) => one.startsWith('ordeal-')))
       .toEqual([]);
+  },
+);
+
+it.skipIf(lacks(payments('mysql', false).machines.db) || !hasSupervisor())(
+  'names a full disk',
+  () => {
+    const script = 'mount -t tmpfs -o size=20m none "$TMPDIR" && exec "$@"';
+    const run = ['bin/ordeal.js', 'run', 'examples/databases/mysql-payments.ts', '--seed', '1'];
+    const words = [
+      '-rm',
+      'sh',
+      '-c',
+      script,
+      'sh',
+      process.execPath,
+      ...run,
+      '--output-dir',
+      scratch(),
+    ];
+    const env = { ...process.env, TMPDIR: scratch() };
+    expect(spawnSync('unshare', words, { cwd: root, env, encoding: 'utf8' })).toMatchObject({
+      status: 2,
+      stdout: expect.stringMatching(/The disk of \S+ is full/),
+    });
   },
 );
 

@@ -91,14 +91,14 @@ export async function run(uri, seed, count) {
   const next = generator(random);
   await other.query("select get_lock('taken', 10)");
   await connection.query(`create database seed${seed}; use seed${seed};
-    create table t (id int primary key auto_increment, n int default 0, s varchar(20), b blob, at datetime default now());
+    create table t (id int primary key auto_increment, n int default 0, s varchar(20), b blob, at bool default (now() > '2020-01-01'));
     create procedure bump(i int) begin update t set n = n + 1 where id = i; select n from t where id = i; end`);
   async function step(method, [sql, ...values]) {
     const result = await connection[method](sql, values).then(
       ([rows, columns = []]) => [rows, columns.flat().map((one) => [one?.name, one?.columnType])],
       (error) => [error.errno, error.message],
     );
-    const shown = JSON.stringify(result).replace(/"20\d\d-[^"]*Z"/g, 'time');
+    const shown = JSON.stringify(result);
     lines.push(`${method} ${sql} ${JSON.stringify(values)} => ${shown}`);
   }
   while (lines.length < count)
