@@ -22,9 +22,9 @@ import type { ServiceContext } from '../context.ts';
 import { brief } from '../story/calls/call.ts';
 import { contentStory } from '../story/flows/content.ts';
 import { duplicateStory } from '../story/flows/duplicate.ts';
+import { type FlowStory, withCode } from '../story/flows/flow-story.ts';
 import { bestLossStory } from '../story/flows/loss.ts';
 import { orderStory } from '../story/flows/order.ts';
-import { type Told, withCode } from '../story/flows/told.ts';
 import { unexpectedStory } from '../story/flows/unexpected.ts';
 import { type FlowCase, failedWrites } from '../story/journey/effects.ts';
 import { compareContent } from './content.ts';
@@ -293,7 +293,7 @@ export class FlowCheck {
     item: Item,
     facts: Omit<Case, 'service' | 'cause' | 'flow'> & { id: string },
     ids: readonly string[],
-    tell: (given: FlowCase) => Told<Case['cause']>,
+    tell: (given: FlowCase) => FlowStory<Case['cause']>,
   ): void {
     const { findings } = this.#context;
     const { service, cause, machines, ...excusable } = whereaboutsOf(given, facts.id, item);

@@ -6,6 +6,7 @@
 
 import type { FlowFailure } from '../checks/findings.ts';
 import { isReadOf } from '../story/calls/record-calls.ts';
+import { positionOf } from '../story/journey/arrivals.ts';
 import {
   destination,
   effectsIn,
@@ -13,9 +14,8 @@ import {
   serviceOf,
   topicPlace,
 } from '../story/journey/effects.ts';
-import { type Copy, Journey, type Visit } from '../story/journey/journey.ts';
+import { type Attempt, type Hop, Journey } from '../story/journey/journey.ts';
 import { routesOf } from '../story/journey/routes.ts';
-import { positionOf } from '../story/journey/visits.ts';
 import type { Item } from './end.ts';
 
 export interface Whereabouts extends Omit<FlowFailure, 'ids'> {
@@ -32,9 +32,9 @@ export function whereaboutsOf(given: FlowCase, id: string, item: Item): Whereabo
   const unknown = { service: writer, cause: 'unexplained', machines: [], isFinal: false };
   try {
     const journey = new Journey(given, id);
-    const machines = [...new Set(journey.visits.map(({ origin }) => origin.machine))];
+    const machines = [...new Set(journey.attempts.map(({ origin }) => origin.machine))];
     if (item.end.isInput) return { machines, ...ofLoss(journey, item) };
-    const services = new Set([writer, ...journey.visits.map(({ service }) => service)]);
+    const services = new Set([writer, ...journey.attempts.map(({ service }) => service)]);
     return { ...unknown, machines, services: [...services] };
   } catch {
     // The violation stands. The story follows the same journey, and reports the error.
@@ -45,20 +45,20 @@ export function whereaboutsOf(given: FlowCase, id: string, item: Item): Whereabo
 
 function ofLoss(journey: Journey, input: Item): Omit<Whereabouts, 'machines'> {
   const { messaging, processes } = journey.given.context;
-  const { stop, service, visits } = lastHopOf(journey, input);
+  const { stop, service, attempts } = lastHopOf(journey, input);
   const { effect } = stop;
   const position = positionOf(effect);
-  const effects = visits.flatMap((one) => one.effects.map((copy) => copy.effect));
+  const effects = attempts.flatMap((one) => one.effects.map((hop) => hop.effect));
   const isRemoved = effects.some(
     ({ call }) => call?.isWrite && effect.call && isReadOf(effect.call, call),
   );
   const isReleased = position
     ? messaging.commitOf(position, service) !== undefined
-    : visits.some(({ by }) => by !== 'read') || isRemoved;
-  const holder = visits[0] && processes.of(visits.at(-1)!.origin);
+    : attempts.some(({ by }) => by !== 'read') || isRemoved;
+  const holder = attempts[0] && processes.of(attempts.at(-1)!.origin);
   const wasCutShort = holder?.wasKilled === true && holder.sigtermUs !== null;
   const isUncommitted = effects.some(({ failure }) => /^(open|aborted)$/.test(failure?.fate ?? ''));
-  const waits = position === undefined ? 'left-in-store' : visits[0] ? 'unprocessed' : 'unread';
+  const waits = position === undefined ? 'left-in-store' : attempts[0] ? 'unprocessed' : 'unread';
   return {
     service,
     services: [service],
@@ -68,10 +68,10 @@ function ofLoss(journey: Journey, input: Item): Omit<Whereabouts, 'machines'> {
 }
 
 interface LastHop {
-  readonly stop: Copy;
+  readonly stop: Hop;
   /** The service that should have passed that copy on, and each time that it received it. */
   readonly service: string;
-  readonly visits: readonly Visit[];
+  readonly attempts: readonly Attempt[];
   /** Records are known to get from that copy to the destination. */
   readonly isOnRoute: boolean;
 }
@@ -80,39 +80,39 @@ export function lastHopOf(journey: Journey, input: Item): LastHop {
   const stop = stopOf(journey, input);
   const leading = routesOf(journey.given).get(stop.effect.place!);
   const service = holderOf(journey.given, stop, leading);
-  const visits = stop.visits.filter((one) => one.service === service);
-  return { stop, service, visits, isOnRoute: leading !== undefined };
+  const attempts = stop.attempts.filter((one) => one.service === service);
+  return { stop, service, attempts, isOnRoute: leading !== undefined };
 }
 
-function leadsOn(given: FlowCase, { effect: { place, isFailed } }: Copy): boolean {
+function leadsOn(given: FlowCase, { effect: { place, isFailed } }: Hop): boolean {
   return !isFailed && place !== null && place !== destination && routesOf(given).has(place);
 }
 
 /** The last copy on a way to the destination that has not become the output for another id. */
-function stopOf(journey: Journey, input: Item): Copy {
-  const { given, id, copies, visits } = journey;
+function stopOf(journey: Journey, input: Item): Hop {
+  const { given, id, hops, attempts } = journey;
   const { outputWorks, idsOf } = effectsIn(given);
   const spent = new Set(
-    visits
+    attempts
       .filter(({ works }) =>
         [...works].some(([work, batch]) => batch === 1 && outputWorks.has(work)),
       )
-      .flatMap(({ copy }) => copy),
+      .flatMap(({ hop }) => hop),
   );
-  const isOpen = (copy: Copy): boolean =>
-    leadsOn(given, copy) &&
-    !copy.effect.item?.isOptional &&
-    (!spent.has(copy) || idsOf(copy.effect).includes(id));
+  const isOpen = (hop: Hop): boolean =>
+    leadsOn(given, hop) &&
+    !hop.effect.item?.isOptional &&
+    (!spent.has(hop) || idsOf(hop.effect).includes(id));
   // A row is an input from its commit on, which is later than the other writes of its transaction.
-  const last = copies.findLast(
-    (copy) => isOpen(copy) && !copy.visits.some(({ effects }) => effects.some(isOpen)),
+  const last = hops.findLast(
+    (hop) => isOpen(hop) && !hop.attempts.some(({ effects }) => effects.some(isOpen)),
   );
-  return last ?? journey.copyOf(input);
+  return last ?? journey.hopOf(input);
 }
 
 function holderOf(
   given: FlowCase,
-  { effect, visits }: Copy,
+  { effect, attempts }: Hop,
   leading?: ReadonlySet<string>,
 ): string {
   const { context } = given;
@@ -120,7 +120,7 @@ function holderOf(
   const readers = services.filter((one) =>
     context.messaging.topicsReadBy(one).some((topic) => topicPlace(topic) === effect.place),
   );
-  const receivers = visits.map(({ service }) => service);
+  const receivers = attempts.map(({ service }) => service);
   const writers = effectsIn(given).outputs.map(({ origin }) => serviceOf(context, origin));
   const [found] = leading
     ? [...receivers.filter((one) => leading.has(one)), ...leading]

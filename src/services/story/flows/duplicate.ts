@@ -1,19 +1,19 @@
 /** The story of an input with two outputs. It follows both back to where their ways part. */
 
 import { tellInterruption } from '../interruption.ts';
+import { StoryBuilder } from '../journey/builder.ts';
 import { type FlowCase, serviceOf } from '../journey/effects.ts';
-import { fateOf } from '../journey/fate.ts';
-import { type Copy, Journey, type Visit } from '../journey/journey.ts';
-import { Teller } from '../journey/tell.ts';
+import { type Attempt, type Hop, Journey } from '../journey/journey.ts';
+import { outcomeOf } from '../journey/outcome.ts';
 import type { RepeatCause } from './causes.ts';
-import type { Told } from './told.ts';
+import type { FlowStory } from './flow-story.ts';
 
 /** Two copies whose writers had received the same copy, or different inputs. */
-type Fork = readonly [Copy & { parent: Visit }, Copy & { parent: Visit }];
+type Fork = readonly [Hop & { parent: Attempt }, Hop & { parent: Attempt }];
 
 /** The first that applies is the cause. */
 const repeatRules: readonly [RepeatCause, (fork: Fork, given: FlowCase) => boolean][] = [
-  ['repeated-input', ([a, b]) => a.parent.copy !== b.parent.copy],
+  ['repeated-input', ([a, b]) => a.parent.hop !== b.parent.hop],
   ['two-services', ([a, b]) => a.parent.service !== b.parent.service],
   [
     'two-groups',
@@ -39,8 +39,8 @@ function isUnconfirmed({ effect, parent }: Fork[0]): boolean {
   return item.end.source.isUnacknowledged?.(item) ?? call?.effect.isFailed === true;
 }
 
-const hasErrorBetween = (given: FlowCase, a: Fork[0], b: Copy): boolean =>
-  fateOf(given, a.parent).facts.some(
+const hasErrorBetween = (given: FlowCase, a: Fork[0], b: Hop): boolean =>
+  outcomeOf(given, a.parent).facts.some(
     ({ did, atUs, batch }) =>
       did === 'catch' &&
       batch === 1 &&
@@ -48,32 +48,32 @@ const hasErrorBetween = (given: FlowCase, a: Fork[0], b: Copy): boolean =>
       atUs <= b.effect.origin.atUs,
   );
 
-function forkOf(journey: Journey, first: Copy, second: Copy): Fork | undefined {
+function forkOf(journey: Journey, first: Hop, second: Hop): Fork | undefined {
   const [a, b] = [journey.pathTo(first), journey.pathTo(second)];
   if (!a[0]!.effect.item?.end.isInput || !b[0]!.effect.item?.end.isInput) return undefined;
   const at = Math.max(
     1,
-    a.findIndex((copy, index) => copy !== b[index]),
+    a.findIndex((hop, index) => hop !== b[index]),
   );
   if (!a[at] || !b[at]) return undefined;
   const fork = [a[at], b[at]].sort(
     (x, y) => x.effect.origin.atUs - y.effect.origin.atUs,
   ) as unknown as Fork;
   // Two rows with one id cannot be told apart when they are read.
-  const { copy, by } = fork[0].parent;
-  const twin = journey.copies.find(
-    (one) => one !== copy && one.effect.place === copy.effect.place && !one.effect.isFailed,
+  const { hop, by } = fork[0].parent;
+  const twin = journey.hops.find(
+    (one) => one !== hop && one.effect.place === hop.effect.place && !one.effect.isFailed,
   );
-  return by === 'read' && twin?.parent && copy.parent ? forkOf(journey, copy, twin) : fork;
+  return by === 'read' && twin?.parent && hop.parent ? forkOf(journey, hop, twin) : fork;
 }
 
-/** A match does not show that two copies are from one visit, if the service had an earlier one. */
+/** A match does not show that two copies are from one attempt, if the service had an earlier one. */
 function apart(fork: Fork | undefined): Fork | undefined {
   if (fork === undefined) return undefined;
   const [a, b] = fork;
-  const { copy, service } = a.parent;
+  const { hop, service } = a.parent;
   if (a.parent !== b.parent || !(a.isMatch || b.isMatch) || isUnconfirmed(a)) return fork;
-  const own = copy.visits.filter(
+  const own = hop.attempts.filter(
     (one) => one.service === service && one.origin.atUs <= b.effect.origin.atUs,
   );
   const parent = own.findLast((one) => one !== a.parent);
@@ -81,19 +81,19 @@ function apart(fork: Fork | undefined): Fork | undefined {
   return a.isMatch ? [{ ...a, parent }, b] : [a, { ...b, parent }];
 }
 
-export function duplicateStory(given: FlowCase, id: string): Told<RepeatCause> {
+export function duplicateStory(given: FlowCase, id: string): FlowStory<RepeatCause> {
   const { context } = given;
-  const teller = new Teller(new Journey(given, id));
-  const { story, journey } = teller;
+  const builder = new StoryBuilder(new Journey(given, id));
+  const { story, journey } = builder;
   const [first, second] = given.outputs
     .get(id)!
     .slice(-2)
-    .map((item) => journey.copyOf(item)) as [Copy, Copy];
-  teller.copy(journey.copyOf(given.inputs.get(id)![0]!));
-  teller.path(first);
+    .map((item) => journey.hopOf(item)) as [Hop, Hop];
+  builder.hop(journey.hopOf(given.inputs.get(id)![0]!));
+  builder.path(first);
   const fork = apart(forkOf(journey, first, second));
   if (fork === undefined) {
-    teller.path(second);
+    builder.path(second);
     return {
       story,
       service: serviceOf(context, second.effect.origin),
@@ -101,14 +101,14 @@ export function duplicateStory(given: FlowCase, id: string): Told<RepeatCause> {
     };
   }
   const [{ parent: before }, { parent: again }] = fork;
-  teller.visit(before, fateOf(given, before));
-  if (before !== again && before.service === again.service && before.copy === again.copy) {
+  builder.attempt(before, outcomeOf(given, before));
+  if (before !== again && before.service === again.service && before.hop === again.hop) {
     const [earlier, later] = [before, again].sort((a, b) => a.origin.atUs - b.origin.atUs);
     tellInterruption(context, story, earlier!.origin, later!.origin.atUs);
   }
-  teller.path(second);
-  teller.visit(again, fateOf(given, again));
-  story.blame(teller.copy(fork[1]));
+  builder.path(second);
+  builder.attempt(again, outcomeOf(given, again));
+  story.blame(builder.hop(fork[1]));
   return {
     story,
     service: again.service,

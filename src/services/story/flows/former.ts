@@ -11,7 +11,7 @@ export function formerMessaging(context: ServiceContext): FormerMessaging {
   const caseOf = (given: Matching): FlowCase => ({ ...given, context, usesCode: false });
   return {
     relays: (given, input, id) =>
-      new Journey(caseOf(given), id).copies.flatMap(({ effect: { message, isFailed } }): Item[] => {
+      new Journey(caseOf(given), id).hops.flatMap(({ effect: { message, isFailed } }): Item[] => {
         if (message === undefined || isFailed) return [];
         const { origin, record, sequence } = message;
         const end = { ...input.end, kind: 'topic', name: record.topic, isInput: false } as const;

@@ -3,120 +3,131 @@
 import { isSameProcess } from '../../effects/effects.ts';
 import { isReadOf } from '../calls/record-calls.ts';
 import { tellInterruption } from '../interruption.ts';
+import { positionOf, seesMessages } from '../journey/arrivals.ts';
+import type { StoryBuilder } from '../journey/builder.ts';
 import { effectsIn, topicPlace, workOf } from '../journey/effects.ts';
-import { type Fact, fateOf } from '../journey/fate.ts';
-import type { Copy, Visit } from '../journey/journey.ts';
+import type { Attempt, Hop } from '../journey/journey.ts';
+import { type Fact, outcomeOf } from '../journey/outcome.ts';
 import { routesOf } from '../journey/routes.ts';
-import type { Teller } from '../journey/tell.ts';
-import { positionOf, seesMessages } from '../journey/visits.ts';
 import type { StoryStep } from '../steps.ts';
 import type { LossCause, Release } from './causes.ts';
 import { type Loss, type Mark, type Proof, proofOf, tooEarly } from './loss-rules.ts';
 
-function releaseOf(teller: Teller, visit: Visit): Loss['release'] {
-  const { story, journey } = teller;
+function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
+  const { story, journey } = builder;
   const { given, id } = journey;
-  const { effect } = visit.copy;
-  if (visit.by === 'message') {
-    const commit = given.context.messaging.commitOf(positionOf(effect)!, visit.service);
+  const { effect } = attempt.hop;
+  if (attempt.by === 'message') {
+    const commit = given.context.messaging.commitOf(positionOf(effect)!, attempt.service);
     if (commit === undefined) return undefined;
     const work = workOf(given, commit.origin);
-    const isOwn = work !== undefined && visit.works.has(work);
+    const isOwn = work !== undefined && attempt.works.has(work);
     const step = story.note(
       commit.tell(story),
       work && !work.isWeak && !isOwn ? { isOfOther: true } : {},
     )!;
     return { kind: 'commit', step, isOwn };
   }
-  if (visit.by === 'read') {
-    const removal = visit.effects.find(
+  if (attempt.by === 'read') {
+    const removal = attempt.effects.find(
       ({ effect: { call } }) => call?.isWrite && effect.call && isReadOf(effect.call, call),
     );
-    const step = removal ? teller.copy(removal) : teller.arrival(visit);
+    const step = removal ? builder.hop(removal) : builder.arrival(attempt);
     return step && { kind: 'read', step, isOwn: true };
   }
-  const step = effect.call?.tellResponse?.(story, id) ?? teller.copy(visit.copy);
-  return step && { kind: visit.by === 'row' ? 'row' : 'response', step, isOwn: true };
+  const step = effect.call?.tellResponse?.(story, id) ?? builder.hop(attempt.hop);
+  return step && { kind: attempt.by === 'row' ? 'row' : 'response', step, isOwn: true };
 }
 
 /** `isOnRoute`: records are known to get from this copy to the destination. */
 export function lostIn(
-  teller: Teller,
-  stop: Copy,
-  visits: readonly Visit[],
+  builder: StoryBuilder,
+  stop: Hop,
+  attempts: readonly Attempt[],
   isOnRoute: boolean,
 ): { cause: LossCause | (string & {}); release?: Release } {
-  const { story, journey } = teller;
+  const { story, journey } = builder;
   const { given } = journey;
   const { context } = given;
   const { messaging, processes } = context;
   const position = positionOf(stop.effect);
-  const commit = position && messaging.commitOf(position, visits[0]!.service)?.origin;
-  const before = visits.filter(({ origin }) => !commit || origin.atUs <= commit.atUs);
+  const commit = position && messaging.commitOf(position, attempts[0]!.service)?.origin;
+  const before = attempts.filter(({ origin }) => !commit || origin.atUs <= commit.atUs);
   const own = before.filter(({ origin }) => !commit || isSameProcess(origin, commit));
-  const visit =
-    own.findLast(({ handling }) => handling) ?? own.at(-1) ?? before.at(-1) ?? visits.at(-1)!;
-  const holder = processes.of(visit.origin)!;
-  const earlier = journey.visits
-    .filter((one) => one.service === visit.service && one.copy.effect.place === stop.effect.place)
-    .filter((one) => one !== visit && one.origin.atUs <= visit.origin.atUs)
-    .map((one) => ({ visit: one, fate: fateOf(given, one) }));
-  teller.arrival(visit);
-  const release = releaseOf(teller, visit);
-  const fate = fateOf(given, visit, release?.step.site);
+  const attempt =
+    own.findLast(({ handling }) => handling) ?? own.at(-1) ?? before.at(-1) ?? attempts.at(-1)!;
+  const holder = processes.of(attempt.origin)!;
+  const earlier = journey.attempts
+    .filter((one) => one.service === attempt.service && one.hop.effect.place === stop.effect.place)
+    .filter((one) => one !== attempt && one.origin.atUs <= attempt.origin.atUs)
+    .map((one) => ({ attempt: one, outcome: outcomeOf(given, one) }));
+  builder.arrival(attempt);
+  const release = releaseOf(builder, attempt);
+  const outcome = outcomeOf(given, attempt, release?.step.site);
   const isOnward = (place: string | null): boolean =>
     routesOf(given).has(place ?? '') ||
     given.destination.some(({ name }) => topicPlace(name) === place);
-  const failed = visit.effects.findLast(
+  const failed = attempt.effects.findLast(
     ({ effect }) => effect.isFailed && (isOnward(effect.place) || (!isOnRoute && !!effect.message)),
   );
   const isUnhandled =
     position !== undefined &&
-    seesMessages(given, visit.origin, position) &&
-    !visits.some(({ handling }) => handling);
-  const loss: Loss = { given, teller, visit, fate, holder, earlier, release, failed, isUnhandled };
-  const isAlone = processes.all.every(({ service }) => service === visit.service);
+    seesMessages(given, attempt.origin, position) &&
+    !attempts.some(({ handling }) => handling);
+  const loss: Loss = {
+    given,
+    builder,
+    attempt,
+    outcome,
+    holder,
+    earlier,
+    release,
+    failed,
+    isUnhandled,
+  };
+  const isAlone = processes.all.every(({ service }) => service === attempt.service);
   const isHidden =
-    (!isOnRoute && !isAlone) || visit.unclear.some(({ place }) => routesOf(given).has(place ?? ''));
+    (!isOnRoute && !isAlone) ||
+    attempt.unclear.some(({ place }) => routesOf(given).has(place ?? ''));
   const proof = isHidden && release && !failed ? undefined : proofOf(loss);
   const mark = proof ? proof.mark : endOf(loss);
   const fact = mark && 'order' in mark ? mark : undefined;
-  const marked = proof?.visit ?? visit;
+  const marked = proof?.attempt ?? attempt;
   for (const one of earlier.filter(
-    (one, at) => at === 0 || one === earlier.at(-1) || one.visit === marked,
+    (one, at) => at === 0 || one === earlier.at(-1) || one.attempt === marked,
   )) {
-    teller.path(one.visit.copy);
-    teller.visit(one.visit, one.fate, one.visit === marked ? fact : undefined);
-    tellInterruption(context, story, one.visit.origin, visit.origin.atUs);
+    builder.path(one.attempt.hop);
+    builder.attempt(one.attempt, one.outcome, one.attempt === marked ? fact : undefined);
+    tellInterruption(context, story, one.attempt.origin, attempt.origin.atUs);
   }
   // The caller of a request goes on with its response, and may have to retry.
-  const caller = visit.by === 'request' ? stop.parent : null;
-  const rest = caller && fateOf(given, caller);
-  if (rest) teller.visit(caller, rest, rest.last && { ...rest.last, order: Infinity });
-  teller.visit(visit, fate, visit === marked ? fact : undefined);
+  const caller = attempt.by === 'request' ? stop.parent : null;
+  const rest = caller && outcomeOf(given, caller);
+  if (rest) builder.attempt(caller, rest, rest.last && { ...rest.last, order: Infinity });
+  builder.attempt(attempt, outcome, attempt === marked ? fact : undefined);
   // In one instant, a response follows the work unless that is the bug.
   if (release !== undefined && proof?.mark !== release.step) story.moveToEnd(release.step);
   const topics = effectsIn(given).all.flatMap(({ message, place }) =>
     message && isOnward(place) ? message.record.topic : [],
   );
-  messaging.tellSettings(story, visit.service, [...new Set(topics)]);
+  messaging.tellSettings(story, attempt.service, [...new Set(topics)]);
   if (!stop.effect.item?.end.source.tellLostResponse?.(story, stop.effect.item))
-    tellEnd(teller, loss, proof);
+    tellEnd(builder, loss, proof);
   const step = fact
-    ? teller.fact(marked, fact)
+    ? builder.fact(marked, fact)
     : mark && 'effect' in mark
-      ? teller.copy(mark)
+      ? builder.hop(mark)
       : (mark as StoryStep | undefined);
   const released = release && { release: release.kind };
   if (proof !== undefined) {
     story.blame(step);
     return { cause: proof.cause, ...released };
   }
-  const isUncommitted = release === undefined && visit.by === 'message';
+  const isUncommitted = release === undefined && attempt.by === 'message';
   if (isHidden && !isUncommitted) return { cause: 'lost-on-the-way' };
   story.endAt(step);
   if (isUncommitted) return { cause: 'unprocessed' };
-  const custom = visit.by === 'row' ? stop.effect.item?.end.source.causeOfLoss : undefined;
+  const custom = attempt.by === 'row' ? stop.effect.item?.end.source.causeOfLoss : undefined;
   return {
     cause: custom === undefined || custom === tooEarly.row ? 'dropped' : custom,
     ...released,
@@ -124,7 +135,7 @@ export function lostIn(
 }
 
 /** The last line of the handling, or the step that is on that line. */
-function endOf({ fate: { facts, last }, release }: Loss): Mark | undefined {
+function endOf({ outcome: { facts, last }, release }: Loss): Mark | undefined {
   const isThere = ({ site }: Pick<Fact, 'site'> | StoryStep): boolean =>
     site?.line === last?.site?.line && site?.file === last?.site?.file;
   if (last === undefined) return undefined;
@@ -136,41 +147,41 @@ function endOf({ fate: { facts, last }, release }: Loss): Mark | undefined {
 
 /** The end of the process, if it can have cut the work short. */
 function tellEnd(
-  { story, journey }: Teller,
-  { given, visit, fate, holder, release }: Loss,
+  { story, journey }: StoryBuilder,
+  { given, attempt, outcome, holder, release }: Loss,
   proof?: Proof,
 ): void {
   const { context, inputs } = given;
   const { all, idsOf } = effectsIn(given);
-  story.sigterm(holder, release?.step.atUs ?? visit.origin.atUs);
+  story.sigterm(holder, release?.step.atUs ?? attempt.origin.atUs);
   const isExplained =
-    fate.error !== undefined || (proof !== undefined && !proof.cause.startsWith('commit'));
+    outcome.error !== undefined || (proof !== undefined && !proof.cause.startsWith('commit'));
   const isFinal =
     holder.sigtermUs !== null && context.processes.on(holder.machine).at(-1) === holder;
-  if (fate.open.length === 0 && (isFinal || isExplained)) return;
+  if (outcome.open.length === 0 && (isFinal || isExplained)) return;
   const input = inputs.get(journey.id)![0]!;
   const isLater = (id: string): boolean => {
     const other = inputs.get(id)![0]!;
     return other.sequence === input.sequence && other.record.offset > input.record.offset;
   };
-  const sinceUs = Math.max(visit.origin.atUs, fate.last?.atUs ?? 0);
+  const sinceUs = Math.max(attempt.origin.atUs, outcome.last?.atUs ?? 0);
   const hasGoneOn =
     all.some(
       (one) =>
         one.place !== null &&
         !one.isFailed &&
-        isSameProcess(one.origin, visit.origin) &&
+        isSameProcess(one.origin, attempt.origin) &&
         one.origin.atUs > sinceUs &&
-        (idsOf(one).length === 0 ? visit.handling !== undefined : idsOf(one).some(isLater)),
+        (idsOf(one).length === 0 ? attempt.handling !== undefined : idsOf(one).some(isLater)),
     ) ||
     effectsIn(given).outputs.some(
       ({ origin, ids }) =>
-        isSameProcess(origin, visit.origin) && ids.some((id) => inputs.has(id) && isLater(id)),
+        isSameProcess(origin, attempt.origin) && ids.some((id) => inputs.has(id) && isLater(id)),
     );
-  if (fate.open.length > 0 || !hasGoneOn) {
+  if (outcome.open.length > 0 || !hasGoneOn) {
     story.end(holder);
-    const position = positionOf(visit.copy.effect);
+    const position = positionOf(attempt.hop.effect);
     if (position !== undefined && release !== undefined)
-      context.messaging.tellResumed(story, position, visit.service);
+      context.messaging.tellResumed(story, position, attempt.service);
   }
 }

@@ -5,35 +5,35 @@ import { nameOfEnds } from '../../flow/ends.ts';
 import { lastHopOf } from '../../flow/whereabouts.ts';
 import { callsIn, isReadOf } from '../calls/record-calls.ts';
 import { tellFault } from '../interruption.ts';
+import { positionOf } from '../journey/arrivals.ts';
+import { StoryBuilder } from '../journey/builder.ts';
 import { type FlowCase, serviceOf, tellItem } from '../journey/effects.ts';
-import { type Copy, Journey } from '../journey/journey.ts';
-import { Teller } from '../journey/tell.ts';
-import { positionOf } from '../journey/visits.ts';
+import { type Hop, Journey } from '../journey/journey.ts';
 import type { Story } from '../story.ts';
 import { isProvenLoss, type LossCause, type Release } from './causes.ts';
+import type { FlowStory } from './flow-story.ts';
 import { lostIn } from './last-hop.ts';
-import type { Told } from './told.ts';
 
 /** A custom end can give a cause of its own. */
-export type ToldLoss = Told<LossCause | (string & {})> & { readonly release?: Release };
+export type LossStory = FlowStory<LossCause | (string & {})> & { readonly release?: Release };
 
-export function lossStory(given: FlowCase, input: Item, id: string, into?: Story): ToldLoss {
+export function lossStory(given: FlowCase, input: Item, id: string, into?: Story): LossStory {
   const { context } = given;
-  const teller = new Teller(new Journey(given, id), into);
-  const { story, journey } = teller;
+  const builder = new StoryBuilder(new Journey(given, id), into);
+  const { story, journey } = builder;
   tellItem(story, input, id);
   for (const { source } of given.destination.toReversed()) {
     const removed = source.tellRemoval?.(story, id);
     if (removed)
       return { story, service: serviceOf(context, removed.item.origin), cause: removed.cause };
   }
-  const { stop, service, visits, isOnRoute } = lastHopOf(journey, input);
-  teller.path(stop);
-  teller.aside(stop, service);
+  const { stop, service, attempts, isOnRoute } = lastHopOf(journey, input);
+  builder.path(stop);
+  builder.aside(stop, service);
   const told =
-    visits.length === 0
-      ? notReceived(teller, stop, service)
-      : lostIn(teller, stop, visits, isOnRoute);
+    attempts.length === 0
+      ? notReceived(builder, stop, service)
+      : lostIn(builder, stop, attempts, isOnRoute);
   const { machine = service } = context.processes.all.find((one) => one.service === service) ?? {};
   story.add(
     { machine, atUs: context.now() },
@@ -43,10 +43,10 @@ export function lossStory(given: FlowCase, input: Item, id: string, into?: Story
 }
 
 function notReceived(
-  { story, journey }: Teller,
-  { effect }: Copy,
+  { story, journey }: StoryBuilder,
+  { effect }: Hop,
   service: string,
-): Pick<ToldLoss, 'cause'> {
+): Pick<LossStory, 'cause'> {
   const { given, id } = journey;
   const { context } = given;
   const position = positionOf(effect);
@@ -73,9 +73,9 @@ function notReceived(
 export function bestLossStory(
   given: FlowCase,
   losses: readonly { readonly id: string; readonly item: Item }[],
-): ToldLoss & { readonly id: string } {
+): LossStory & { readonly id: string } {
   const all = losses.map(({ id, item }) => ({ id, ...lossStory(given, item, id) }));
-  const weight = ({ cause }: ToldLoss): number =>
+  const weight = ({ cause }: LossStory): number =>
     all.filter((one) => one.cause === cause).length + (isProvenLoss(cause) ? all.length : 0);
   return all.toSorted((a, b) => weight(b) - weight(a))[0]!;
 }

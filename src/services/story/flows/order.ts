@@ -3,13 +3,13 @@
 import { isSameProcess } from '../../effects/effects.ts';
 import type { Inversion } from '../../flow/match.ts';
 import { tellInterruption } from '../interruption.ts';
+import { positionOf } from '../journey/arrivals.ts';
+import { StoryBuilder } from '../journey/builder.ts';
 import { type Effect, type FlowCase, serviceOf } from '../journey/effects.ts';
-import { fateOf } from '../journey/fate.ts';
 import { Journey } from '../journey/journey.ts';
-import { Teller } from '../journey/tell.ts';
-import { positionOf } from '../journey/visits.ts';
+import { outcomeOf } from '../journey/outcome.ts';
 import type { ReorderCause } from './causes.ts';
-import type { Told } from './told.ts';
+import type { FlowStory } from './flow-story.ts';
 
 /** Whether two copies in one place are known to be in this order. */
 function isBefore(one: Effect, other: Effect): boolean {
@@ -19,17 +19,20 @@ function isBefore(one: Effect, other: Effect): boolean {
   return (one.call?.addsTo ? one.origin.atUs : one.doneUs) <= other.origin.atUs;
 }
 
-export function orderStory(given: FlowCase, { earlier, later }: Inversion): Told<ReorderCause> {
+export function orderStory(
+  given: FlowCase,
+  { earlier, later }: Inversion,
+): FlowStory<ReorderCause> {
   const { context } = given;
-  const slow = new Teller(new Journey(given, earlier.id));
+  const slow = new StoryBuilder(new Journey(given, earlier.id));
   const { story } = slow;
-  const fast = new Teller(new Journey(given, later.id), story);
-  const [late, early] = [slow.journey.copyOf(earlier.output), fast.journey.copyOf(later.output)];
-  slow.copy(slow.journey.copyOf(earlier.input));
-  fast.copy(fast.journey.copyOf(later.input));
+  const fast = new StoryBuilder(new Journey(given, later.id), story);
+  const [late, early] = [slow.journey.hopOf(earlier.output), fast.journey.hopOf(later.output)];
+  slow.hop(slow.journey.hopOf(earlier.input));
+  fast.hop(fast.journey.hopOf(later.input));
   const [a, b] = [slow.journey.pathTo(late), fast.journey.pathTo(early)];
-  for (const copy of a) slow.copy(copy);
-  for (const copy of b) fast.copy(copy);
+  for (const hop of a) slow.hop(hop);
+  for (const hop of b) fast.hop(hop);
   // The two were in order, on one path, up to this hop.
   const at = a.findIndex(
     ({ effect }, index) =>
@@ -46,14 +49,14 @@ export function orderStory(given: FlowCase, { earlier, later }: Inversion): Told
       service: serviceOf(context, late.effect.origin),
       cause: 'reordered-on-the-way',
     };
-  const [visit, other] = [output.parent, overtaker.parent];
-  const fate = fateOf(given, visit);
-  slow.visit(visit, fate);
+  const [attempt, other] = [output.parent, overtaker.parent];
+  const outcome = outcomeOf(given, attempt);
+  slow.attempt(attempt, outcome);
   fast.arrival(other);
-  story.blame(slow.copy(output));
-  const told = (cause: ReorderCause): Told<ReorderCause> => ({
+  story.blame(slow.hop(output));
+  const told = (cause: ReorderCause): FlowStory<ReorderCause> => ({
     story,
-    service: visit.service,
+    service: attempt.service,
     cause,
   });
   if (output.effect.place !== overtaker.effect.place) return told('different-paths');
@@ -63,23 +66,26 @@ export function orderStory(given: FlowCase, { earlier, later }: Inversion): Told
     (output !== late || output.effect.origin.atUs <= overtaker.effect.origin.atUs)
   )
     return told('different-partitions');
-  if (!isSameProcess(visit.origin, other.origin)) {
-    tellInterruption(context, story, visit.origin, output.effect.origin.atUs);
+  if (!isSameProcess(attempt.origin, other.origin)) {
+    tellInterruption(context, story, attempt.origin, output.effect.origin.atUs);
     return told('two-processes');
   }
-  const began = ({ handling, origin }: typeof visit): number =>
+  const began = ({ handling, origin }: typeof attempt): number =>
     handling?.works[0]?.steps[0]?.order ?? origin.atUs;
-  if (visit.by === 'read' && (!visit.handling || !other.handling || began(other) < began(visit))) {
-    story.blame(slow.arrival(visit), slow.copy(output));
+  if (
+    attempt.by === 'read' &&
+    (!attempt.handling || !other.handling || began(other) < began(attempt))
+  ) {
+    story.blame(slow.arrival(attempt), slow.hop(output));
     return told('reordered-from-store');
   }
-  const failed = slow.journey.visits
-    .filter((one) => one.copy === visit.copy && one.service === visit.service)
+  const failed = slow.journey.attempts
+    .filter((one) => one.hop === attempt.hop && one.service === attempt.service)
     .filter(
       (one) =>
         one.effects.some(({ effect }) => effect.isFailed) ||
-        fateOf(given, one).facts.some(({ did, batch }) => did === 'catch' && batch === 1),
+        outcomeOf(given, one).facts.some(({ did, batch }) => did === 'catch' && batch === 1),
     );
-  for (const one of failed.slice(0, 1)) slow.visit(one, fateOf(given, one));
+  for (const one of failed.slice(0, 1)) slow.attempt(one, outcomeOf(given, one));
   return told(failed.length > 0 ? 'delayed' : 'concurrent');
 }

@@ -4,7 +4,7 @@ import type { FailedWrite, Item } from '../../flow/end.ts';
 import { type FlowCase, serviceOf, tellItem } from '../journey/effects.ts';
 import { Story } from '../story.ts';
 import type { UnexpectedCause } from './causes.ts';
-import type { Told } from './told.ts';
+import type { FlowStory } from './flow-story.ts';
 
 /** `filtered` is the input that the filter excludes; `uncommitted` is the send of an aborted one. */
 export function unexpectedStory(
@@ -12,7 +12,7 @@ export function unexpectedStory(
   id: string,
   filtered: Item | undefined,
   uncommitted: FailedWrite | undefined,
-): Told<UnexpectedCause> {
+): FlowStory<UnexpectedCause> {
   const output = outputs.get(id)![0]!;
   const service = serviceOf(context, output.origin);
   const story = new Story(context);

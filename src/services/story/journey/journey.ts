@@ -6,6 +6,7 @@
 import type { Handling, Work } from '../../../node-runtime/probe/work.ts';
 import { isSameProcess } from '../../effects/effects.ts';
 import type { Item } from '../../flow/end.ts';
+import { type Arrival, arrivalsOf, positionOf } from './arrivals.ts';
 import {
   destination,
   type Effect,
@@ -17,32 +18,31 @@ import {
   serviceOf,
   workOf,
 } from './effects.ts';
-import { type Arrival, arrivalsOf, positionOf } from './visits.ts';
 
 /** An effect as a part of the journey. */
-export interface Copy {
+export interface Hop {
   readonly effect: Effect;
   /** Null for an input, and for a copy whose writer got the record in an unseen way. */
-  readonly parent: Visit | null;
+  readonly parent: Attempt | null;
   /** No recorded handling connects it to its parent. */
   readonly isMatch: boolean;
   /** The number of records for which it was done. */
   readonly batch: number;
-  readonly visits: Visit[];
+  readonly attempts: Attempt[];
 }
 
-export interface Visit extends Arrival {
-  readonly copy: Copy;
+export interface Attempt extends Arrival {
+  readonly hop: Hop;
   readonly service: string;
   /** The works of its handling, each with the number of records that share it. */
   readonly works: ReadonlyMap<Work, number>;
   /** In order of time. */
-  readonly effects: Copy[];
+  readonly effects: Hop[];
   /** Batches that it wrote, in which the record cannot be told from the others. */
   readonly unclear: Effect[];
 }
 
-const mostCopies = 400;
+const mostHops = 400;
 
 /** Rows that were read for a handling, as in a lookup, are part of it. */
 function worksOf(handling: Handling | undefined): Map<Work, number> {
@@ -57,8 +57,8 @@ export class Journey {
   readonly given: FlowCase;
   readonly id: string;
   /** In order of time. */
-  readonly copies: Copy[] = [];
-  readonly visits: Visit[] = [];
+  readonly hops: Hop[] = [];
+  readonly attempts: Attempt[] = [];
   readonly #pending: Effect[] = [];
   readonly #seen = new Set<Effect | string>();
 
@@ -73,17 +73,17 @@ export class Journey {
     while (this.#pending.length > 0) {
       this.#pending.sort((a, b) => a.origin.atUs - b.origin.atUs);
       const effect = this.#pending.shift()!;
-      if (this.copies.length < mostCopies || effect.item) this.#add(effect);
+      if (this.hops.length < mostHops || effect.item) this.#add(effect);
     }
   }
 
-  copyOf(item: Item): Copy {
-    return this.copies.find(({ effect }) => effect.item === item)!;
+  hopOf(item: Item): Hop {
+    return this.hops.find(({ effect }) => effect.item === item)!;
   }
 
   /** The copies that lead to this one, and itself. */
-  pathTo(copy: Copy): Copy[] {
-    return [...(copy.parent ? this.pathTo(copy.parent.copy) : []), copy];
+  pathTo(hop: Hop): Hop[] {
+    return [...(hop.parent ? this.pathTo(hop.parent.hop) : []), hop];
   }
 
   #queue(effect: Effect): void {
@@ -96,17 +96,17 @@ export class Journey {
   }
 
   #add(effect: Effect): void {
-    const { given, visits } = this;
+    const { given, attempts } = this;
     const { origin, item, place, isFailed, call } = effect;
     const work = workOf(given, origin);
-    const earlier = item?.sentUs === undefined ? visits : [];
+    const earlier = item?.sentUs === undefined ? attempts : [];
     const owner = work && earlier.findLast(({ works }) => works.has(work));
     const before = earlier.filter((one) => one.origin.atUs <= origin.atUs);
     const service = serviceOf(given.context, origin);
     const own = before.filter((one) => isSameProcess(one.origin, origin));
     // Two copies with one id can arrive together. Each then gets one of the matches.
-    const latest = [...new Map(own.map((one) => [one.copy, one])).values()].filter(
-      ({ copy }) => copy.effect.place === own.at(-1)!.copy.effect.place,
+    const latest = [...new Map(own.map((one) => [one.hop, one])).values()].filter(
+      ({ hop }) => hop.effect.place === own.at(-1)!.hop.effect.place,
     );
     const parent =
       owner ??
@@ -115,22 +115,22 @@ export class Journey {
       before.findLast((one) => one.service === service) ??
       null;
     const batch = owner?.works.get(work!) ?? 1;
-    const copy: Copy = { effect, parent, isMatch: !owner, batch, visits: [] };
-    this.copies.push(copy);
-    parent?.effects.push(copy);
+    const hop: Hop = { effect, parent, isMatch: !owner, batch, attempts: [] };
+    this.hops.push(hop);
+    parent?.effects.push(hop);
     // A request that failed may still have arrived.
     if (place === null || place === destination || (isFailed && call === undefined)) return;
-    for (const arrival of arrivalsOf(given, effect, this.id)) this.#visit(copy, arrival);
+    for (const arrival of arrivalsOf(given, effect, this.id)) this.#attempt(hop, arrival);
   }
 
-  #visit(copy: Copy, arrival: Arrival): void {
+  #attempt(hop: Hop, arrival: Arrival): void {
     const { given, id } = this;
     const { byWork, idsOf } = effectsIn(given);
     const service = serviceOf(given.context, arrival.origin);
     const works = worksOf(arrival.handling);
-    const visit: Visit = { ...arrival, copy, service, works, effects: [], unclear: [] };
-    copy.visits.push(visit);
-    this.visits.push(visit);
+    const attempt: Attempt = { ...arrival, hop, service, works, effects: [], unclear: [] };
+    hop.attempts.push(attempt);
+    this.attempts.push(attempt);
     const siblings = given.inputs.get(id)?.[0]?.ids ?? [];
     for (const [work, batch] of works) {
       for (const effect of byWork.get(work) ?? []) {
@@ -138,13 +138,13 @@ export class Journey {
         // A library's queue can send one record in the context of another.
         if (ids.length > 0 && !ids.some((one) => siblings.includes(one))) continue;
         if (batch === 1 || ids.length > 0 || effect.isFailed) this.#queue(effect);
-        else visit.unclear.push(effect);
+        else attempt.unclear.push(effect);
       }
     }
     // The writer of an input may have stored it before the input counted, as in a transaction.
     if (arrival.by !== 'row') return;
-    for (const one of this.copies)
-      if (one !== copy && one.parent === null && isSameProcess(one.effect.origin, arrival.origin))
-        visit.effects.push(Object.assign(one, { parent: visit }));
+    for (const one of this.hops)
+      if (one !== hop && one.parent === null && isSameProcess(one.effect.origin, arrival.origin))
+        attempt.effects.push(Object.assign(one, { parent: attempt }));
   }
 }

@@ -32,9 +32,9 @@ export function positionOf({ message, item }: Effect): Position | undefined {
   return { sequence: item.sequence, offset: item.record.offset };
 }
 
-export function arrivalsOf(given: FlowCase, copy: Effect, id: string): Arrival[] {
-  const { origin, item, call } = copy;
-  const position = positionOf(copy);
+export function arrivalsOf(given: FlowCase, hop: Effect, id: string): Arrival[] {
+  const { origin, item, call } = hop;
+  const position = positionOf(hop);
   if (position !== undefined) return deliveries(given, position);
   if (call !== undefined) return call.addsTo ? reads(given, call, id) : requests(given, call);
   if (item === undefined) return [];

@@ -8,8 +8,8 @@ import { tellFault } from '../interruption.ts';
 import type { ProcessFacts, StoryStep } from '../steps.ts';
 import { Story } from '../story.ts';
 import { effectsIn, keyOfSite } from './effects.ts';
-import type { Fact, Fate } from './fate.ts';
-import type { Copy, Journey, Visit } from './journey.ts';
+import type { Attempt, Hop, Journey } from './journey.ts';
+import type { Fact, Outcome } from './outcome.ts';
 
 const mostEffects = 8;
 const mostAside = 2;
@@ -45,7 +45,7 @@ function factsOf({ did, text, endUs, isClaim, isGone }: Fact): ProcessFacts {
   }
 }
 
-export class Teller {
+export class StoryBuilder {
   readonly story: Story;
   readonly journey: Journey;
 
@@ -54,38 +54,38 @@ export class Teller {
     this.story = story;
   }
 
-  copy({ effect, isMatch, batch }: Copy): StoryStep | undefined {
+  hop({ effect, isMatch, batch }: Hop): StoryStep | undefined {
     const step = effect.tell(this.story, this.journey.id);
     if (effect.call === undefined) return step;
     return this.story.note(step, isMatch ? { isMatch } : batch > 1 ? { batch } : {});
   }
 
-  arrival({ tell, handling }: Visit): StoryStep | undefined {
+  arrival({ tell, handling }: Attempt): StoryStep | undefined {
     const entered = handling?.works[0]?.steps.find(({ did }) => did === 'enter');
     return tell?.(this.story, entered?.site);
   }
 
   /** Adds each copy up to this one, its arrival, and what other services did with it. */
-  path(to: Copy): void {
-    for (const copy of this.journey.pathTo(to)) {
-      if (copy.parent) {
-        this.arrival(copy.parent);
-        this.aside(copy.parent.copy, copy.parent.service);
+  path(to: Hop): void {
+    for (const hop of this.journey.pathTo(to)) {
+      if (hop.parent) {
+        this.arrival(hop.parent);
+        this.aside(hop.parent.hop, hop.parent.service);
       }
-      this.copy(copy);
+      this.hop(hop);
     }
   }
 
-  /** Adds the visits of all services but this one. */
-  aside({ visits }: Copy, service: string): void {
-    const others = visits.filter((one) => one.service !== service);
-    for (const [visit] of groupBy(others, (one) => one.service).values()) {
-      this.arrival(visit!);
-      for (const one of visit!.effects.slice(0, mostAside)) this.copy(one);
+  /** Adds the attempts of all services but this one. */
+  aside({ attempts }: Hop, service: string): void {
+    const others = attempts.filter((one) => one.service !== service);
+    for (const [attempt] of groupBy(others, (one) => one.service).values()) {
+      this.arrival(attempt!);
+      for (const one of attempt!.effects.slice(0, mostAside)) this.hop(one);
     }
   }
 
-  fact({ origin: { machine } }: Visit, fact: Fact): StoryStep {
+  fact({ origin: { machine } }: Attempt, fact: Fact): StoryStep {
     const { atUs, site, batch, did, isDropped } = fact;
     // A returned promise is awaited by the caller.
     const facts = factsOf(did === 'promise' && !isDropped ? { ...fact, did: 'await' } : fact);
@@ -93,24 +93,24 @@ export class Teller {
     return this.story.note(step, batch > 1 ? { batch } : {})!;
   }
 
-  /** Adds the arrival, the effects and the fate of a visit, and the faults that made it fail. */
-  visit(visit: Visit, fate: Fate, marked?: Fact): void {
-    this.arrival(visit);
-    const kindOf = ({ effect }: Copy): string =>
+  /** Adds the arrival, the effects and the outcome of an attempt, and the faults that made it fail. */
+  attempt(attempt: Attempt, outcome: Outcome, marked?: Fact): void {
+    this.arrival(attempt);
+    const kindOf = ({ effect }: Hop): string =>
       `${effect.call?.operation ?? effect.place} ${keyOfSite(effect.origin.site)}`;
-    const effects = endsOf(visit.effects, kindOf).slice(-mostEffects);
-    const shown = [...this.#shown(fate), ...(marked ? [marked] : [])].sort((a, b) =>
+    const effects = endsOf(attempt.effects, kindOf).slice(-mostEffects);
+    const shown = [...this.#shown(outcome), ...(marked ? [marked] : [])].sort((a, b) =>
       a === b ? 0 : a.order - b.order,
     );
     const parts = [
-      ...shown.map((fact) => ({ atUs: fact.atUs, tell: () => this.fact(visit, fact) })),
-      ...effects.map((one) => ({ atUs: one.effect.origin.atUs, tell: () => this.copy(one) })),
+      ...shown.map((fact) => ({ atUs: fact.atUs, tell: () => this.fact(attempt, fact) })),
+      ...effects.map((one) => ({ atUs: one.effect.origin.atUs, tell: () => this.hop(one) })),
     ];
-    this.#faults(visit, fate);
+    this.#faults(attempt, outcome);
     for (const { tell } of parts.sort((a, b) => a.atUs - b.atUs)) tell();
   }
 
-  #shown({ facts, deferred, open, error, release }: Fate): Fact[] {
+  #shown({ facts, deferred, open, error, release }: Outcome): Fact[] {
     const own = facts.filter(({ batch }) => batch === 1);
     const of = (did: Fact['did'], all = own): Fact[] => all.filter((one) => one.did === did);
     const once = (all: readonly Fact[]): Fact[] => [
@@ -139,7 +139,7 @@ export class Teller {
     return facts.filter((one) => shown.has(one));
   }
 
-  #faults({ origin, effects }: Visit, { facts }: Fate): void {
+  #faults({ origin, effects }: Attempt, { facts }: Outcome): void {
     const { given } = this.journey;
     const { context } = given;
     const isCluster = (machine: string): boolean => isOfCluster(context, machine);

@@ -5,7 +5,7 @@ import { oncePer } from '../../flow/end.ts';
 import type { FlowCase } from '../journey/effects.ts';
 import type { Story } from '../story.ts';
 
-export interface Told<Cause extends string> {
+export interface FlowStory<Cause extends string> {
   readonly story: Story;
   readonly service: string;
   readonly cause: Cause;

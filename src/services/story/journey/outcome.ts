@@ -1,4 +1,4 @@
-/** What became of the work for one visit, by the steps that its code has recorded. */
+/** What became of the work for one attempt, by the steps that its code has recorded. */
 
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
 import { elementsOf, stateOf } from '../../../node-runtime/probe/values.ts';
@@ -6,7 +6,7 @@ import type { WorkStep } from '../../../node-runtime/probe/work.ts';
 import { handlingsOf } from '../../effects/handlings.ts';
 import { oncePer } from '../../flow/end.ts';
 import { effectsIn, type FlowCase, keyOfSite, workOf } from './effects.ts';
-import type { Visit } from './journey.ts';
+import type { Attempt } from './journey.ts';
 
 export interface Fact extends WorkStep {
   /** The number of records that share it. */
@@ -17,7 +17,7 @@ export interface Fact extends WorkStep {
   isGone?: boolean;
 }
 
-export interface Fate {
+export interface Outcome {
   /** In the order in which they happened. */
   readonly facts: readonly Fact[];
   /** Timers and buffers that have led to a write for some record. */
@@ -60,9 +60,9 @@ const deferringSites = oncePer((given: FlowCase): Set<string> => {
 });
 
 /** `release` is the line that gave the record up, as by a commit. */
-export function fateOf(given: FlowCase, visit: Visit, release?: SourceSite): Fate {
+export function outcomeOf(given: FlowCase, attempt: Attempt, release?: SourceSite): Outcome {
   const byOrder = (a: Fact, b: Fact): number => a.order - b.order;
-  const works = [...visit.works];
+  const works = [...attempt.works];
   const facts = works
     .flatMap(([{ steps }, batch]) => steps.map((step): Fact => ({ ...step, batch })))
     .sort(byOrder);
@@ -117,12 +117,12 @@ export function fateOf(given: FlowCase, visit: Visit, release?: SourceSite): Fat
     discard,
     release,
     open: open.sort(byOrder),
-    error: errorOf(visit, facts),
+    error: errorOf(attempt, facts),
     last,
   };
 }
 
-function errorOf({ effects }: Visit, facts: readonly Fact[]): Fact | undefined {
+function errorOf({ effects }: Attempt, facts: readonly Fact[]): Fact | undefined {
   const error = facts.findLast(({ did }) => did === 'throw' || did === 'catch');
   if (error === undefined) return undefined;
   const isChoice = ({ did, batch, isInHelper }: Fact): boolean =>
