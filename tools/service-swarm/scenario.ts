@@ -134,7 +134,10 @@ export function scenarioOf(service: Description): Scenario {
         order: service.input === 'topic' ? 'per-key' : 'none',
         ...(service.hasDeadLetter && { deadLetter: 'rejected' }),
       }),
-      handled({ from: service.input === 'http' ? { http } : 'orders' }),
+      // The mail server does not report its writes.
+      ...(service.output === 'dependency'
+        ? []
+        : [handled({ from: service.input === 'http' ? { http } : 'orders' })]),
     ],
   } as ScenarioInput);
 }
