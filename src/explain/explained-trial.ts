@@ -2,6 +2,7 @@
 
 import { differingResponse } from '../services/lock-step/recording.ts';
 import { compared } from '../trial/controls/compare.ts';
+import { controlOf } from '../trial/controls/control.ts';
 import { checksBrokers } from '../trial/run/create-checks.ts';
 import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
 import type { KeptTrace } from '../trial/run/real-time.ts';
@@ -10,7 +11,7 @@ import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { finishTrial, outcomeOf, runOnce, type TrialOutcome } from '../trial/run/trial.ts';
 import type { Scenario } from '../trial/scenario/scenario.ts';
 import { isOfFlow } from '../trial/search/shrink/signature.ts';
-import { withoutNeedlessFaults } from './needless-faults.ts';
+import { testedByControl } from './fault-control.ts';
 import { explained, failed, storiesOf } from './stories.ts';
 
 /** Throws InvalidInputError for a plan that does not fit. */
@@ -49,20 +50,15 @@ export async function runLocated(
   const done = await finishRegression(scenario, seed, options);
   const { survey, ...bare } = withStories(done, options);
   const outcome = survey && !bare.result.regression ? { ...bare, survey } : bare;
-  const { result, plan } = outcome;
+  const { result } = outcome;
   const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
   const lacksLines = hasCode && result.violations.some(isOfService) && survey === undefined;
   const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
   if (options.isRealTime || options.apache || !(lacksLines || lacksChecks)) return outcome;
   const plain = { ...options, trace: null, coverage: null, recordDigests: false, callSites: false };
-  const pruned = async (told: TrialResult): Promise<TrialResult> =>
-    explained(
-      told,
-      await withoutNeedlessFaults(told, plan, async (other) =>
-        outcomeOf(await finishTrial(scenario, seed, { ...plain, plan: other })),
-      ),
-    );
-  if (options.callSites && !lacksChecks) return { ...outcome, result: await pruned(result) };
+  const tested = async (told: TrialResult): Promise<TrialResult> =>
+    explained(told, await testedByControl(told, (ids) => controlOf(scenario, done, runOnce, ids)));
+  if (options.callSites && !lacksChecks) return { ...outcome, result: await tested(result) };
   const more = options.replayWith?.(result);
   if (more === null) return outcome;
   const { servers } = options;
@@ -101,7 +97,7 @@ export async function runLocated(
   return {
     ...outcome,
     result: {
-      ...(isShown ? await pruned(located) : located),
+      ...(isShown ? await tested(located) : located),
       ...(needsFault !== undefined && { needsFault }),
     },
     ...(more && { replayDigest: second.digest }),

@@ -2,15 +2,24 @@
 
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
 import type { Messaging, Position, Receipt, SentMessage } from '../services/messaging.ts';
+import { addRecord } from '../services/story/record.ts';
 import type { Story } from '../services/story/story.ts';
 import type { KafkaContext } from './context.ts';
+import type { ProduceEvent } from './observe/observed.ts';
 import { RecordTrail, tellCommit, tellProduce } from './record-trail.ts';
 import type { KafkaFacts } from './steps.ts';
 import { flowRecordOf } from './topic-end.ts';
 
 type Messages = Pick<
   Messaging,
-  'sent' | 'receipts' | 'topicsReadBy' | 'commitOf' | 'tellMissed' | 'tellResumed' | 'tellSettings'
+  | 'sent'
+  | 'messageAt'
+  | 'receipts'
+  | 'topicsReadBy'
+  | 'commitOf'
+  | 'tellMissed'
+  | 'tellResumed'
+  | 'tellSettings'
 >;
 
 export function messagesOf(context: KafkaContext): Messages {
@@ -31,27 +40,44 @@ export function messagesOf(context: KafkaContext): Messages {
     return story.add<KafkaFacts>({ machine, atUs }, { did: 'setting', ...facts });
   }
 
+  function messagesIn(write: ProduceEvent): SentMessage[] {
+    const fate = context.logs()(write.partition).fateOf(write);
+    return write.records.map((content, nth) => {
+      const offset = write.offset < 0 ? -1 : write.offset + nth;
+      return {
+        origin: write,
+        sequence: write.partition,
+        offset,
+        record: flowRecordOf(write, content, offset),
+        server: `b${write.broker}`,
+        isConfirmable: write.acks !== 0,
+        isAcknowledged: write.outcome === 'acknowledged',
+        fate,
+        untilUs: Math.max(write.atUs, write.respondedUs),
+        tell: (story, label) => tellProduce(story, write, label, offset, fate),
+      };
+    });
+  }
+
   return {
     sent: () =>
-      observed.of('produce').flatMap((write): SentMessage[] => {
-        if (processes.of(write) === undefined) return [];
-        const fate = context.logs()(write.partition).fateOf(write);
-        return write.records.map((content, nth) => {
-          const offset = write.offset < 0 ? -1 : write.offset + nth;
-          return {
-            origin: write,
-            sequence: write.partition,
-            offset,
-            record: flowRecordOf(write, content, offset),
-            server: `b${write.broker}`,
-            isConfirmable: write.acks !== 0,
-            isAcknowledged: write.outcome === 'acknowledged',
-            fate,
-            untilUs: Math.max(write.atUs, write.respondedUs),
-            tell: (story, label) => tellProduce(story, write, label, offset, fate),
-          };
-        });
-      }),
+      observed
+        .of('produce')
+        .filter((write) => processes.of(write))
+        .flatMap(messagesIn),
+
+    messageAt({ sequence, offset }) {
+      const has = (one: ProduceEvent): boolean =>
+        one.partition === sequence &&
+        one.offset >= 0 &&
+        one.offset <= offset &&
+        offset < one.offset + one.count;
+      const all = observed
+        .of('produce')
+        .filter(has)
+        .map((write) => messagesIn(write)[offset - write.offset]);
+      return all.find((one) => one?.fate === 'committed') ?? all[0];
+    },
 
     receipts: (message) =>
       servicesOf()
@@ -94,13 +120,19 @@ export function messagesOf(context: KafkaContext): Messages {
       const resumed = trail.tellResumed(story);
       for (const other of servicesOf().filter((one) => one !== service)) {
         const { commit, deliveries } = trailOf(message, other);
-        if (!commit || deliveries.length === 0 || !groupsOf(service).includes(commit.group))
+        if (
+          !commit ||
+          processes.of(commit)!.service !== other ||
+          deliveries.length === 0 ||
+          !groupsOf(service).includes(commit.group)
+        )
           continue;
         const setting = tellSetting(story, commit.machine, commit.atUs, {
           setting: 'group',
           value: commit.group,
           sharedWith: service,
         });
+        story.clients(processes.of(commit)!, 'consumer');
         story.blame(setting);
         tellCommit(story, commit);
         return 'shared-group';
@@ -118,7 +150,9 @@ export function messagesOf(context: KafkaContext): Messages {
           .find(({ kind, machines }) => kind === 'late-start' && machines[0] === machine);
         if (before?.end && before.end.atUs <= span.atUs) story.end(before);
         else if (late && before === undefined) story.fault(late);
+        trail.tellExpiry(story, span.atUs);
         story.blame(
+          story.clients(span.client, 'consumer'),
           tellSetting(story, machine, span.atUs, {
             setting: 'reset',
             value: span.groups.join(', '),
@@ -127,6 +161,8 @@ export function messagesOf(context: KafkaContext): Messages {
         return 'reset-to-latest';
       }
       const committed = trail.commit && tellCommit(story, trail.commit);
+      if (trail.commit) addRecord(context, story, trail.commit);
+      if (span) story.clients(span.client, 'consumer');
       return (committed ?? resumed ?? span) === undefined ? 'unread' : 'skipped';
     },
 
@@ -144,6 +180,7 @@ export function messagesOf(context: KafkaContext): Messages {
       const rival = transactions.find(
         (one) => one.transactionalId === fenced?.transactionalId && one.machine !== fenced.machine,
       );
+      if (fenced && rival) story.clients(processes.of(fenced)!, 'producer');
       if (fenced && rival)
         tellSetting(story, fenced.machine, fenced.atUs, {
           setting: 'transactional-id',

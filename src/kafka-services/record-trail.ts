@@ -4,9 +4,9 @@ import type { Micros, Offset } from '../base/ids.ts';
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
 import type { EventOrigin } from '../services/effects/effects.ts';
 import { isSameProcess } from '../services/effects/effects.ts';
+import { addRecord } from '../services/story/record.ts';
 import type { StoryStep } from '../services/story/steps.ts';
 import type { Story } from '../services/story/story.ts';
-import { labelOf } from '../services/story/story.ts';
 import type { KafkaContext } from './context.ts';
 import type { CommitEvent, DeliveryEvent, ProduceEvent } from './observe/observed.ts';
 import type { KafkaProcess } from './observe/process-state.ts';
@@ -30,7 +30,7 @@ export class RecordTrail {
   readonly deliveries: DeliveryEvent[];
   /** The first delivery of later offsets that does not include the record. */
   readonly resumed: DeliveryEvent | undefined;
-  /** The first commit of a later offset. */
+  /** The first commit of a later offset, by any service in its group. */
   readonly commit: CommitEvent | undefined;
   readonly #context: KafkaContext;
   readonly #commits: CommitEvent[];
@@ -44,13 +44,18 @@ export class RecordTrail {
     const { observed } = context.history;
     const isIts = (event: DeliveryEvent | CommitEvent): boolean =>
       event.partition === partition && this.processOf(event)?.service === service;
+    const own = context.observer.processes.all.filter((one) => one.service === service);
+    const isOfPeer = (event: CommitEvent): boolean =>
+      event.partition === partition &&
+      !!this.processOf(event) &&
+      own.some(({ groups }) => groups.has(event.group));
     const all = observed.of('delivery').filter(isIts);
     this.deliveries = all.filter(({ from, to }) => from <= offset && offset < to);
     const last = this.deliveries.at(-1);
     this.resumed = all.find(
       (one) => one.from > offset && (!last || (one.atUs > last.atUs && !isSameProcess(one, last))),
     );
-    this.#commits = observed.of('commit').filter(isIts);
+    this.#commits = observed.of('commit').filter((one) => isIts(one) || isOfPeer(one));
     this.commit = this.#commits.find((one) => one.offset > offset && tookEffect(context, one));
   }
 
@@ -83,6 +88,23 @@ export class RecordTrail {
     if (commit !== undefined && commit.atUs > this.deliveries[0]!.atUs) tellCommit(story, commit);
   }
 
+  /** Adds the last commit until `untilUs` and its expiry, if it has expired. */
+  tellExpiry(story: Story, untilUs: Micros): void {
+    const commit = this.#commits.findLast((one) => one.atUs <= untilUs && isStored(one));
+    if (commit === undefined) return;
+    const { group, partition } = commit;
+    const expiry = this.#context.observer.expiries.find(
+      (one) =>
+        one.group === group &&
+        one.partition === partition &&
+        one.atUs > commit.atUs &&
+        one.atUs <= untilUs,
+    );
+    if (expiry === undefined) return;
+    tellCommit(story, commit);
+    story.add<KafkaFacts>(expiry, { did: 'expire', group, partition });
+  }
+
   tellResumed(story: Story): StoryStep | undefined {
     const { resumed } = this;
     if (resumed === undefined) return undefined;
@@ -105,6 +127,7 @@ export function tellEviction(
     .find((one) => isSameProcess(one, event) && one.atUs >= event.atUs && one.atUs <= toUs);
   if (evicted === undefined) return undefined;
   const { group, machine, atUs } = evicted;
+  story.clients(context.processes.of(event)!, 'consumer');
   const sessionTimeoutMs =
     context.observer.processes.of(event)?.groups.get(group)?.sessionTimeoutMs ?? 0;
   return story.add<KafkaFacts>({ machine, atUs }, { did: 'evicted', group, sessionTimeoutMs });
@@ -148,7 +171,8 @@ export function tellUnfinished(
   const [oldest] = pending.sort((a, b) => a.record.write.atUs - b.record.write.atUs);
   if (oldest === undefined) return undefined;
   const { record, trail, delivery } = oldest;
-  tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
   trail.tellDelivery(story, delivery);
+  const position = { sequence: delivery.partition, offset: record.offset, service: failed.service };
+  addRecord(context, story, position, failed.end?.atUs);
   return delivery.atUs;
 }

@@ -41,6 +41,7 @@ export type KafkaFacts =
       readonly value: string;
       readonly sharedWith?: string;
     }
+  | { readonly did: 'expire'; readonly group: string; readonly partition: string }
   | { readonly did: 'leave'; readonly group: string }
   | { readonly did: 'evicted'; readonly group: string; readonly sessionTimeoutMs: number }
   | { readonly did: 'begin' | 'timeout'; readonly transactionalId: string };

@@ -75,9 +75,17 @@ const verbs = {
   failed: 'gets no response from',
 } as const;
 
-function faultInWords({ step, kind, target, machines, durationMs, withheld }: Of<'fault'>): string {
+function faultInWords({
+  step,
+  kind,
+  action,
+  target,
+  machines,
+  durationMs,
+  withheld,
+}: Of<'fault'>): string {
   const whom = machines === undefined ? '' : ` (${machines.join(', ')})`;
   const howLong = durationMs === undefined ? '' : ` for ${durationMs} ms`;
   const why = withheld === undefined ? '' : `: ${withheld}`;
-  return `fault ${step}: ${currentName(kind)} on ${currentName(target)}${whom}${howLong}${why}`;
+  return `fault ${step}: ${action ?? currentName(kind)} on ${currentName(target)}${whom}${howLong}${why}`;
 }

@@ -27,10 +27,12 @@ export interface Messaging extends FormerMessaging {
   tellEviction(story: Story, event: EventOrigin, toUs: Micros): StoryStep | undefined;
   /** Each message of each attempt by a service to write. Call it when the trial has ended. */
   sent(): readonly SentMessage[];
+  /** The message that is, or was, at this position. */
+  messageAt(position: Position): SentMessage | undefined;
   /** The deliveries of a message to all services, in order of time. */
   receipts(message: Position): Receipt[];
   topicsReadBy(service: string): string[];
-  /** The commit by which a service gave the message up. */
+  /** The first commit of the service's group that covered the message, whoever sent it. */
   commitOf(message: Position, service: string): Tellable | undefined;
   /** Adds how a service came to read on without the message, and returns why. */
   tellMissed(story: Story, message: Position, service: string): Missed;

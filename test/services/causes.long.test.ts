@@ -108,10 +108,17 @@ describe('no cause is proven', () => {
   it.each([
     ['a timer and a set that lead to no write', 'each timeout', crash],
     ['an error from which the handling recovered', 'each fallback', {}],
+    ['a catch that the records which arrived have passed too', 'each optional', {}],
     ['an earlier attempt that got no further', 'each retryThenFilter', {}],
   ])('by %s', async (_, words, faults) => {
     const loss = await lose(words, faults);
     expect(loss).toMatchObject(endsAtFilter);
+    expect(loss.steps).not.toContain('killed');
+  });
+
+  it('by a crash without which the record is lost too', async () => {
+    const loss = await lose('each slowFilter', crash);
+    expect(loss).toMatchObject({ id: 'o4', cause: 'dropped', isCause: false });
     expect(loss.steps).not.toContain('killed');
   });
 
@@ -127,6 +134,17 @@ describe('no cause is proven', () => {
     expect(loss).toMatchObject({ id: 'o4', cause: 'dropped', isCause: false });
     expect(loss.steps).not.toContain('killed');
   });
+});
+
+it('shows who stored a value that the handling read, and its last call with the record', async () => {
+  const { evidence } = await lose('each cached');
+  const step = (name) => evidence.find(({ did }) => did === name);
+  expect(step('remember')).toMatchObject({
+    doneFor: 'o1',
+    site: { text: expect.stringContaining('// caches') },
+  });
+  expect(step('recall').site.text).toContain('// filter');
+  expect(step('pass').site.text).toContain('isHit(order)');
 });
 
 describe('a request', () => {

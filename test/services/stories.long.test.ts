@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { causeOf } from '../../src/kafka-services/steps.ts';
 import { describeFailure } from '../../src/report/terminal.ts';
+import { briefError } from '../../src/services/story/calls/call.ts';
 import { mentions } from '../../src/services/story/calls/mentions.ts';
 import {
   billing,
@@ -206,8 +207,13 @@ describe('the hooks of a custom end', () => {
 
 it('matches an id only as a whole', () => {
   expect(
-    ['a order-1', 'order-1-2', 'order-12', 'seen:order-1.'].map((text) =>
+    ['a order-1', 'order-1-2', 'order-12', 'seen:order-1.', 'pre-order-1'].map((text) =>
       mentions(text, 'order-1'),
     ),
-  ).toEqual([true, false, false, true]);
+  ).toEqual([true, false, false, true, false]);
+});
+
+it('keeps the last line of a long error', () => {
+  const error = `PrismaError: \nInvalid invocation in\n${'  12 code\n'.repeat(40)}Unique constraint failed\n    at f`;
+  expect(briefError(error)).toMatch(/^PrismaError: Invalid .*… Unique constraint failed$/);
 });

@@ -13,6 +13,7 @@ export interface Command extends StoreCommand, Attempt {
   /** It changed a document, and that was committed. */
   isWrite: boolean;
   doneUs: number;
+  transaction?: readonly Command[];
 }
 
 const commandsOn = (context: ServiceContext, server: string): readonly Command[] =>
@@ -30,6 +31,12 @@ export const mongodbCalls = (server: string, _: unknown, context: ServiceContext
       isWrite,
       isFailed: error !== null || reply === null,
       addsTo: isWrite ? /^insert (.*)/.exec(operation)?.[1] : undefined,
+      access: {
+        place: operation.split(' ')[1] ?? '',
+        values: request.match(/(?<=:")[^"$]+(?=")|(?<="_id":)\d+/g) ?? [],
+        snapshotUs: origin.transaction?.[0]?.atUs ?? doneUs,
+        visibleUs: origin.transaction?.at(-1)?.doneUs ?? doneUs,
+      },
       tell: (story) => tellCommand(story, origin),
     };
   });

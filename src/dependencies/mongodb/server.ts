@@ -272,6 +272,7 @@ export class MongoServer extends LockStepServer<MongoDriver> {
       return undefined;
     transaction.client = client;
     transaction.commands.push(command);
+    command.transaction = transaction.commands;
     return transaction;
   }
 

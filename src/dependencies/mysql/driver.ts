@@ -4,7 +4,7 @@ import type { RealServer } from '../../services/lock-step/real-server.ts';
 import { settle } from '../../services/lock-step/socket.ts';
 import { CommittedRows } from './committed-rows.ts';
 import { MysqlConnection, ownLogin } from './connection.ts';
-import { type WaitKind, waitingThreads } from './locks.ts';
+import { hasSnapshot, type WaitKind, waitingThreads } from './locks.ts';
 import { hasResponse } from './protocol.ts';
 import { parserFor, type Response } from './response.ts';
 import { SetUp } from './set-up.ts';
@@ -26,6 +26,8 @@ export interface Completion extends Pick<Response, 'error' | 'isInTransaction' |
   readonly response: string;
   /** By column name. */
   readonly rows: Record<string, string | null>[];
+  /** Its transaction reads from a snapshot. */
+  readonly hasSnapshot?: boolean;
   /** Set if the request may have changed them. */
   readonly timeouts?: Timeouts | undefined;
 }
@@ -43,6 +45,7 @@ interface Session {
   /** The real session has the service's timeouts, and no endless ones. */
   hasOwnTimeouts?: boolean;
   isScaled?: boolean;
+  hasSnapshot?: boolean;
 }
 
 export interface RunOptions {
@@ -211,10 +214,14 @@ export class MysqlDriver {
       const { bytes, rows, columns, ...rest } = response;
       if (kind === command.prepare) statements.push(rest.error ? 0 : bytes.readUInt32LE(5));
       if (kind === command.prepare && !rest.error) bytes.writeUInt32LE(statements.length, 5);
+      if (!rest.isInTransaction) session.hasSnapshot = false;
+      else if (columns.length > 0)
+        session.hasSnapshot ||= hasSnapshot(this.#admin, connection.thread);
       const valuesOf = kind === command.execute ? binaryRow : textRow;
       return {
         id,
         ...rest,
+        ...(session.hasSnapshot && { hasSnapshot: true }),
         timeouts: this.#timeoutsAfter(session, kind),
         response: bytes.toString('latin1'),
         rows: rows.map((row) =>

@@ -1,13 +1,23 @@
-/** Asks the real server which connections wait for a lock. */
+/** Asks the real server which connections wait for a lock, or have a snapshot. */
 import type { MysqlConnection } from './connection.ts';
 
 export type WaitKind = 'row' | 'table' | 'name' | 'sleep';
 
+/** Unlike the tables of information_schema, this text is not cached. */
+function transactionsOf(admin: MysqlConnection): string {
+  const status = admin.run('show engine innodb status')[0]![2]!;
+  return status.slice(status.lastIndexOf('\nTRANSACTIONS\n'));
+}
+
+/** Whether the transaction of a thread keeps a snapshot between its statements. */
+export const hasSnapshot = (admin: MysqlConnection, thread: number): boolean =>
+  transactionsOf(admin)
+    .split('---TRANSACTION')
+    .some((one) => one.includes(`thread id ${thread},`) && one.includes('Trx read view'));
+
 /** Null while a lock is being handed over, or a deadlock is not yet resolved. */
 export function waitingThreads(admin: MysqlConnection): Map<number, WaitKind> | null {
-  // Unlike the tables of information_schema, this text is not cached.
-  const status = admin.run('show engine innodb status')[0]![2]!;
-  const transactions = status.slice(status.lastIndexOf('\nTRANSACTIONS\n'));
+  const transactions = transactionsOf(admin);
   const forRows = [
     ...transactions.matchAll(/^LOCK WAIT.*\n(?:MySQL|MariaDB) thread id (\d+)/gm),
   ].map(([, id]) => Number(id));

@@ -205,7 +205,7 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
     if (injected !== undefined) request = query(endsTransaction(injected) ? 'rollback' : 'do 0');
     else if (statement !== null && this.#kill(statement)) request = query('do 0');
     if (!this.#sessions.has(id)) return;
-    const onEnd = (real: Completion): void => {
+    const onEnd = (real: Completion, releasers: readonly Session[]): void => {
       const { outcome } = session.running!;
       session.running = null;
       session.timeouts = real.timeouts ?? session.timeouts;
@@ -227,8 +227,12 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
         given[4] === command.prepare && real.error
           ? { text: given.toString('utf8', 5), parameters: [] }
           : statement;
+      const hasWaited = releasers[0] !== session && !timeout?.isScaled;
       const more = {
         startedUs,
+        ...(hasWaited && {
+          wait: { fromUs: startedUs, blockers: releasers.map((one) => one.transaction) },
+        }),
         ...(site && { site }),
         ...(injected !== undefined && { isInjected: true }),
       };
@@ -252,6 +256,7 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
         `${id} ${seconds} ${request.toString('latin1')}`,
         (driver) => driver.run(id, request, { seconds, text, factor }),
       ),
+      [session],
     );
     this.#watchWait(session);
   }
@@ -305,8 +310,8 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
     if (name !== undefined) this.warnOfChance(`${name.toUpperCase()}()`);
   }
 
-  #complete(completions: readonly Completion[]): void {
-    for (const one of completions) this.#sessions.get(one.id)!.running!.onEnd(one);
+  #complete(completions: readonly Completion[], releasers: readonly Session[] = []): void {
+    for (const one of completions) this.#sessions.get(one.id)!.running!.onEnd(one, releasers);
   }
 
   #close(sessions: readonly Session[]): void {
@@ -315,6 +320,9 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
       if (session.hasWritten) session.end('rollback');
       this.#sessions.delete(session.id);
     }
-    this.#complete(this.recording.step('close', ids.join(), (driver) => driver.close(ids)));
+    this.#complete(
+      this.recording.step('close', ids.join(), (driver) => driver.close(ids)),
+      sessions,
+    );
   }
 }

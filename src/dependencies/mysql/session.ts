@@ -21,7 +21,8 @@ export interface Running {
   readonly timeout: OwnTimeout | null;
   /** Set when a timeout interrupts it: its error, or that it runs again without waiting. */
   outcome?: number | 'repeat';
-  onEnd(completion: Completion): void;
+  /** `releasers`: the sessions whose request or end let it go on. */
+  onEnd(completion: Completion, releasers: readonly Session[]): void;
 }
 
 export class Session {
@@ -31,6 +32,7 @@ export class Session {
   timeouts: Timeouts = defaultTimeouts;
   /** It has written in a transaction that is still open. */
   hasWritten = false;
+  transaction = 0;
   isInTransaction = false;
   running: Running | null = null;
   readonly #trial: DependencyTrial;
@@ -40,7 +42,7 @@ export class Session {
     readonly count: number;
     readonly types: Column[];
   }[] = [];
-  #transaction = 0;
+  #snapshotUs: number | undefined;
 
   constructor(id: number, client: Client, trial: DependencyTrial, nextTransaction: () => number) {
     this.id = id;
@@ -68,7 +70,12 @@ export class Session {
   record(statement: Statement, completion: Completion, more: Partial<SqlEvent>): SqlEvent[] {
     const { error, rows, affected } = completion;
     const verb = verbOf(statement.text);
-    if (!this.isInTransaction) this.#transaction = this.#nextTransaction();
+    if (!this.isInTransaction) this.transaction = this.#nextTransaction();
+    const nowUs = this.#trial.context.now();
+    if (!this.isInTransaction) this.#snapshotUs = undefined;
+    if (completion.hasSnapshot) this.#snapshotUs ??= nowUs;
+    const isPlainRead =
+      verb === 'SELECT' && !/\b(for\s+(update|share)|share\s+mode)\b/i.test(statement.text);
     const isRead = /^(SELECT|SHOW|DESC(RIBE)?|EXPLAIN)$/.test(verb);
     const isControl = /^(BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|USE|DO)$/.test(verb);
     const count = isControl ? '' : ` ${rows.length || affected}`;
@@ -79,6 +86,7 @@ export class Session {
         parameters: statement.parameters.map((one) => one?.slice(0, mostCharacters) ?? null),
         result: error ? null : verb + count,
         error: error?.text ?? null,
+        snapshotUs: (isPlainRead && this.#snapshotUs) || nowUs,
         ...(this.#trial.context.effects.traffic.bytesLeft >= 0 && {
           rows: rows.map((row) => Object.values(row).join('\t')),
         }),
@@ -119,7 +127,7 @@ export class Session {
       database: name,
       databaseName: this.database,
       connection: this.id,
-      transaction: this.#transaction,
+      transaction: this.transaction,
       isAcknowledged: false,
       ...fields,
     };

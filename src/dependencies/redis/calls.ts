@@ -38,7 +38,14 @@ export function redisCalls(server: string, exchanges: readonly Exchange[]): Call
     const operation = `${command} ${values[0]?.replace(/[^:]*\d[^:]*/g, '') ?? ''}`;
     const addsTo = inserts.test(command) && !isFailed ? values[0] : undefined;
     const [request, isWrite] = [words.join(' '), !reads.test(command)];
-    return [{ origin, operation, request, reply, doneUs, isFailed, isWrite, addsTo, tell }];
+    const visibleUs = response?.type === '-' ? Infinity : origin.atUs;
+    const fields = /^(H(GET|SET|SETNX|EXISTS|INCRBY)|SISMEMBER|SADD)$/.test(command)
+      ? values.slice(1)
+      : [];
+    const access = /^(EXEC|EVAL|P?EXPIRE)/.test(command)
+      ? undefined
+      : { place: values[0] ?? '', values: fields, snapshotUs: origin.atUs, visibleUs };
+    return [{ access, origin, operation, request, reply, doneUs, isFailed, isWrite, addsTo, tell }];
   });
 }
 

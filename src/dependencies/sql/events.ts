@@ -29,6 +29,8 @@ export interface SqlEvent extends EventOrigin {
   readonly transaction?: number;
   /** When a statement began. `atUs` is when it ended. */
   readonly startedUs?: Micros;
+  /** On MySQL, it saw the commits until then. The server says when a snapshot begins. */
+  readonly snapshotUs?: Micros;
   /** Its last wait for a lock. */
   readonly wait?: LockWait;
   /** With tabs between the values. Missing after the first 32 MB of a trial's traffic. */

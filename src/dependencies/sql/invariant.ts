@@ -5,11 +5,11 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
-import { captured } from '../../services/checks/findings.ts';
+import type { Narrated } from '../../services/checks/findings.ts';
 import { type Blamed, serviceProperty } from '../../services/checks/property.ts';
 import type { DependencyTrial } from '../../services/dependency.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
-import { tellInterruption } from '../../services/story/interruption.ts';
+import { addRecord } from '../../services/story/record.ts';
 import { Story } from '../../services/story/story.ts';
 import type { SqlEvent } from './events.ts';
 import { Transactions } from './overlap.ts';
@@ -37,7 +37,6 @@ export interface SqlInvariant extends NamedInvariant {
 }
 
 const mostCommits = 4;
-const interruptedWithinUs = 1_000_000;
 
 export class Invariant {
   /** It needs no further evaluation. */
@@ -92,11 +91,13 @@ export class Invariant {
     const { since, row, suspects } = this.#broken!;
     const origin = since[0]!;
     const service = context.processes.of(origin)?.service ?? database;
-    const tell = captured<object>(() => {
+    const untilUs = context.now();
+    const tell = (): Narrated => {
       const story = new Story(context);
       const first = tellTransaction(context, story, origin, null);
-      const toUs = Math.min(context.now(), origin.atUs + interruptedWithinUs);
-      const isInterrupted = tellInterruption(context, story, origin, toUs) !== undefined;
+      for (const one of since.slice(0, Math.min(suspects, mostCommits)))
+        addRecord(context, story, one, untilUs);
+      const isInterrupted = story.count(/^(killed|exit|fault)$/) > 0;
       const events = context.effects.of<SqlEvent>('sql').filter((one) => one.database === database);
       const transactions = new Transactions(events);
       const [stale] = since
@@ -108,11 +109,11 @@ export class Invariant {
         .slice(1, isInterrupted || stale ? suspects : undefined)
         .filter((one) => isSql(one) || isStored(one));
       for (const commit of later.slice(0, 2 * mostCommits))
-        tellTransaction(context, story, commit, null);
+        story.details(() => tellTransaction(context, story, commit, null));
       if (suspects === 1 && later.every(({ site }) => site === origin.site))
         story.blame(stale ?? first);
       return { story };
-    });
+    };
     this.isDone = true;
     atRisk(sqlInvariant);
     const about = { service, cause: this.#invariant.name, database, row };

@@ -1,6 +1,8 @@
 /** Finds the transactions that interfered with one, and adds them to a story side by side. */
+
 import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
+import type { Access } from '../../services/story/calls/call.ts';
 import { hasWord, mentions } from '../../services/story/calls/mentions.ts';
 import type { StoryStep } from '../../services/story/steps.ts';
 import type { Story } from '../../services/story/story.ts';
@@ -20,11 +22,20 @@ export const commitOf = (own: Transaction): SqlEvent | undefined =>
 const commitUs = (own: Transaction): Micros => commitOf(own)?.atUs ?? Infinity;
 
 /** A read cannot have seen what was committed after this. */
-function snapshotUs([begin, first]: Transaction, read: SqlEvent): Micros {
-  if (/isolation level (repeatable|serializable)/i.test(begin!.text))
-    return first!.startedUs ?? first!.atUs;
-  return read.wait ? read.atUs : read.startedUs!;
+function snapshotUs(own: Transaction, read: SqlEvent): Micros {
+  const level = own.findIndex(({ text }) =>
+    /isolation level (repeatable|serializable)/i.test(text),
+  );
+  const first = level < 0 ? undefined : own[level + 1]?.startedUs;
+  return read.snapshotUs ?? first ?? (read.wait ? read.atUs : read.startedUs!);
 }
+
+export const accessOf = (own: Transaction, statement: SqlEvent): Access => ({
+  place: tableOf(statement),
+  values: valuesOf(statement),
+  snapshotUs: snapshotUs(own, statement),
+  visibleUs: commitUs(own),
+});
 
 /** Its parameters and literals. */
 const valuesOf = ({ parameters, text }: SqlEvent): string[] => [
@@ -138,6 +149,6 @@ function tellWhole(story: Story, own: Transaction): void {
   const statements = own.filter(({ step, result }) => step === 'statement' && result !== 'COMMIT');
   for (const [at, one] of statements.entries())
     if (at === 0 || one.wait || at >= statements.length - mostStatements)
-      tellStatement(story, one, isWrite(one) && commit === undefined);
-  if (commit !== undefined) tellCommit(story, commit, null);
+      story.moveToEnd(tellStatement(story, one, isWrite(one) && commit === undefined));
+  if (commit !== undefined) story.moveToEnd(tellCommit(story, commit, null));
 }

@@ -4,7 +4,7 @@ import type { ServiceContext } from '../../services/context.ts';
 import type { Call } from '../../services/story/calls/call.ts';
 import { effectOf } from './effect.ts';
 import type { SqlEvent } from './events.ts';
-import { commitOf, Transactions } from './overlap.ts';
+import { accessOf, commitOf, Transactions } from './overlap.ts';
 import { isWrite, tellStatement, tellTransaction } from './sql-steps.ts';
 
 /** A serialization failure, a deadlock, or any error while it waited for a lock. */
@@ -31,8 +31,9 @@ export function sqlCalls(server: string, _: unknown, context: ServiceContext): C
       isFailed: error !== null || !isAcknowledged || conflict !== undefined,
       isWrite: isCommitted,
       addsTo: isCommitted ? /\binsert\s+into\s+(?:\S+\.)?["`]?(\w+)/i.exec(text)?.[1] : undefined,
+      access: accessOf(own, origin),
       tell(story, id) {
-        if (isCommitted && own.length > 2) tellTransaction(context, story, commit, id);
+        if (isCommitted && own.length > 2) tellTransaction(context, story, commit, id || null);
         const step = tellStatement(story, origin, isWrite(origin) && !isCommitted);
         return conflict === undefined ? step : transactions.tellFailure(story, conflict);
       },

@@ -53,6 +53,8 @@ interface Armed {
 export interface FaultFact {
   readonly is: 'fault';
   readonly step: 'strikes' | 'ends' | 'withheld';
+  /** What a kind that has several actions does now. */
+  readonly action?: string;
   /** Its index in the plan. */
   readonly id: number;
   readonly kind: string;
@@ -234,7 +236,8 @@ export class FaultExecutor {
         machines: counted,
         context,
         arena: context,
-        announce: (forMs: number) => this.#announce(id, fault, name, forMs),
+        announce: (forMs: number, action?: string) =>
+          this.#announce(id, fault, name, forMs, action),
       };
       return { machine: name, active: rules.kindOf(fault).strike(strike) };
     });
@@ -245,9 +248,17 @@ export class FaultExecutor {
     world.schedule(msToMicros(durationMs), `end of ${this.#label(fault)}`, () => this.#end(strike));
   }
 
-  #announce(id: number, fault: BaseFault, machine: string, durationMs: number): () => void {
+  #announce(
+    id: number,
+    fault: BaseFault,
+    machine: string,
+    durationMs: number,
+    action?: string,
+  ): () => void {
     const machines = [machine];
-    this.#world.tell(machine, () => faultFact('strikes', id, fault, { machines, durationMs }));
+    this.#world.tell(machine, () =>
+      faultFact('strikes', id, fault, { machines, durationMs, ...(action && { action }) }),
+    );
     return () => this.#world.tell(machine, () => faultFact('ends', id, fault, { machines }));
   }
 

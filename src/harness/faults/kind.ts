@@ -41,7 +41,7 @@ export interface Injection<Fault, Context = BaseFaultContext> {
   /** The simulated world and the controls for processes, links, disks and clocks. */
   readonly context: Context;
   /** For a kind that `waits`: tells the trace that it acts now. Call the result when it stops. */
-  readonly announce?: (durationMs: number) => () => void;
+  readonly announce?: (durationMs: number, action?: string) => () => void;
   /** @deprecated Use `context`. */
   readonly arena: Context;
 }

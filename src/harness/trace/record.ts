@@ -101,6 +101,7 @@ const faultSchema = z.strictObject({
   machines: z.array(z.string()).optional(),
   durationMs: count.optional(),
   withheld: z.string().optional(),
+  action: z.string().optional(),
 });
 
 export const phaseNames = [

@@ -6,6 +6,7 @@
 import type { Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import type { Narrated } from '../../services/checks/findings.ts';
+import { addRecord } from '../../services/story/record.ts';
 import { Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { CommitEvent, DeliveryEvent } from '../observe/observed.ts';
@@ -76,6 +77,7 @@ function report(context: KafkaContext, { service, end, commit, delivery }: Overs
         times: 1,
       });
     story.blame(tellCommit(story, commit));
+    addRecord(context, story, commit, commit.atUs);
     return { story };
   };
   const about = { service, cause: 'beyond-delivered', machine, partition, offset, end };

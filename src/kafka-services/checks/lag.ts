@@ -11,6 +11,7 @@ import { microsToMs, secondsToMicros } from '../../base/time.ts';
 import { noCase } from '../../harness/check/exit.ts';
 import type { Narrated } from '../../services/checks/findings.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
+import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { CommitEvent } from '../observe/observed.ts';
@@ -96,6 +97,7 @@ export function checkLag(
       }
       const owner = context.observer.processes.of(to.commit);
       story.blame(owner && story.waited(owner, from.atUs, to.atUs));
+      addRecord(context, story, { service, sequence: partition, offset: to.record.offset });
       return { story };
     };
     const [fromMs, toMs, overMs] = [from.lagUs, to.lagUs, to.atUs - from.atUs].map((us) =>

@@ -10,6 +10,7 @@ import { secondsToMicros } from '../../base/time.ts';
 import { captured } from '../../services/checks/findings.ts';
 import { isOfCluster } from '../../services/faults/reach.ts';
 import { callsOfStuck } from '../../services/story/calls/record-calls.ts';
+import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { KafkaProcess } from '../observe/process-state.ts';
@@ -130,11 +131,23 @@ function reportOne(context: KafkaContext, behind: Behind, trail: RecordTrail): b
   const { reader, log, record } = behind;
   const { service, group } = reader;
   const { partition } = log;
-  const tell = captured(() => {
+  // An `await` that has only just begun may well finish.
+  const stuckUs = context.now() - secondsToMicros(1);
+  const stateOfProcess = captured(() => {
     const story = new Story(context);
     tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
     return { story, about: { cause: tellWhy(context, story, behind, trail) } };
   });
+  const tell: typeof stateOfProcess = () => {
+    const told = stateOfProcess();
+    addRecord(
+      context,
+      told.story,
+      { service, sequence: partition, offset: record.offset },
+      stuckUs,
+    );
+    return told;
+  };
   const generations = context.history.observed
     .of('assignment')
     .filter((one) => one.group === group && one.atUs >= record.write.atUs)
@@ -161,17 +174,26 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
   const isRepeating = deliveries.length > 1 && isFetching;
   const delivery = deliveries.at(isRepeating ? -2 : -1);
   const untilUs = isRepeating ? deliveries.at(-1)!.atUs : nowUs;
-  const holder =
+  const receiver =
     (delivery && trail.processOf(delivery)) ??
     ownerOf(reader, log.partition) ??
     reader.processes.at(-1)!;
-  const sinceUs = delivery?.atUs ?? holder.deliveredUs;
+  // A process that was stopped finishes nothing. The one that has its place is stuck.
+  const wasStopped = receiver.end !== null && !receiver.hasFailed && !isRepeating;
+  const owner = ownerOf(reader, log.partition);
+  const successor =
+    owner?.end === null ? owner : context.observer.processes.on(receiver.machine).at(-1)!;
+  const holder = wasStopped ? successor : receiver;
+  const sinceUs = wasStopped ? receiver.end!.atUs : (delivery?.atUs ?? holder.deliveredUs);
+  if (wasStopped) story.end(receiver);
+  if (wasStopped && holder.startedUs >= sinceUs)
+    story.add({ machine: holder.machine, atUs: holder.startedUs }, { did: 'start' });
   trail.tellDelivery(story, deliveries[0]);
-  const received = trail.tellDelivery(story, delivery);
+  trail.tellDelivery(story, delivery);
   trail.tellDelivery(story, deliveries.at(-1));
   const { repeated, failed } = callsOfStuck(context, holder, sinceUs);
   if (isAdvancing(context, behind, trail, repeated.length > 0)) {
-    story.blame(sinceUs < 0 ? undefined : story.waited(holder, sinceUs, nowUs), received);
+    story.blame(sinceUs < 0 ? undefined : story.waited(holder, sinceUs, nowUs));
     return 'too-slow';
   }
   const thrown =
@@ -200,7 +222,7 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
       ? story.add({ machine, ...lastCall }, { did: 'last-call' })
       : undefined;
   if (last && !call) story.endAt(last);
-  else story.blame(thrown, waited, call, left, evicted, received);
+  else story.blame(thrown, waited, call, left, evicted);
   story.output(holder, sinceUs);
   if (left !== undefined) return 'left-group';
   if (isRepeating) return evicted ? 'evicted' : 'redelivered';

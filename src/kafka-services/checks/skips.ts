@@ -217,7 +217,11 @@ function report(context: KafkaContext, options: SkipOptions, skips: readonly Ski
     }
     tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
     const resumed = { did: 'resume', partition, offset: span.from } as const;
-    story.blame(story.add<KafkaFacts>({ machine, atUs: span.atUs }, resumed));
+    new RecordTrail(context, service, partition, record.offset).tellExpiry(story, span.atUs);
+    story.blame(
+      story.clients(span.client, 'consumer'),
+      story.add<KafkaFacts>({ machine, atUs: span.atUs }, resumed),
+    );
     return { story };
   };
   context.findings.violation(serviceReceivesRecords, about, tell);

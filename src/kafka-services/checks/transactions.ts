@@ -9,6 +9,7 @@ import type { Narrated } from '../../services/checks/findings.ts';
 import { explainingFault } from '../../services/checks/runs.ts';
 import { isSameProcess } from '../../services/effects/effects.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
+import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { ObservedTransaction } from '../observe/transactions.ts';
@@ -57,6 +58,7 @@ export function checkUnended(context: KafkaContext, transaction: ObservedTransac
       write && tellProduce(story, write, labelOf(write.records[0]), write.offset, 'open');
     story.blame(story.thrown(owner, begin.atUs, begin.atUs + recoveryUs), begun, wrote);
     if (hasEnded) story.end(owner);
+    addRecord(context, story, write ?? begin, endUs);
     if (end !== null)
       story.add<KafkaFacts>({ machine, atUs: endUs }, { did: 'timeout', transactionalId });
     return { story };

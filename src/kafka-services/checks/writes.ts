@@ -7,6 +7,7 @@
 
 import { atRisk } from '../../base/mark.ts';
 import type { Narrated } from '../../services/checks/findings.ts';
+import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { ProduceEvent } from '../observe/observed.ts';
@@ -45,6 +46,7 @@ export function checkWrites(
     const tell = (): Narrated => {
       const story = new Story(context);
       story.blame(tellProduce(story, write, labelOf(write.records[0]), offset, 'lost'));
+      addRecord(context, story, write);
       const there = logs(partition).records.find((one) => one.offset === offset);
       if (there !== undefined)
         tellProduce(story, there.write, labelOf(there.content), offset, 'committed');

@@ -7,9 +7,10 @@ import type { Handling } from '../../node-runtime/probe/work.ts';
 import { doneFor, type EventOrigin } from '../../services/effects/effects.ts';
 import { handlingsOf } from '../../services/effects/handlings.ts';
 import type { Tellable } from '../../services/flow/end.ts';
-import { labelOf, type Story } from '../../services/story/story.ts';
+import type { Subject } from '../../services/story/record.ts';
+import { labelOf } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
-import { RecordTrail, tellCommit, tellProduce, tookEffect } from '../record-trail.ts';
+import { tellCommit, tookEffect } from '../record-trail.ts';
 import { flowRecordOf } from '../topic-end.ts';
 import type { Attempt } from './writes.ts';
 
@@ -25,8 +26,7 @@ export interface Input {
   readonly attempts: Attempt[];
   /** The commit or the response after which it does not come again. */
   release?: Tellable | undefined;
-  /** Adds how it reached the service. */
-  tell?(story: Story): void;
+  readonly subject: Subject;
 }
 
 /** `numbers` are those of the load. A record that `bad-record` has spoiled needs no write. */
@@ -60,16 +60,12 @@ export function recordsOf(
     const indexOf = (offset: number): number => prefixLength(records, (one) => one.offset < offset);
     const byIndex = new Map<number, Input>();
     const inputAt = (at: number): Input => {
-      const { write, content, offset } = records[at]!;
+      const { content, offset } = records[at]!;
       const number = numbers.get(`${partition} ${offset}`);
       const [text, label] = [`${content.key} ${content.value}`, labelOf(content)];
-      const tell = (story: Story): void => {
-        tellProduce(story, write, label, offset, 'committed');
-        const trail = new RecordTrail(context, service, partition, offset);
-        for (const one of trail.deliveries.slice(-3)) trail.tellDelivery(story, one);
-      };
+      const subject = { service, sequence: partition, offset };
       const input = getOrCreate(inputs, `${service} ${number ?? text}`, () => {
-        return { service, number, label, text, tell, receipts: [], handlings: [], attempts: [] };
+        return { service, number, label, text, subject, receipts: [], handlings: [], attempts: [] };
       });
       input.handlings.push(...(handlings.get(`${reader} ${offset}`) ?? []));
       return input;
@@ -118,6 +114,7 @@ export function requestsOf({ history, loads, processes }: KafkaContext, url: str
       receipts: tries.map((one) => ({ ...one, atUs: one.sentUs })),
       handlings: tries.flatMap((one) => one[doneFor]?.handlings ?? []),
       attempts: [],
+      subject: last,
       release: isFulfilled({ call: last, response }) ? { origin, tell } : undefined,
     };
   });

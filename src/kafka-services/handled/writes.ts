@@ -43,7 +43,7 @@ export function attemptsOf(context: KafkaContext): Attempt[] {
     if (!writes && !isFailed) return [];
     const to = writes ? `collection ${collection}` : null;
     const isDone = to !== null && (isWrite || !(isFailed || operation.startsWith('insert')));
-    return [{ origin, to, text, isDone, tell: (story) => call.tell(story, 'its changes') }];
+    return [{ origin, to, text, isDone, tell: (story) => call.tell(story, '') }];
   });
   const stored = [...effects.writes.stores.values()]
     .filter(({ name }) => !hasDocuments(name))

@@ -56,6 +56,8 @@ export class Observer {
   readonly transactions: TransactionObserver;
   readonly spans: ReadSpans;
   readonly startOffsets: StartOffset[] = [];
+  /** The committed offsets that coordinators have deleted because of their age. */
+  readonly expiries: { machine: string; atUs: number; group: string; partition: string }[] = [];
   /** By service, the topics that it asked for and that did not exist. */
   readonly unknownTopics = new Map<string, Set<string>>();
   readonly requestedTopics: RequestedTopics = new Map();
@@ -132,6 +134,9 @@ export class Observer {
       if (keepsRecords) this.topics.committed(observation, this.recorder.now);
     } else if (observation.kind === 'topic-committed') {
       this.recorder.nameTopic(observation.topicId, observation.topic);
+    } else if (observation.kind === 'offset-committed' && observation.removal?.why === 'expired') {
+      const { node, group, partition } = observation;
+      this.expiries.push({ machine: `b${node}`, atUs: this.recorder.now, group, partition });
     } else if (observation.kind === 'transaction') {
       const isNewest = view.transactions.get(observation.transactionalId) === observation;
       if (isNewest) this.transactions.observe(observation);

@@ -91,11 +91,11 @@ export class ResultCheck {
     else giveUp('the inputs require no result, so nothing was checked');
     if (mismatches.length === 0) return holds;
     const [mismatch] = mismatches as [Mismatch];
-    const [inputs, outputs] = [this.#items.at(this.#from), this.#items.at([this.#to])];
+    const outputs = this.#items.at([this.#to]);
     const about = wrongResultOf(this.#context, mismatch, outputs);
     if (isBlocked(about.service, 'unread')) return reported;
     findings.violation(property, { ...about, to, count: mismatches.length }, () => ({
-      story: resultStory(this.#context, mismatch, inputs, outputs),
+      story: resultStory(this.#context, mismatch, about.service, outputs),
     }));
   }
 

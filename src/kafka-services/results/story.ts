@@ -1,38 +1,34 @@
-/** The story of a wrong aggregate or join: its inputs, the faults around them, and the output. */
+/** The story of a wrong aggregate or join. */
 
 import type { Item } from '../../services/flow/end.ts';
 import { tellItem } from '../../services/story/journey/effects.ts';
+import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { WrongResult } from '../checks/properties.ts';
 import type { KafkaContext } from '../context.ts';
 import { type Mismatch, placeOf } from './model.ts';
 
 const mostRecords = 5;
+const mostFollowed = 200;
 const short = (text: string): string => (text.length > 200 ? `${text.slice(0, 200)}…` : text);
 
+/** Of the key's inputs, it follows the one to which the most has happened. */
 export function resultStory(
   context: KafkaContext,
   mismatch: Mismatch,
-  inputs: readonly Item[],
+  service: string,
   outputs: readonly Item[],
 ): Story {
-  const { processes } = context.observer;
-  const story = new Story(context);
-  const tell = (item: Item) => tellItem(story, item, labelOf(item.record));
-  const shown = mismatch.inputs.slice(0, mostRecords);
-  const deliveries = context.history.observed.of('delivery').filter((one) => processes.of(one));
-  for (const { record, lane } of shown) {
-    tell(inputs.find((one) => one.record === record)!);
-    const own = deliveries.filter(
-      ({ partition, from, to }) =>
-        partition === lane && from <= record.offset && record.offset < to,
-    );
-    if (own.length < 2) continue;
-    for (const fault of context.disturbances(own[0]!.atUs, own[1]!.atUs))
-      if (fault.machines.includes(own[0]!.machine)) story.fault(fault, own[0]!.machine);
-  }
+  const stories = mismatch.inputs.slice(0, mostFollowed).map(({ lane, record }) => {
+    const story = new Story(context);
+    addRecord(context, story, { service, sequence: lane, offset: record.offset });
+    return story;
+  });
+  const weight = (one: Story): number => one.count(/^(?!set-up|receive|commit)/);
+  const [story = new Story(context)] = stories.sort((a, b) => weight(b) - weight(a));
   const output = outputs.find(({ record }) => record === mismatch.output?.record);
-  if (output) story.blame(tell(output));
+  if (output) story.blame(tellItem(story, output, labelOf(output.record)));
+  if (output && stories.length === 0) addRecord(context, story, output.origin);
   return story;
 }
 

@@ -14,10 +14,10 @@ import { union, type Work } from './work.ts';
 
 /**
  * `each`: an array method that uses elements. `search`: one that only looks at them.
- * `repeat`: `setInterval`. `tail`: its result
+ * `repeat`: `setInterval`. `consumer`, `producer`: it sets up such a client. `tail`: its result
  * is returned or awaited, so the handling goes on in the called function.
  */
-export type CallKind = 'search' | 'timer' | 'repeat' | 'tail' | 'each';
+export type CallKind = 'search' | 'timer' | 'repeat' | 'tail' | 'each' | 'consumer' | 'producer';
 
 export interface UserCall extends Cause {
   readonly site: SourceSite;

@@ -14,8 +14,10 @@ const isCall = (node: AnyNode): boolean =>
 
 /** The argument of a call's site that says what kind of call it is; empty for most. */
 export function kindOfCall(node: AnyNode, parent: AnyNode): string {
-  const name = calledName(node);
+  const name = calledName({ ...node, type: 'CallExpression' } as AnyNode);
   if (name === 'setTimeout') return ", 'timer'";
+  if (/^((Kafka)?[cC]onsumer|subscribe)$/.test(name)) return ", 'consumer'";
+  if (/^[pP]roducer$/.test(name)) return ", 'producer'";
   if (name === 'setInterval') return ", 'repeat'";
   if (/^(find(Last)?(Index)?|some|every|filter|sort|toSorted)$/.test(name)) return ", 'search'";
   if (/^(map|flatMap|forEach|reduce)$/.test(name)) return ", 'each'";
@@ -58,6 +60,13 @@ export function enclosing(
   if (parent.type === 'MemberExpression' && parent.object === node && isStore(above))
     if ((above as AnyNode & { callee: AnyNode }).callee === parent) add('into');
 
+  // In the callee of `new`, a call would take that keyword.
+  for (const at of path.some(({ type }) => type === 'NewExpression') ? [] : [-2, -3]) {
+    const { target, key, use } = accessOf(path.at(at), path.at(at - 1)) ?? {};
+    const site =
+      (node === target || node === key) && !isChained(path.at(at)!) ? siteOf(path.at(at)!) : null;
+    if (site !== null) add(node === key ? 'key' : 'on', node === key ? `${site}, '${use}', ` : '');
+  }
   const isVoid = parent.type === 'UnaryExpression' && parent.operator === 'void';
   const isStatement = parent.type === 'ExpressionStatement' || isVoid;
   const isReturned = parent.type === 'ReturnStatement' || isFunctionNode(parent);
@@ -81,6 +90,24 @@ export function enclosing(
     node.type === 'NewExpression' && !/new\s+$/.test(code.slice(node.start - 8, node.start));
   if (node.type === 'ObjectExpression' || isNew || isParse) add('made');
   return all;
+}
+
+/** For `a.get(k)`, `a.set(k, v)`, `a[k]` and the like. */
+function accessOf(
+  node?: AnyNode,
+  parent?: AnyNode,
+): { target: AnyNode; key: AnyNode; use: string } | null {
+  const isMethod = /^(get|has|set|add)$/.test(calledName(node));
+  const member = isMethod ? (node as CallExpression).callee : node;
+  if (member?.type !== 'MemberExpression' || member.object.type === 'Super') return null;
+  const key = isMethod ? (node as CallExpression).arguments[0] : member.computed && member.property;
+  if (!key || /^(Spread|Sequence)/.test(key.type) || (!isMethod && key.type === 'Literal'))
+    return null;
+  const operator =
+    parent?.type === 'AssignmentExpression' && parent.left === node && parent.operator;
+  const isWrite = operator === '=' || /^(set|add)$/.test(calledName(node));
+  const use = isWrite ? 'write' : operator || parent?.type === 'UpdateExpression' ? 'both' : 'read';
+  return { target: member.object, key, use };
 }
 
 function isDiscarded(node: AnyNode, parent: AnyNode, above: AnyNode | undefined): boolean {

@@ -3,6 +3,7 @@
  * one. The frame puts the previous site back before control returns to its caller, so a library
  * that calls a user's handler continues under its own site.
  */
+
 import { types } from 'node:util';
 import { getOrCreate } from '../../base/collections.ts';
 import { Attribution, type CallKind, type Ledger, type UserCall } from './attribution.ts';
@@ -11,6 +12,7 @@ import { textOf } from './error-facts.ts';
 import type { SourceSite } from './probe.ts';
 import type { Scope } from './scope.ts';
 import type { Tag } from './tags.ts';
+import { hasEntry } from './values.ts';
 import type { Work, WorkStep } from './work.ts';
 
 /** What frames report to. */
@@ -64,6 +66,7 @@ export class Frame extends Attribution {
   #resume: (() => void) | null = null;
   /** The last call of the running statement. */
   #call: UserCall | null = null;
+  readonly #targets: unknown[] = [];
   #waits: WorkStep[] = [];
   /** A synchronous function that user code has called. A handling does not end in one. */
   #isHelper = false;
@@ -118,6 +121,9 @@ export class Frame extends Attribution {
     this.at = number;
     // An interval outlives the input that has started it.
     const work = kind === 'repeat' ? null : this.workOfCall();
+    if (work && this.passed && !this.scope.isBorrowed) this.handlings.ran(work, site, 'lastGiven');
+    if (kind === 'consumer' || kind === 'producer')
+      getOrCreate(this.handlings.clients[kind], site, () => this.handlings.now);
     this.#call = {
       site,
       work,
@@ -136,6 +142,22 @@ export class Frame extends Attribution {
     const values = isSpread && Array.isArray(value) ? value : [value];
     this.store(withCaller(sites[number]!, this.#parent), how, values);
     return value;
+  }
+
+  /** The object whose `key` follows. */
+  on<T>(target: T): T {
+    this.#targets.push(target);
+    return target;
+  }
+
+  key<T>(number: number, use: 'read' | 'write' | 'both', key: T): T {
+    const target = this.#targets.pop() as object;
+    const [isThere, site] = [hasEntry(target, key), sites[number]!];
+    if (isThere && use !== 'write')
+      this.handlings.accessed(target, key, false, this.scope.work, site);
+    if (isThere !== null && use !== 'read')
+      this.handlings.accessed(target, key, true, this.scope.work, site);
+    return key;
   }
 
   /** An unused result of `shift` and the like, or the receiver of `clear`. */

@@ -11,6 +11,12 @@ export class Handlings {
   order = 0;
   /** The client libraries for which an adapter has been installed. */
   readonly libraries = new Set<string>();
+  /** The calls that create or subscribe a client, and when each first ran. */
+  readonly clients = {
+    consumer: new Map<SourceSite, number>(),
+    producer: new Map<SourceSite, number>(),
+  };
+  readonly #entries = new WeakMap<object, Map<unknown, WorkStep['written']>>();
   readonly #clock: ProcessClock;
 
   constructor(clock: ProcessClock) {
@@ -42,9 +48,25 @@ export class Handlings {
     return step;
   }
 
-  ran(work: Work, site: SourceSite): void {
+  ran(work: Work, site: SourceSite, as: 'last' | 'lastGiven' = 'last'): void {
     if (this.#clock.hasEnded()) return;
-    work.last = { did: 'line', site, atUs: this.#clock.now(), order: this.order, endUs: 0 };
+    work[as] = { did: 'line', site, atUs: this.#clock.now(), order: this.order, endUs: 0 };
+  }
+
+  /** An entry of a collection or an object is written, or is read and found. */
+  accessed(
+    target: object,
+    key: unknown,
+    isWrite: boolean,
+    work: Work | null,
+    site: SourceSite,
+  ): void {
+    const entries = this.#entries.get(target) ?? new Map();
+    const written = entries.get(key);
+    if (isWrite)
+      this.#entries.set(target, entries.set(key, work && { work, site, atUs: this.now }));
+    else if (work && written && !work.includes(written.work))
+      this.add(work, 'line', site).written = written;
   }
 
   close(step: WorkStep, isOk = true): void {

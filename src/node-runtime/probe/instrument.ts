@@ -76,7 +76,7 @@ class Instrumenter {
   visit(node: AnyNode, parent: AnyNode, region: Region): void {
     this.#path.push(node);
     const siteOf = (call: AnyNode): number | null =>
-      this.#site(nameOf((call as CallExpression).callee));
+      this.#site(nameOf((call as CallExpression).callee ?? call));
     const around = hasFrame(region) ? enclosing(this.#path, this.#source.code, siteOf) : [];
     const site = hasFrame(region) && isMarked(node, parent) ? this.#site(node) : null;
     if (site !== null) {

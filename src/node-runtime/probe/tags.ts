@@ -3,10 +3,11 @@
  * or stores gets its tag. That carries a handling through buffers and queues, where the async
  * context is that of another record. Values are read without running a getter or a proxy's trap.
  */
+
 import { types } from 'node:util';
 import type { Handlings } from './handlings.ts';
 import type { SourceSite } from './probe.ts';
-import { fieldOf, isObject } from './values.ts';
+import { fieldOf, isObject, isPlain } from './values.ts';
 import { union, type Work, type WorkStep } from './work.ts';
 
 export interface Tag {
@@ -31,11 +32,6 @@ interface Place {
 const mostFields = 24;
 const mostTexts = 200_000;
 const longArray = 32;
-
-function isPlain(value: object): boolean {
-  const prototype = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
-}
 
 function placeOf(value: object): Place | undefined {
   const topic = fieldOf(value, 'topic');

@@ -33,3 +33,16 @@ export function elementsOf(collection: unknown): unknown[] {
   if (types.isSet(collection)) return [...Set.prototype.values.call(collection)];
   return Array.isArray(collection) ? collection : [collection];
 }
+
+export function isPlain(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
+}
+
+/** Null unless `target` is a Map, a Set or a plain object. */
+export function hasEntry(target: unknown, key: unknown): boolean | null {
+  if (!isObject(target) || types.isProxy(target)) return null;
+  if (isPlain(target)) return isObject(key) ? null : Object.hasOwn(target, key as string);
+  if (types.isMap(target)) return Map.prototype.has.call(target, key);
+  return types.isSet(target) ? Set.prototype.has.call(target, key) : null;
+}

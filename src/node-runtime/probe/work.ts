@@ -62,6 +62,8 @@ export interface WorkStep {
   earlier?: WorkStep | undefined;
   /** A `branch` in a synchronous function. */
   isInHelper?: boolean;
+  /** A `line` that reads an entry in memory: the other work that last wrote it, and where. */
+  written?: { readonly work: Work; readonly site: SourceSite; readonly atUs: number };
 }
 
 type OpenKind = 'await' | 'promise' | 'timer' | 'store';
@@ -75,6 +77,8 @@ export class Work {
   readonly reads: Handling[] = [];
   /** The last statement that ran, outside synchronous helpers. */
   last: WorkStep | null = null;
+  /** The last call that was given one of its values. */
+  lastGiven: WorkStep | null = null;
   #members: ReadonlySet<Handling> | undefined;
 
   constructor(handlings: readonly Handling[]) {

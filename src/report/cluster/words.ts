@@ -34,7 +34,7 @@ export function clusterInWords(state: ClusterState): string {
     return [name, String(generation), coordinator, has.join('; ')];
   });
   const faults = [...state.faults.values()].map(
-    ({ kind, target }) => `${currentName(kind)} on ${currentName(target)}`,
+    ({ kind, action, target }) => `${action ?? currentName(kind)} on ${currentName(target)}`,
   );
   const parts = [
     table(['machine', 'state', 'quorum', 'disk'], machines),

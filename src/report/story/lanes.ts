@@ -33,7 +33,11 @@ export class Lanes {
     const { atUs, machine } = entry;
     if (entry.is === 'fault')
       for (const name of entry.machines ?? [])
-        this.#put(name, 'struck', { isOn: entry.step === 'strikes', atUs, what: entry.kind });
+        this.#put(name, 'struck', {
+          isOn: entry.step === 'strikes',
+          atUs,
+          what: entry.action ?? entry.kind,
+        });
     if (entry.is === 'process') {
       const { state } = this.#state.machine(machine);
       this.#put(machine, 'down', { isOn: state === 'down', atUs });

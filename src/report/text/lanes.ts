@@ -2,7 +2,7 @@
 import { groupBy } from '../../base/collections.ts';
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { printable } from '../printable.ts';
-import { siteInWords, withoutSite } from './service-words.ts';
+import { relationOf, siteInWords, withoutSite } from './service-words.ts';
 
 const [totalColumns, leastColumns] = [96, 28];
 
@@ -27,7 +27,7 @@ export function lanesOf(steps: readonly ServiceStep[]): string[] {
 
 /** The title of the lane already names the machine. */
 export function laneText(step: ServiceStep): string {
-  const text = withoutSite(step)
+  const text = (withoutSite(step) + relationOf(step))
     .slice(step.machine.length + 1)
     .replace(/^runs /, '');
   return step.site ? `${text} (${siteInWords(step.site)})` : text;

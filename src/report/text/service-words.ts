@@ -19,7 +19,8 @@ export function stepInWords(step: ServiceStep): string {
   return step.did === 'sigterm' ? `${text}, handled at ${site}` : `${text} (${site})`;
 }
 
-function relationOf({ isMatch, batch, isOfOther }: ServiceStep): string {
+export function relationOf({ isMatch, batch, isOfOther, doneFor }: ServiceStep): string {
+  if (doneFor !== undefined) return `, for ${doneFor}`;
   if (isMatch) return ' [matched by id]';
   if (isOfOther) return ', while it handles other records';
   return batch === undefined ? '' : `, for a batch of ${batch}`;
@@ -88,7 +89,19 @@ export function withoutSite(step: ServiceStep): string {
     case 'discard':
       return `${machine} removes the record from memory without using it`;
     case 'remember':
-      return `${machine} adds an entry to a collection in memory`;
+      return `${machine} stores an entry in memory`;
+    case 'recall':
+      return `${machine} reads an entry in memory`;
+    case 'pass':
+      return `${machine} makes its last call with a value of this handling`;
+    case 'request':
+      return `${machine} receives a request`;
+    case 'take':
+      return `${machine} gets the result that it then works on`;
+    case 'set-up':
+      return `${machine} sets up a client`;
+    case 'expire':
+      return `${machine} deletes the expired offset of group ${step.group} for ${step.partition}`;
     case 'last-line':
       return `${machine} runs its last line for the record`;
     case 'defer':
@@ -144,6 +157,7 @@ function sqlInWords(step: Of<'sql' | 'sql-commit' | 'row-lost'>): string {
   if (step.did === 'row-lost') return `${machine} recovers without the row of ${step.record}`;
   if (step.did === 'sql') {
     const values = step.parameters.length === 0 ? '' : ` with ${JSON.stringify(step.parameters)}`;
+    if (step.waitsFor?.length === 0) return `${machine} waits for a lock in ${step.text}${values}`;
     if (step.waitsFor)
       return `${machine} waits for transaction ${step.waitsFor.join(' and ')} in ${step.text}${values}`;
     const rows = step.rows === undefined ? '' : `: ${step.rows}`;

@@ -44,6 +44,9 @@ export function headlineOf(violation: Named): string {
 /** `t=7.000 s  isolate leader of orders-0 (b1): held 16 segments`. */
 export function faultInWords(fault: FaultReport): string {
   const at = fault.operation === undefined ? '' : ` at ${fault.operation}`;
+  const [action] =
+    fault.kind === 'at-each-effect' ? Object.keys(fault.struck[0]?.effect ?? {}) : [];
+  if (action) return `${action} ${targetInWords(fault)}${at}`;
   return `${currentName(fault.kind)} ${targetInWords(fault)}: ${faultEffectInWords(fault)}${at}`;
 }
 

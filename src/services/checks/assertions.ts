@@ -7,9 +7,11 @@ import { atRisk } from '../../base/mark.ts';
 import { holds, noCase, reported } from '../../harness/check/exit.ts';
 import { siteOfCaller } from '../../node-runtime/source/stacks.ts';
 import type { ServiceContext } from '../context.ts';
+import { doneFor, recorded } from '../effects/effects.ts';
 import { faultsReaching } from '../faults/reach.ts';
 import type { Assertions, Told } from '../machines/process-trial.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
+import { addRecord } from '../story/record.ts';
 import { Story } from '../story/story.ts';
 import type { Narrated } from './findings.ts';
 import { serviceAssertions } from './properties.ts';
@@ -19,7 +21,7 @@ const mostCharacters = 1_000;
 export function assertionsOf(context: ServiceContext, current: () => ServiceProcess): Assertions {
   const failed = new Set<string>();
   const check = (call: string, name: string, isTrue: unknown, given?: Told): void => {
-    const { service, machine, end, startedUs } = current();
+    const { service, machine, incarnation, code, end, startedUs } = current();
     if (end !== null) return noCase;
     atRisk(serviceAssertions);
     if (isTrue) return holds;
@@ -27,10 +29,12 @@ export function assertionsOf(context: ServiceContext, current: () => ServiceProc
     if (failed.has(cause)) return reported;
     failed.add(cause);
     const where = { machine, atUs: context.now(), site: siteOfCaller() };
+    const origin = { machine, incarnation, atUs: where.atUs, ...recorded(code.lastCause) };
     const tell = (): Narrated => {
       const story = new Story(context);
       const fault = faultsReaching(context, [machine], startedUs - 1_000_000, where.atUs).at(-1);
-      if (fault !== undefined) story.fault(fault);
+      if (origin[doneFor]) addRecord(context, story, origin, where.atUs);
+      else if (fault !== undefined) story.fault(fault);
       story.blame(story.add(where, { did: 'assert', call: cause }));
       return { story };
     };

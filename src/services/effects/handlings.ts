@@ -1,7 +1,7 @@
 /** Finds the handlings that the instrumented code of a process has recorded. */
 
 import type { Micros } from '../../base/ids.ts';
-import type { Handling } from '../../node-runtime/probe/work.ts';
+import type { Handling, WorkStep } from '../../node-runtime/probe/work.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 
 /** Empty if the process is not instrumented, or has done more than can be recorded. */
@@ -29,4 +29,18 @@ export function handlingOfRequest(
 export function isOfMessage({ input }: Handling, partition: string, offset: number): boolean {
   if (input.kind !== 'message' || input.offset !== offset) return false;
   return `${input.topic}-${input.partition}` === partition.replace(/#\d+$/, '');
+}
+
+/** The lines whose errors a handling has caught before it went on to other work. */
+export function handledErrors(of: ServiceProcess): Set<WorkStep['site']> {
+  const handled = handlingsOf(of).flatMap(({ works }) => {
+    const { steps } = works[0]!;
+    const caught = steps.findLastIndex(({ did }) => did === 'catch');
+    const goesOn = steps.slice(caught).some(({ did }) => did === 'await');
+    const errors = steps.slice(0, Math.max(0, caught)).filter(({ did }) => did === 'throw');
+    const sites = errors.map(({ site }) => site);
+    // A line that fails again is being retried.
+    return goesOn ? sites.filter((one) => sites.indexOf(one) === sites.lastIndexOf(one)) : [];
+  });
+  return new Set(handled);
 }

@@ -123,7 +123,7 @@ export class FaultPoints {
     armed.actedOn = what.machines[0]!;
     for (const reached of this.#reached.values()) reached.hits = 0;
     armed.actedUs = world.now;
-    const announceEnd = armed.announcers.get(armed.actedOn)?.(forMs);
+    const announceEnd = armed.announcers.get(armed.actedOn)?.(forMs, armed.action);
     if (announceEnd) armed.atEnd.push(announceEnd);
     world.note('fault at point', `${armed.action} at ${armed.operation} on ${armed.actedOn}`);
     world.schedule(Math.ceil(msToMicros(forMs)), 'end of fault at point', () => armed.end());

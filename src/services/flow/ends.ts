@@ -33,7 +33,8 @@ export interface Ends<One = DeclaredEnd> {
 const listOf = <T>(given: T | readonly T[]): readonly T[] =>
   Array.isArray(given) ? given : [given as T];
 
-function nameOf({ kind, name }: DeclaredEnd): string {
+function nameOf({ kind, name, at }: DeclaredEnd): string {
+  if (kind === 'dependency' && /^\*+$/.test(name)) return at!;
   if (kind === 'collection') return `collection ${name}`;
   if (kind !== 'sql') return kind === 'report' ? `report "${name}"` : name;
   const line = name.replace(/\s+/g, ' ').trim();

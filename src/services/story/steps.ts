@@ -25,6 +25,8 @@ export type ProcessFacts =
    * the record.
    */
   | { readonly did: 'branch' | 'detach' | 'discard' | 'remember' | 'last-line' }
+  /** `recall`: it read an entry in memory. `pass`: its last call with a value of the handling. */
+  | { readonly did: 'recall' | 'pass' | 'request' | 'take' | 'set-up' }
   /** `isOpen`: the process ended before the timer fired, or before the value was taken out. */
   | { readonly did: 'defer'; readonly to: 'timer' | 'buffer'; readonly isOpen: boolean }
   /** `error` is null if the handler does not take it. */
@@ -79,6 +81,8 @@ export type StoryStep<Facts = { readonly did: string }> = Facts & {
   readonly batch?: number;
   /** It was done while the process handled another record. */
   readonly isOfOther?: true;
+  /** It wrote data that the record's handling read, and was done for this input. */
+  readonly doneFor?: string;
 };
 
 export const isMarked = ({ isCause, isEnd }: Pick<StoryStep, 'isCause' | 'isEnd'>): boolean =>

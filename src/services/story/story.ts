@@ -1,14 +1,16 @@
 /** Collects the steps that lead to one violation of a service. They become its evidence. */
 
 import type { Micros } from '../../base/ids.ts';
+import { anyOf } from '../../base/patterns.ts';
 import { microsToMs } from '../../base/time.ts';
 import type { BaseFinding } from '../../harness/check/check.ts';
 import { readText } from '../../node-runtime/loader/package-files.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import { longWaitUs } from '../effects/code-log.ts';
-import { handlingsOf, isOfMessage } from '../effects/handlings.ts';
+import { handledErrors, handlingsOf, isOfMessage } from '../effects/handlings.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
 import type { ServiceProcess, ServiceProcesses } from '../machines/processes.ts';
+import { briefError } from './calls/call.ts';
 import type { ProcessFacts, SourceExcerpt, StoryStep } from './steps.ts';
 
 /** What a story needs to know about its trial. */
@@ -28,32 +30,28 @@ interface Where {
 }
 
 /** Most need an instrumented run, and must not move the time of a failure. */
-const untimed = [
-  'no-output',
-  'throw',
-  'catch',
-  'await',
-  'last-call',
-  'last-line',
-  'keep-alive',
-  'branch',
-  'detach',
-  'remember',
-  'discard',
-  'defer',
-  'log',
-  'setting',
-];
+const untimed = anyOf(
+  /^(no-output|throw|catch|await|last-call|last-line|keep-alive|branch|detach)$/,
+  /^(remember|recall|pass|discard|defer|log|setting|set-up)$/,
+);
 const linesAround = 2;
 const outputWithinUs = 5_000_000;
-const mostColumns = 160;
+const mostColumns = 400;
 
-type Notes = Pick<StoryStep, 'isMatch' | 'batch' | 'isOfOther'>;
+type Notes = Pick<StoryStep, 'isMatch' | 'batch' | 'isOfOther' | 'doneFor'>;
+
+/** Two parts of a story can add one event with different details. */
+const identityOf = (step: StoryStep): string =>
+  /^(produce|receive|throw|await|sql-commit)$/.test(step.did)
+    ? JSON.stringify(step, ['did', 'machine', 'atUs', 'partition', 'offset', 'transaction']) +
+      (step.did === 'receive' ? '' : step.site?.line)
+    : JSON.stringify(step);
 
 export class Story {
   readonly #context: Scene;
-  readonly #steps: StoryStep[] = [];
+  #steps: StoryStep[] = [];
   readonly #notes = new Map<StoryStep, Notes>();
+  readonly #details = new Set<StoryStep>();
   #cause: StoryStep | undefined;
   #mark: 'isCause' | 'isEnd' = 'isCause';
 
@@ -66,10 +64,31 @@ export class Story {
     facts: NoInfer<Facts>,
   ): StoryStep {
     const step: StoryStep = { is: 'service', atUs, machine, ...facts, ...(site ? { site } : {}) };
-    const text = JSON.stringify(step);
-    const same = this.#steps.find((one) => JSON.stringify(one) === text);
+    const identity = identityOf(step);
+    const same = this.#steps.find((one) => one.atUs === atUs && identityOf(one) === identity);
     if (same === undefined) this.#steps.push(step);
-    return same ?? step;
+    return same ? Object.assign(same, site && { site }) : step;
+  }
+
+  /** The steps that `add` adds are kept until `untilUs`, and do not move the time of the failure. */
+  details<T>(add: () => T, notes: Notes = {}, untilUs = Infinity): T {
+    const known = new Set(this.#steps);
+    const result = add();
+    this.#steps = this.#steps.filter((one) => known.has(one) || one.atUs <= untilUs);
+    for (const one of this.#steps) if (!known.has(one)) this.#details.add(this.note(one, notes)!);
+    return result;
+  }
+
+  /** Adds the lines at which a process created and subscribed its clients. Returns the last. */
+  clients({ machine, code }: ServiceProcess, kind: 'consumer' | 'producer'): StoryStep | undefined {
+    const calls = [...(code.handles?.handlings?.clients[kind] ?? [])].slice(0, 4);
+    const steps = calls.map(([site, atUs]) => this.add({ machine, atUs, site }, { did: 'set-up' }));
+    // Nothing tells several clients apart.
+    return steps.length > 2 ? undefined : steps.at(-1);
+  }
+
+  count(dids: RegExp): number {
+    return this.#steps.filter(({ did }) => dids.test(did)).length;
   }
 
   /** A step that has all of these fields. */
@@ -141,25 +160,32 @@ export class Story {
   }
 
   /** The first exception that left the code of a process in this span, and how often it recurs. */
-  thrown({ machine, code }: ServiceProcess, fromUs: Micros, toUs: Micros): StoryStep | undefined {
-    const first = code.thrown.find(({ atUs }) => atUs >= fromUs && atUs <= toUs);
+  thrown(holder: ServiceProcess, fromUs: Micros, toUs: Micros): StoryStep | undefined {
+    const { machine, code } = holder;
+    const handled = handledErrors(holder);
+    const first = code.thrown.find(
+      (one) => one.atUs >= fromUs && one.atUs <= toUs && !handled.has(one.site),
+    );
     if (first === undefined) return undefined;
     const { atUs, error, site } = first;
     const times = code.thrown.filter((one) => one.site === site && one.atUs >= fromUs).length;
-    return this.add({ machine, atUs, site }, { did: 'throw', error, times });
+    return this.add({ machine, atUs, site }, { did: 'throw', error: briefError(error), times });
   }
 
   /** The last exception in the handling of this message, and how often that line has thrown. */
   thrownFor(holder: ServiceProcess, partition: string, offset: number): StoryStep | undefined {
+    const handled = handledErrors(holder);
     const errors = handlingsOf(holder)
       .filter((one) => isOfMessage(one, partition, offset))
-      .flatMap(({ works }) => works[0]!.steps.filter(({ did }) => did === 'throw'));
+      .flatMap(({ works }) =>
+        works[0]!.steps.filter(({ did, site }) => did === 'throw' && !handled.has(site)),
+      );
     const same = errors.filter(({ site }) => site === errors.at(-1)!.site);
     if (same[0] === undefined) return undefined;
     const { atUs, site, text } = same[0];
     return this.add(
       { machine: holder.machine, atUs, site },
-      { did: 'throw', error: text!, times: same.length },
+      { did: 'throw', error: briefError(text!), times: same.length },
     );
   }
 
@@ -192,8 +218,11 @@ export class Story {
 
   /** The time of the last step that still contributes to the failure. */
   get decidedUs(): Micros {
-    const events = this.#steps.filter(({ did }) => !untimed.includes(did));
-    return Math.max(0, ...events.map(({ atUs }) => atUs));
+    const events = this.#steps.filter((one) => !untimed.test(one.did) && !this.#details.has(one));
+    return Math.max(
+      0,
+      ...(events.length > 0 ? events : this.#steps.slice(0, 1)).map(({ atUs }) => atUs),
+    );
   }
 
   proof(): BaseFinding['evidence'] {

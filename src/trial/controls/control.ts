@@ -1,5 +1,7 @@
 /** The control of a trial: the same seed and the same inputs, without its faults. */
 
+import { getOrCreate } from '../../base/collections.ts';
+import { oncePer } from '../../services/flow/end.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -17,6 +19,7 @@ export function withoutFaults(
   { sourceRoot, memory, commands, isRealTime = false, servers, watch }: KafkaOptions,
   run: Run,
   more: KafkaOptions = {},
+  faults: Plan['faults'] = [],
 ): Promise<FinishedTrial> {
   const judge = { ...scenario.judge, checkers: [], invariants: [] };
   return run({ ...scenario, judge, checks: undefined }, plan.seed, {
@@ -25,17 +28,23 @@ export function withoutFaults(
     ...(commands && { commands, isRealTime }),
     ...(servers && { servers: { ...servers, recorded: undefined, compares: false } }),
     watch,
-    plan: { ...plan, faults: [] },
+    plan: { ...plan, faults },
     brokerChecks: false,
     ...more,
   });
 }
 
-/** `scenario` is the one that `done` was given. A trial that met no fault is its own control. */
+const controls = oncePer((_: FinishedTrial['trial']) => new Map<string, Promise<FinishedTrial>>());
+
+/**
+ * `scenario` is the one that `done` was given. A trial that met no fault is its own control.
+ * `only` has the places in the plan of the faults to leave out. The default is all.
+ */
 export function controlOf(
   scenario: Scenario,
   done: FinishedTrial,
   run: Run,
+  only?: readonly number[],
 ): Promise<FinishedTrial> {
   const {
     plan,
@@ -55,5 +64,11 @@ export function controlOf(
   );
   const chaosMs = Math.max(phases.chaosMs, ...lengthsMs);
   const same = { ...plan, seed: done.trial.seed, phases: { ...phases, chaosMs } };
-  return withoutFaults({ ...scenario, load }, same, done.trial.options as KafkaOptions, run);
+  const kept = done.measured.faults.flatMap(({ id, tookEffect }) =>
+    tookEffect && only?.includes(id) === false ? id : [],
+  );
+  const faults = plan.faults.filter((_, id) => kept.includes(id));
+  return getOrCreate(controls(done.trial), kept.join(), () =>
+    withoutFaults({ ...scenario, load }, same, done.trial.options as KafkaOptions, run, {}, faults),
+  );
 }

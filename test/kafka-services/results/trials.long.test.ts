@@ -42,7 +42,7 @@ it('shows the record that a crash counts twice, which at-least-once allows', asy
   expect(found).toEqual(['aggregate-result overcounted']);
   expect(Number(about.actual)).toBe(Number(about.expected) + 1);
   expect(about.records).toMatch(/counted twice: orders-\d offset \d+$/);
-  expect(steps).toEqual(['produce', 'fault', 'produce']);
+  expect(steps).toEqual(['produce', 'receive', 'killed', 'receive', 'produce']);
   expect(
     await run(counter(), { ...counted({ delivery: 'at-least-once' }), ...crash }),
   ).toMatchObject({

@@ -66,12 +66,12 @@ function drawFaults(scene: Scene): void {
   const { context, layout, colors, timeline } = scene;
   const shown = timeline.faults.filter(({ row }) => row < layout.faultRows);
   eachInView(scene, shown, (span, x, width) => {
-    const { kind, machines } = span.what;
+    const { kind, action, machines } = span.what;
     const y = layout.faultsY + (span as (typeof shown)[number]).row * faultHeight;
     context.fillStyle = colors.fault;
     context.fillRect(x, y, Math.max(width, 3), faultHeight - 3);
     context.fillStyle = colors.surface;
-    label(scene, `${currentName(kind)} ${shortened(machines ?? []).join(', ')}`, {
+    label(scene, `${action ?? currentName(kind)} ${shortened(machines ?? []).join(', ')}`, {
       x,
       width,
       y: y + faultHeight / 2 - 1,

@@ -22,11 +22,36 @@ export interface Call {
   readonly isWrite: boolean;
   /** The table or queue to which it added something. */
   readonly addsTo?: string | undefined;
+  readonly access?: Access | undefined;
   tell(story: Story, id: string): StoryStep;
   /** For one with `addsTo`: adds how a reader passed it before its commit, if that happened. */
   tellOvertaking?(story: Story, id: string): StoryStep | undefined;
   /** Adds the response of the service that accepted it. */
   tellResponse?(story: Story, id: string): StoryStep;
+}
+
+/** The data that a call reads or writes. */
+export interface Access {
+  /** A table, a collection or a key. */
+  readonly place: string;
+  /** The values that it names. Without any, it concerns the whole place. */
+  readonly values: readonly string[];
+  /** It sees what was written until then. */
+  readonly snapshotUs: Micros;
+  /** Others see its write from then on. */
+  readonly visibleUs: Micros;
+}
+
+/** An error of several lines, as of Prisma, often has its reason in the last one. */
+export function briefError(text: string): string {
+  const lines = new Redactor('')
+    .text(text)
+    .split('\n')
+    .filter((one) => !/^\s+at |^\W*$/.test(one));
+  const whole = brief(lines.join(' '), 160);
+  return lines.length > 1 && whole.endsWith('…')
+    ? `${whole.slice(0, 80)}… ${brief(lines.at(-1)!, 160)}`
+    : whole;
 }
 
 /** Redacts first, because a truncated credential may not be recognised. */

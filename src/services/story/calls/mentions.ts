@@ -16,10 +16,15 @@ export function hasWord(
 
 /**
  * A short number could be any other value, so it counts only as the JSON field `id`. `order-1-2`
- * is another id than `order-1`.
+ * and `pre-order-1` are other ids than `order-1`.
  */
 export const mentions = (text: string, id: string): boolean =>
-  hasWord(text, id, /^\d{1,4}$/.test(id) ? '"id": ?"?' : undefined, '(?![-_]?[a-zA-Z\\d]|\\.\\d)');
+  hasWord(
+    text,
+    id,
+    /^\d{1,4}$/.test(id) ? '"id": ?"?' : '(?<![a-zA-Z\\d][-_]?)',
+    '(?![-_]?[a-zA-Z\\d]|\\.\\d)',
+  );
 
 /** Returns a function that lists those of `ids` which a text contains. */
 export function idFinder(ids: readonly string[]): (text: string) => string[] {

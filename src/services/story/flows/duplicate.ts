@@ -1,10 +1,11 @@
 /** The story of an input with two outputs. It follows both back to where their ways part. */
 
 import { tellInterruption } from '../interruption.ts';
+import { positionOf } from '../journey/arrivals.ts';
 import { StoryBuilder } from '../journey/builder.ts';
 import { type FlowCase, serviceOf } from '../journey/effects.ts';
 import { type Attempt, type Hop, Journey } from '../journey/journey.ts';
-import { outcomeOf } from '../journey/outcome.ts';
+import { isRetry, outcomeOf } from '../journey/outcome.ts';
 import type { RepeatCause } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
 
@@ -26,7 +27,7 @@ const repeatRules: readonly [RepeatCause, (fork: Fork, given: FlowCase) => boole
     'two-paths',
     ([a, b]) => a.effect.place !== b.effect.place || a.effect.item?.end !== b.effect.item?.end,
   ],
-  ['resent', ([a, b], given) => isUnconfirmed(a) || hasErrorBetween(given, a, b)],
+  ['resent', ([a, b], given) => isUnconfirmed(a) || isRetry(given, a.parent, b.effect.origin)],
   ['sent-twice', () => true],
 ];
 
@@ -38,15 +39,6 @@ function isUnconfirmed({ effect, parent }: Fork[0]): boolean {
   if (item === undefined) return isFailed || message?.isAcknowledged === false;
   return item.end.source.isUnacknowledged?.(item) ?? call?.effect.isFailed === true;
 }
-
-const hasErrorBetween = (given: FlowCase, a: Fork[0], b: Hop): boolean =>
-  outcomeOf(given, a.parent).facts.some(
-    ({ did, atUs, batch }) =>
-      did === 'catch' &&
-      batch === 1 &&
-      atUs >= a.effect.origin.atUs &&
-      atUs <= b.effect.origin.atUs,
-  );
 
 function forkOf(journey: Journey, first: Hop, second: Hop): Fork | undefined {
   const [a, b] = [journey.pathTo(first), journey.pathTo(second)];
@@ -109,9 +101,9 @@ export function duplicateStory(given: FlowCase, id: string): FlowStory<RepeatCau
   builder.path(second);
   builder.attempt(again, outcomeOf(given, again));
   story.blame(builder.hop(fork[1]));
-  return {
-    story,
-    service: again.service,
-    cause: repeatRules.find(([, applies]) => applies(fork, given))![0],
-  };
+  const [cause] = repeatRules.find(([, applies]) => applies(fork, given))!;
+  const holder = context.processes.of(again.origin)!;
+  if (cause === 'two-groups' || cause === 'redelivered') story.clients(holder, 'consumer');
+  if (cause === 'resent' && positionOf(fork[1].effect)) story.clients(holder, 'producer');
+  return { story, service: again.service, cause };
 }

@@ -90,6 +90,11 @@ export function lostIn(
     (!isOnRoute && !isAlone) ||
     attempt.unclear.some(({ place }) => routesOf(given).has(place ?? ''));
   const proof = isHidden && release && !failed ? undefined : proofOf(loss);
+  // The client's settings decide when it commits on its own.
+  const client = release?.kind === 'commit' && !release.isOwn && proof?.cause.startsWith('commit');
+  if (client) story.clients(holder, 'consumer');
+  if (proof && /acks|client|kafkajs|output-lost/.test(proof.cause))
+    story.clients(holder, 'producer');
   const mark = proof ? proof.mark : endOf(loss);
   const fact = mark && 'order' in mark ? mark : undefined;
   const marked = proof?.attempt ?? attempt;
@@ -152,33 +157,23 @@ function tellEnd(
   proof?: Proof,
 ): void {
   const { context, inputs } = given;
-  const { all, idsOf } = effectsIn(given);
+  const { all, outputs, idsOf } = effectsIn(given);
   story.sigterm(holder, release?.step.atUs ?? attempt.origin.atUs);
-  const isExplained =
-    outcome.error !== undefined || (proof !== undefined && !proof.cause.startsWith('commit'));
+  // Without a recorded handling, only a later output shows that the process went on.
+  const input = inputs.get(journey.id)![0]!;
+  const isLater = (id: string): boolean =>
+    inputs.get(id)?.[0]?.sequence === input.sequence &&
+    inputs.get(id)![0]!.record.offset > input.record.offset;
+  const hasGoneOn = (): boolean =>
+    [...outputs, ...all.filter(({ place, isFailed }) => place && !isFailed)].some(
+      (one) =>
+        isSameProcess(one.origin, attempt.origin) &&
+        ('ids' in one ? one.ids : idsOf(one)).some(isLater),
+    );
   const isFinal =
     holder.sigtermUs !== null && context.processes.on(holder.machine).at(-1) === holder;
-  if (outcome.open.length === 0 && (isFinal || isExplained)) return;
-  const input = inputs.get(journey.id)![0]!;
-  const isLater = (id: string): boolean => {
-    const other = inputs.get(id)![0]!;
-    return other.sequence === input.sequence && other.record.offset > input.record.offset;
-  };
-  const sinceUs = Math.max(attempt.origin.atUs, outcome.last?.atUs ?? 0);
-  const hasGoneOn =
-    all.some(
-      (one) =>
-        one.place !== null &&
-        !one.isFailed &&
-        isSameProcess(one.origin, attempt.origin) &&
-        one.origin.atUs > sinceUs &&
-        (idsOf(one).length === 0 ? attempt.handling !== undefined : idsOf(one).some(isLater)),
-    ) ||
-    effectsIn(given).outputs.some(
-      ({ origin, ids }) =>
-        isSameProcess(origin, attempt.origin) && ids.some((id) => inputs.has(id) && isLater(id)),
-    );
-  if (outcome.open.length > 0 || !hasGoneOn) {
+  const isUnknown = attempt.handling === undefined && (proof?.cause.startsWith('commit') ?? true);
+  if (outcome.open.length > 0 || (isUnknown && !isFinal && !hasGoneOn())) {
     story.end(holder);
     const position = positionOf(attempt.hop.effect);
     if (position !== undefined && release !== undefined)

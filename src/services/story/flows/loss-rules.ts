@@ -1,15 +1,18 @@
 /**
  * The causes of a loss inside a service. A rule names its cause only if the record's own facts
- * prove it. The first that applies wins, and gives the step to mark.
+ * prove it, and no record that arrived had the same.
+ * The first that applies wins, and gives the step to mark.
  */
 
 import { stateOf } from '../../../node-runtime/probe/values.ts';
 import type { ServiceProcess } from '../../machines/processes.ts';
 import { tellFault } from '../interruption.ts';
+import { isHarmless } from '../journey/arrived.ts';
 import type { StoryBuilder } from '../journey/builder.ts';
 import { effectsIn, type FlowCase, keyOfSite, workOf } from '../journey/effects.ts';
 import type { Attempt, Hop } from '../journey/journey.ts';
 import type { Fact, Outcome } from '../journey/outcome.ts';
+import { writersOf } from '../journey/sources.ts';
 import type { StoryStep } from '../steps.ts';
 import type { ProvenLoss, Release } from './causes.ts';
 
@@ -73,12 +76,6 @@ const succeeded = ({ facts }: Outcome, isIt: (call: string) => boolean): Fact | 
       (one.did === 'await' ? one.isOk : !one.isDropped && stateOf(one) === 'fulfilled'),
   );
 
-/** Whether the same line got another reply in this attempt than for `claim`. */
-const isAnsweredOtherwise = ({ effect: { origin, call } }: Hop, { effects }: Attempt): boolean =>
-  effects.some(
-    ({ effect }) => effect.origin.site === origin.site && effect.call?.reply !== call?.reply,
-  );
-
 /** A failed call that was not a lookup of something absent, nor refused as a duplicate. */
 const isRefusal = ({ effect: { call } }: Hop): boolean =>
   call !== undefined && !/^(404|409|23505|23000)\b/.test(call.reply ?? '');
@@ -134,36 +131,25 @@ const rules = {
   neverHandled: ({ isUnhandled, release }) =>
     isUnhandled && release !== undefined && { cause: 'committed-unhandled' },
 
-  /**
-   * An earlier attempt stored something, and did not finish. The last one made no other request,
-   * and either got another reply for that write or stopped sooner.
-   */
-  skippedOnRedelivery({ earlier, attempt: last, outcome, release, holder, given }) {
-    if (release === undefined || outcome.last === undefined || outcome.open.length > 0)
-      return false;
-    const reached = new Set(outcome.facts.map(({ site }) => site));
-    for (const { attempt, outcome: before } of earlier) {
-      const isUnfinished = before.open.length > 0 || before.error !== undefined;
-      const failsAlike = outcome.error !== undefined && outcome.error.text === before.error?.text;
-      const known = new Set(attempt.effects.map(({ effect }) => effect.origin.site));
-      const doesMore = last.effects.some(({ effect }) => !known.has(effect.origin.site));
-      if (!isUnfinished || failsAlike || doesMore) continue;
-      const writes = attempt.effects.filter(
-        ({ effect, isMatch }) =>
-          !isMatch && effect.isWrite && (!effect.isFailed || effect.call?.reply === null),
-      );
-      const changed = writes.findLast((one) => isAnsweredOtherwise(one, last));
-      const isHere = given.context.processes.of(attempt.origin) === holder;
-      const kept = before.facts.find(
-        ({ isInMemory, batch }) => isHere && isInMemory && batch === 1,
-      );
-      const wentFurther = before.facts.some(
-        ({ did, site }) => (did === 'await' || did === 'throw') && !reached.has(site),
-      );
-      const mark =
-        changed ??
-        (wentFurther ? (writes.at(-1) ?? (kept && { ...kept, isClaim: true })) : undefined);
-      if (mark !== undefined) return { cause: 'skipped-on-redelivery', mark, attempt };
+  /** The last attempt stopped after it had read what an earlier, unfinished one had stored. */
+  skippedOnRedelivery({ earlier, attempt: last, outcome, release, given, builder }) {
+    if (!release || !outcome.last || outcome.open.length > 0) return false;
+    const cause = 'skipped-on-redelivery';
+    const unfinished = earlier.filter(({ outcome: { error, open } }) => error ?? open[0]);
+    const effects = last.effects.map(({ effect }) => effect);
+    const unusual = [...outcome.facts, ...effects].filter((one) => !isHarmless(given, one));
+    for (const read of unusual.reverse()) {
+      const seen = 'did' in read ? undefined : writersOf(given, last, read)?.seen;
+      const work = 'did' in read ? read.written?.work : seen && workOf(given, seen.origin);
+      const { attempt } = unfinished.find((one) => one.attempt.works.has(work!)) ?? {};
+      if (attempt === undefined) continue;
+      // It skipped nothing if it went on as other records do, or failed on its own.
+      const { atUs } = 'did' in read ? read : read.origin;
+      const later = effects.filter((one) => one !== read && one.origin.atUs >= atUs);
+      if (later.some((one) => one.isFailed || isHarmless(given, one))) return false;
+      if (outcome.error && !('isFailed' in read && read.isFailed)) return false;
+      const write = attempt.effects.find(({ effect }) => effect === seen);
+      return { cause, mark: write ?? builder.writerOf(last, read), attempt };
     }
     return false;
   },
@@ -217,7 +203,11 @@ const rules = {
     if (failed?.effect.failure || (error && facts.some(isSend)))
       return { cause: 'send-failed', mark: mark ?? failed };
     const last = attempt.effects.findLast(({ effect }) => effect.origin.atUs <= release.step.atUs);
-    if (last?.effect.isFailed && (error || failed === last || isRefusal(last)))
+    if (
+      last?.effect.isFailed &&
+      !isHarmless(given, last.effect) &&
+      (error || failed === last || isRefusal(last))
+    )
       return { cause: 'call-failed', mark: mark ?? last };
     return error && { cause: 'error-ignored', mark };
   },

@@ -27,7 +27,12 @@ export function lossStory(given: FlowCase, input: Item, id: string, into?: Story
     if (removed)
       return { story, service: serviceOf(context, removed.item.origin), cause: removed.cause };
   }
-  const { stop, service, attempts, isOnRoute } = lastHopOf(journey, input);
+  const { stop, isOnRoute, ...last } = lastHopOf(journey, input);
+  // Another service in its group may have given the record up.
+  const position = last.attempts[0] && positionOf(stop.effect);
+  const commit = position && context.messaging.commitOf(position, last.service);
+  const service = commit ? serviceOf(context, commit.origin) : last.service;
+  const attempts = stop.attempts.filter((one) => one.service === service);
   builder.path(stop);
   builder.aside(stop, service);
   const told =
@@ -69,13 +74,17 @@ function notReceived(
   return { cause: 'left-in-store' };
 }
 
-/** The first loss with the most common cause, among those that have a proven one. */
+/** Of the losses that need the fewest faults, the first with the most common proven cause. */
 export function bestLossStory(
   given: FlowCase,
   losses: readonly { readonly id: string; readonly item: Item }[],
 ): LossStory & { readonly id: string } {
   const all = losses.map(({ id, item }) => ({ id, ...lossStory(given, item, id) }));
+  // Only a recorded handling shows that no fault hit it.
+  const faults = ({ story }: LossStory): number =>
+    story.count(/^(fault|killed|sigterm)$/) +
+    Number(story.count(/^(branch|last-line|catch|defer|await)$/) === 0);
   const weight = ({ cause }: LossStory): number =>
     all.filter((one) => one.cause === cause).length + (isProvenLoss(cause) ? all.length : 0);
-  return all.toSorted((a, b) => weight(b) - weight(a))[0]!;
+  return all.toSorted((a, b) => faults(a) - faults(b) || weight(b) - weight(a))[0]!;
 }

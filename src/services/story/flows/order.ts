@@ -7,7 +7,7 @@ import { positionOf } from '../journey/arrivals.ts';
 import { StoryBuilder } from '../journey/builder.ts';
 import { type Effect, type FlowCase, serviceOf } from '../journey/effects.ts';
 import { Journey } from '../journey/journey.ts';
-import { outcomeOf } from '../journey/outcome.ts';
+import { isRetry, outcomeOf } from '../journey/outcome.ts';
 import type { ReorderCause } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
 
@@ -81,11 +81,7 @@ export function orderStory(
   }
   const failed = slow.journey.attempts
     .filter((one) => one.hop === attempt.hop && one.service === attempt.service)
-    .filter(
-      (one) =>
-        one.effects.some(({ effect }) => effect.isFailed) ||
-        outcomeOf(given, one).facts.some(({ did, batch }) => did === 'catch' && batch === 1),
-    );
+    .filter((one) => isRetry(given, one, output.effect.origin));
   for (const one of failed.slice(0, 1)) slow.attempt(one, outcomeOf(given, one));
   return told(failed.length > 0 ? 'delayed' : 'concurrent');
 }

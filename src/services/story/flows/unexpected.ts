@@ -2,6 +2,7 @@
 
 import type { FailedWrite, Item } from '../../flow/end.ts';
 import { type FlowCase, serviceOf, tellItem } from '../journey/effects.ts';
+import { addRecord } from '../record.ts';
 import { Story } from '../story.ts';
 import type { UnexpectedCause } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
@@ -17,12 +18,15 @@ export function unexpectedStory(
   const service = serviceOf(context, output.origin);
   const story = new Story(context);
   story.blame(tellItem(story, output, id));
+  if (filtered) tellItem(story, filtered, id);
+  else uncommitted?.tell(story);
+  addRecord(context, story, output.origin);
   if (filtered !== undefined) {
-    tellItem(story, filtered, id);
     filtered.end.source.deliveryBefore?.(filtered, service, output.origin)?.tell(story);
     return { story, service, cause: 'filtered-input' };
   }
-  uncommitted?.tell(story);
   const wasStored = uncommitted !== undefined && uncommitted.fate !== 'not-stored';
+  const reader = wasStored && context.processes.of(output.origin);
+  if (reader) story.clients(reader, 'consumer');
   return { story, service, cause: wasStored ? 'aborted-input' : 'no-input' };
 }

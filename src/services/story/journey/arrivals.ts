@@ -37,7 +37,8 @@ export function arrivalsOf(given: FlowCase, hop: Effect, id: string): Arrival[] 
   const position = positionOf(hop);
   if (position !== undefined) return deliveries(given, position);
   if (call !== undefined) return call.addsTo ? reads(given, call, id) : requests(given, call);
-  if (item === undefined) return [];
+  if (item === undefined)
+    return hop.handling ? [{ origin, by: 'request', handling: hop.handling }] : [];
   const { processes, now } = given.context;
   const [handling, other] = workOf(given, origin)?.handlings ?? [];
   const by = item.sentUs === undefined ? 'row' : 'request';

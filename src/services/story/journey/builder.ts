@@ -2,14 +2,17 @@
 
 import { groupBy } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
+import type { Work } from '../../../node-runtime/probe/work.ts';
 import { isOfCluster } from '../../faults/reach.ts';
-import { brief } from '../calls/call.ts';
+import { briefError } from '../calls/call.ts';
 import { tellFault } from '../interruption.ts';
 import type { ProcessFacts, StoryStep } from '../steps.ts';
 import { Story } from '../story.ts';
-import { effectsIn, keyOfSite } from './effects.ts';
+import { isHarmless } from './arrived.ts';
+import { type Effect, effectsIn, keyOfSite, workOf } from './effects.ts';
 import type { Attempt, Hop, Journey } from './journey.ts';
 import type { Fact, Outcome } from './outcome.ts';
+import { nameOfWork, writersOf } from './sources.ts';
 
 const mostEffects = 8;
 const mostAside = 2;
@@ -20,17 +23,18 @@ function endsOf<T>(all: readonly T[], kindOf: (one: T) => string): T[] {
   return all.filter((one) => ends.includes(one));
 }
 
-function factsOf({ did, text, endUs, isClaim, isGone }: Fact): ProcessFacts {
+function factsOf({ did, text, endUs, written, call, isGone }: Fact): ProcessFacts {
+  if (written) return { did: 'recall' };
+  if (did === 'line' && call) return { did: 'pass' };
   switch (did) {
     case 'throw':
-      return { did, error: brief(text!, 160), times: 1 };
+      return { did, error: briefError(text!), times: 1 };
     case 'catch':
-      return { did, error: text === undefined ? null : brief(text, 160) };
+      return { did, error: text === undefined ? null : briefError(text) };
     case 'log':
-      return { did, text: brief(text!, 160) };
+      return { did, text: briefError(text!) };
     case 'timer':
     case 'store':
-      if (isClaim) return { did: 'remember' };
       return {
         did: 'defer',
         to: did === 'store' ? 'buffer' : did,
@@ -99,22 +103,44 @@ export class StoryBuilder {
     const kindOf = ({ effect }: Hop): string =>
       `${effect.call?.operation ?? effect.place} ${keyOfSite(effect.origin.site)}`;
     const effects = endsOf(attempt.effects, kindOf).slice(-mostEffects);
-    const shown = [...this.#shown(outcome), ...(marked ? [marked] : [])].sort((a, b) =>
-      a === b ? 0 : a.order - b.order,
+    const shown = [...this.#shown(outcome), ...(marked ? [marked] : [])];
+    const given = attempt.handling?.works[0]?.lastGiven;
+    const lines = [...shown, ...effects.map(({ effect }) => effect.origin)].map(
+      (one) => one.site?.text,
     );
+    if (given && !lines.includes(given.site!.text))
+      shown.push({ ...given, batch: 1, call: given.site });
+    shown.sort((a, b) => (a === b ? 0 : a.order - b.order));
     const parts = [
       ...shown.map((fact) => ({ atUs: fact.atUs, tell: () => this.fact(attempt, fact) })),
       ...effects.map((one) => ({ atUs: one.effect.origin.atUs, tell: () => this.hop(one) })),
     ];
     this.#faults(attempt, outcome);
     for (const { tell } of parts.sort((a, b) => a.atUs - b.atUs)) tell();
+    for (const fact of shown) this.writerOf(attempt, fact);
+    for (const { effect } of effects) this.writerOf(attempt, effect);
+  }
+
+  /** Adds who wrote what a step has read. Returns the write that it saw. */
+  writerOf(attempt: Attempt, read: Fact | Effect): StoryStep | undefined {
+    const [{ story }, { given }] = [this, this.journey];
+    const add = (work: Work | undefined, tell: () => StoryStep | undefined) =>
+      story.details(tell, { doneFor: nameOfWork(given, work) });
+    if ('did' in read) {
+      const where = { ...attempt.origin, ...read.written };
+      return read.written && add(read.written.work, () => story.add(where, { did: 'remember' }));
+    }
+    const { seen, missed } = writersOf(given, attempt, read) ?? {};
+    return [seen, missed].map(
+      (one) => one && add(workOf(given, one.origin), () => one.tell(story, '')),
+    )[0];
   }
 
   #shown({ facts, deferred, open, error, release }: Outcome): Fact[] {
     const own = facts.filter(({ batch }) => batch === 1);
     const of = (did: Fact['did'], all = own): Fact[] => all.filter((one) => one.did === did);
     const once = (all: readonly Fact[]): Fact[] => [
-      ...new Map(all.map((one) => [one.site, one])).values(),
+      ...new Map(all.map((one) => [one.site?.text, one])).values(),
     ];
     const branches = once(of('branch'));
     const choices = branches.filter(({ isInHelper }) => !isInHelper);
@@ -127,8 +153,10 @@ export class StoryBuilder {
       ({ did, call }) => (did === 'await' || did === 'promise') && !(call && call === release),
     );
     const shown = new Set([
-      ...(choices.length > 0 ? choices : branches).slice(-2),
+      ...branches.slice(-3),
+      ...choices.slice(-2),
       ...once(of('promise').filter(({ isDropped }) => isDropped)).slice(-2),
+      ...once(of('line')).slice(-3),
       ...once(deferred).slice(-2),
       ...once(of('throw', troubled)).slice(-2),
       ...once(of('catch', troubled)).slice(-2),
@@ -144,9 +172,10 @@ export class StoryBuilder {
     const { context } = given;
     const isCluster = (machine: string): boolean => isOfCluster(context, machine);
     const failed = effects.findLast(
-      ({ effect }) => effect.isFailed || effect.message?.isAcknowledged === false,
+      ({ effect }) =>
+        (effect.isFailed && !isHarmless(given, effect)) || effect.message?.isAcknowledged === false,
     )?.effect;
-    const wait = facts.find(({ did, isOk }) => did === 'await' && isOk === false);
+    const wait = facts.findLast(({ did, isOk }) => did === 'await' && isOk === false);
     if (failed !== undefined && !failed.failure?.isInStore) {
       const { origin: sent, doneUs, server, failure } = failed;
       const isServer = (machine: string): boolean => machine === server;

@@ -3,7 +3,7 @@
 import { appendTo } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
-import type { Work } from '../../../node-runtime/probe/work.ts';
+import type { Handling, Work } from '../../../node-runtime/probe/work.ts';
 import type { ServiceContext } from '../../context.ts';
 import { doneFor, type EventOrigin } from '../../effects/effects.ts';
 import { type FailedWrite, type Item, type Matching, oncePer } from '../../flow/end.ts';
@@ -35,6 +35,8 @@ export interface Effect {
   readonly call?: ServiceCall;
   /** Set for an input or output of the flow. */
   readonly item?: Item;
+  /** Set for an input that is known only by its handling. */
+  readonly handling?: Handling;
   readonly failure?: Pick<FailedWrite, 'fate' | 'hasFailed' | 'isInStore'>;
   tell(story: Story, id: string): StoryStep | undefined;
 }
@@ -91,7 +93,7 @@ export const effectOfFailure = (failure: FailedWrite): Effect => ({
   tell: (story) => failure.tell(story),
 });
 
-function effectOfMessage(message: SentMessage, idsOf: (one: Effect) => string[]): Effect {
+export function effectOfMessage(message: SentMessage, idsOf: (one: Effect) => string[]): Effect {
   const { origin, record, server, fate, untilUs, isConfirmable, isAcknowledged } = message;
   const effect: Effect = {
     origin,
@@ -125,7 +127,7 @@ function effectsOfFiles({ effects }: ServiceContext): Effect[] {
     isFailed: false,
     doneUs: origin.atUs,
     tell: (story, id) => {
-      const label = mentions(record.value, id) ? id : labelOf(record);
+      const label = id && mentions(record.value, id) ? id : labelOf(record);
       return story.add(origin, { did: 'emit', record: label, to: name });
     },
   }));
@@ -138,7 +140,7 @@ export const effectsIn = oncePer((given: FlowCase) => {
   const declared = [...ends.from, ...ends.to.flat(), ...ends.deadLetter];
   /** The inputs that an effect names. The flow's own callback decides, where it can. */
   const idsOf = oncePer(({ text, message }: Effect): string[] => {
-    if (message === undefined) return idsIn(text);
+    if (message === undefined || declared.length === 0) return idsIn(text);
     const end = declared.find(
       ({ kind, name }) => kind === 'topic' && name === message.record.topic,
     );

@@ -62,7 +62,8 @@ export class Journey {
   readonly #pending: Effect[] = [];
   readonly #seen = new Set<Effect | string>();
 
-  constructor(given: FlowCase, id: string) {
+  /** Without a flow, it begins at `start`. */
+  constructor(given: FlowCase, id: string, start?: Effect) {
     this.given = given;
     this.id = id;
     const items = [...(given.inputs.get(id) ?? []), ...(given.outputs.get(id) ?? [])];
@@ -70,6 +71,7 @@ export class Journey {
     for (const item of items) this.#queue(effectOfItem(given.context, item));
     for (const one of failedWrites(others, id)) this.#queue(effectOfFailure(one));
     for (const one of effectsIn(given).byId.get(id) ?? []) this.#queue(one);
+    if (start) this.#queue(start);
     while (this.#pending.length > 0) {
       this.#pending.sort((a, b) => a.origin.atUs - b.origin.atUs);
       const effect = this.#pending.shift()!;
@@ -119,7 +121,8 @@ export class Journey {
     this.hops.push(hop);
     parent?.effects.push(hop);
     // A request that failed may still have arrived.
-    if (place === null || place === destination || (isFailed && call === undefined)) return;
+    if (place === null || place === destination || (isFailed && !call && this.hops.length > 1))
+      return;
     for (const arrival of arrivalsOf(given, effect, this.id)) this.#attempt(hop, arrival);
   }
 
@@ -137,7 +140,7 @@ export class Journey {
         const ids = idsOf(effect);
         // A library's queue can send one record in the context of another.
         if (ids.length > 0 && !ids.some((one) => siblings.includes(one))) continue;
-        if (batch === 1 || ids.length > 0 || effect.isFailed) this.#queue(effect);
+        if (batch === 1 || ids.length > 0 || effect.isFailed || id === '') this.#queue(effect);
         else attempt.unclear.push(effect);
       }
     }

@@ -3,16 +3,16 @@
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
 import { elementsOf, stateOf } from '../../../node-runtime/probe/values.ts';
 import type { WorkStep } from '../../../node-runtime/probe/work.ts';
+import type { EventOrigin } from '../../effects/effects.ts';
 import { handlingsOf } from '../../effects/handlings.ts';
 import { oncePer } from '../../flow/end.ts';
+import { isHarmless } from './arrived.ts';
 import { effectsIn, type FlowCase, keyOfSite, workOf } from './effects.ts';
 import type { Attempt } from './journey.ts';
 
 export interface Fact extends WorkStep {
   /** The number of records that share it. */
   readonly batch: number;
-  /** A `store` that marks the record as seen. */
-  readonly isClaim?: boolean;
   /** A `store` whose value was never taken out, and is no longer there. */
   isGone?: boolean;
 }
@@ -27,7 +27,7 @@ export interface Outcome {
   readonly release: SourceSite | undefined;
   /** The line that removed it from a buffer, unused. */
   readonly discard: Fact | undefined;
-  /** The last `throw` or `catch`, unless the handling recovered from it. */
+  /** The last `throw` or `catch`, unless this or another handling recovered from it. */
   readonly error: Fact | undefined;
   /** The last statement that ran for the record. */
   readonly last: Fact | undefined;
@@ -117,13 +117,13 @@ export function outcomeOf(given: FlowCase, attempt: Attempt, release?: SourceSit
     discard,
     release,
     open: open.sort(byOrder),
-    error: errorOf(attempt, facts),
+    error: errorOf(given, attempt, facts),
     last,
   };
 }
 
-function errorOf({ effects }: Attempt, facts: readonly Fact[]): Fact | undefined {
-  const error = facts.findLast(({ did }) => did === 'throw' || did === 'catch');
+function errorOf(given: FlowCase, { effects }: Attempt, facts: readonly Fact[]): Fact | undefined {
+  const error = facts.findLast((one) => /throw|catch/.test(one.did) && !isHarmless(given, one));
   if (error === undefined) return undefined;
   const isChoice = ({ did, batch, isInHelper }: Fact): boolean =>
     did === 'branch' && batch === 1 && !isInHelper;
@@ -141,3 +141,23 @@ function errorOf({ effects }: Attempt, facts: readonly Fact[]): Fact | undefined
     fallback && later.some((one) => isChoice(one) && one.atUs >= fallback.effect.doneUs);
   return hasDecided ? undefined : error;
 }
+
+/** Whether the line that caused `origin` had failed before, in this attempt. */
+export const isRetry = (given: FlowCase, attempt: Attempt, { site, atUs }: EventOrigin): boolean =>
+  attempt.effects.some(
+    ({ effect }) => effect.isFailed && effect.origin.site === site && effect.origin.atUs < atUs,
+  ) ||
+  outcomeOf(given, attempt).facts.some(
+    (one, _, all) =>
+      one.isOk === false &&
+      one.endUs <= atUs &&
+      (one.call === site ||
+        all.some(
+          (next) =>
+            next.site === one.site &&
+            next.order > one.order &&
+            next.atUs <= atUs &&
+            next.endUs >= atUs &&
+            next.did === 'await',
+        )),
+  );

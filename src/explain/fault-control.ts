@@ -1,0 +1,41 @@
+/** The second control of a cause: the record must not fail without the faults that its story has. */
+import type { ServiceStep } from '../kafka-services/steps.ts';
+import { keyOfFlow } from '../services/checks/findings.ts';
+import { flowAtLeastOnce } from '../services/checks/properties.ts';
+import { isProvenLoss } from '../services/story/flows/causes.ts';
+import type { FinishedTrial } from '../trial/run/experiment.ts';
+import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
+import { namedFaults } from '../trial/search/shrink/cause.ts';
+import type { Account, Explanation } from './stories.ts';
+
+/** Runs the same inputs without the faults at these places of the plan. */
+type Control = (without: readonly number[]) => Promise<FinishedTrial>;
+
+export async function testedByControl(result: TrialResult, control: Control): Promise<Explanation> {
+  const accounts: (Account | undefined)[] = [];
+  for (const one of result.violations)
+    accounts.push(
+      one.property === flowAtLeastOnce.name ? await tested(result, one, control) : undefined,
+    );
+  return { accounts };
+}
+
+async function tested(
+  result: TrialResult,
+  loss: ViolationReport,
+  control: Control,
+): Promise<Account> {
+  const [{ property, about }, steps] = [loss, loss.evidence as readonly ServiceStep[]];
+  const faults = namedFaults(result, steps);
+  if (faults.length === 0) return loss;
+  // A replay from stored responses has no server for it, and repeats a story that was tested.
+  const other = await control(faults.map(({ id }) => id)).catch(() => undefined);
+  const lost = other?.experiment.services?.context.findings.flows.get(keyOfFlow(property, about));
+  if (!lost?.ids.includes(String(about.id))) return loss;
+  const evidence = steps
+    .filter((step) => step.did !== 'resume' && namedFaults(result, [step]).length === 0)
+    .map(({ isCause: _, ...step }) => step as ServiceStep);
+  const plain = about.release === undefined ? 'unobserved' : 'dropped';
+  const cause = isProvenLoss(String(about.cause)) ? plain : about.cause!;
+  return { ...loss, about: { ...about, cause }, evidence };
+}
