@@ -69,7 +69,9 @@ export function addRecord(
     ? all.filter(({ handling }) => handling)
     : all;
   const own = 'machine' in subject && handled.find(({ works }) => works.has(subject[doneFor]!));
-  const shown = handled.filter((one, at) => at === 0 || one === own || at === handled.length - 1);
+  // What followed the event cannot have caused it.
+  const last = own || handled.at(-1);
+  const shown = handled.filter((one, at) => at === 0 || one === last);
   const tell = (): StoryStep | undefined => {
     input?.tell(story, '');
     const errors = shown.map((attempt, at) => {

@@ -61,6 +61,17 @@ export function callsOfStuck(
     own.some(
       (one) => one.operation === last!.operation && !one.isFailed && one.reply !== last!.reply,
     );
+  // A counter's reply changes, so this also needs that the process has done nothing else.
+  const run = recent.slice(recent.findLastIndex((one) => one.request !== last!.request) + 1);
+  const sentUs =
+    context.effects.of('produce').findLast((one) => context.processes.of(one) === stuck)?.atUs ?? 0;
+  if (
+    !isRepeated &&
+    run.length > leastRepeats &&
+    sentUs < run[0]!.origin.atUs &&
+    run[0] !== recent[0]
+  )
+    return { repeated: [run[0]!, last!], failed: undefined };
   const failed = own.findLast(
     (one) => one.isFailed && (one === own.at(-1) || one.origin.atUs >= sinceUs),
   );

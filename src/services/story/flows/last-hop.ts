@@ -33,7 +33,7 @@ function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
       ({ effect: { call } }) => call?.isWrite && effect.call && isReadOf(effect.call, call),
     );
     const step = removal ? builder.hop(removal) : builder.arrival(attempt);
-    return step && { kind: 'read', step, isOwn: true };
+    return step && { kind: 'read', step, isOwn: !!removal || attempt.read?.isWrite !== false };
   }
   const step = effect.call?.tellResponse?.(story, id) ?? builder.hop(attempt.hop);
   return step && { kind: attempt.by === 'row' ? 'row' : 'response', step, isOwn: true };
@@ -89,7 +89,9 @@ export function lostIn(
   const isHidden =
     (!isOnRoute && !isAlone) ||
     attempt.unclear.some(({ place }) => routesOf(given).has(place ?? ''));
-  const proof = isHidden && release && !failed ? undefined : proofOf(loss);
+  const found = isHidden && release && !failed ? undefined : proofOf(loss);
+  // A read that removes nothing gives nothing up.
+  const proof = found?.cause === tooEarly.read && !release!.isOwn ? undefined : found;
   // The client's settings decide when it commits on its own.
   const client = release?.kind === 'commit' && !release.isOwn && proof?.cause.startsWith('commit');
   if (client) story.clients(holder, 'consumer');

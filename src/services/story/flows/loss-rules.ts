@@ -151,7 +151,12 @@ const rules = {
       const write = attempt.effects.find(({ effect }) => effect === seen);
       return { cause, mark: write ?? builder.writerOf(last, read), attempt };
     }
-    return false;
+    // Reads of files are not recorded. A single write is all that a dead process has left.
+    const { attempt } = unfinished.find((one) => one.outcome.open.length > 0) ?? {};
+    const [mark, another] = attempt?.effects.filter(({ effect }) => effect.isWrite) ?? [];
+    return (
+      !!mark && !another && !effects[0] && !outcome.error && { cause, mark, attempt: attempt! }
+    );
   },
 
   /** A line removed the record from a buffer, and nothing had used it there. */

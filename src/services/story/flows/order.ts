@@ -70,6 +70,11 @@ export function orderStory(
     tellInterruption(context, story, attempt.origin, output.effect.origin.atUs);
     return told('two-processes');
   }
+  const failed = slow.journey.attempts
+    .filter((one) => one.hop === attempt.hop && one.service === attempt.service)
+    .filter((one) => isRetry(given, one, output.effect.origin));
+  for (const one of failed.slice(0, 1)) slow.attempt(one, outcomeOf(given, one));
+  if (failed.length > 0) return told('delayed');
   const began = ({ handling, origin }: typeof attempt): number =>
     handling?.works[0]?.steps[0]?.order ?? origin.atUs;
   if (
@@ -79,9 +84,5 @@ export function orderStory(
     story.blame(slow.arrival(attempt), slow.hop(output));
     return told('reordered-from-store');
   }
-  const failed = slow.journey.attempts
-    .filter((one) => one.hop === attempt.hop && one.service === attempt.service)
-    .filter((one) => isRetry(given, one, output.effect.origin));
-  for (const one of failed.slice(0, 1)) slow.attempt(one, outcomeOf(given, one));
-  return told(failed.length > 0 ? 'delayed' : 'concurrent');
+  return told('concurrent');
 }

@@ -36,11 +36,9 @@ const stepsOfArrived = oncePer((given: FlowCase): Set<string> => {
   }
   const steps = [...passedUs].flatMap(([{ works }, untilUs]) => [
     ...works[0]!.steps.filter(({ atUs }) => atUs <= untilUs),
-    // The failed attempt of a write that was then retried is not harmless.
+    // A failed call is not harmless if it had to be repeated.
     ...(byWork.get(works[0]!) ?? []).filter(
-      ({ origin }, _, own) =>
-        origin.atUs <= untilUs &&
-        !own.some((one) => one.origin !== origin && one.origin.site === origin.site),
+      (one, at, own) => !one.isFailed || own[at + 1]?.origin.site !== one.origin.site,
     ),
   ]);
   return new Set(steps.map(keyOf));

@@ -9,7 +9,8 @@ function overlaps({ call: read }: Effect, { call: write }: Effect): boolean {
   const { place, values } = read!.access!;
   if (!write?.isWrite || write.access?.place !== place || write.server !== read!.server)
     return false;
-  return values.length === 0 || write.access.values.some((one) => values.includes(one));
+  const keys = /^insert/i.test(read!.operation) ? values.slice(0, 1) : values;
+  return keys.length === 0 || write.access.values.some((one) => keys.includes(one));
 }
 
 /** The last write that a call saw, and the first that it missed before its handling wrote there. */
