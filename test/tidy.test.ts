@@ -58,6 +58,8 @@ const free = [
   'src/sim/ambient.ts',
   'src/sim/bundled-site.ts',
   'src/base/zstd-codec.ts',
+  // It runs while a scenario loads, and gives its script no clock or chance.
+  'src/dependencies/mongodb/shell/script.ts',
 ];
 
 const ambient: readonly [RegExp, string][] = [

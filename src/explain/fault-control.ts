@@ -1,4 +1,4 @@
-/** The second control of a cause: the record must not fail without the faults that its story has. */
+/** The second control of a cause: the record must not fail without the faults of its story. */
 import type { ServiceStep } from '../kafka-services/steps.ts';
 import { keyOfFlow } from '../services/checks/findings.ts';
 import { flowAtLeastOnce } from '../services/checks/properties.ts';

@@ -80,7 +80,7 @@ function clusterOf(given: GivenSettings): Pick<ScenarioInput, 'cluster' | 'topic
   const racks = Math.min(brokers, given.value<number>('audit', 'racks') ?? 3);
   given.assumptions.push(
     `Brokers: ${brokers}, racks: ${racks} (--set brokers=N, --set racks=N). Replicas are spread over the racks.`,
-    'Brokers behave as Kafka 4.1 with eligible leader replicas (KIP-966). Older ones can lose more.',
+    'Brokers behave as Kafka 4.1 or later with eligible leader replicas (KIP-966). Older ones can lose more.',
     'A separate controller fails only in the power loss of all machines.',
     ...(ofTopic
       ? []

@@ -2,8 +2,8 @@
 
 import type { Exchange } from '../../services/effects/effects.ts';
 import { Redactor } from '../../services/redact.ts';
+import { brief } from '../../services/story/brief.ts';
 import type { Call } from '../../services/story/calls/call.ts';
-import { brief } from '../../services/story/calls/call.ts';
 import { housekeeping, lengthOf } from './protocol.ts';
 
 const reads = new RegExp(

@@ -2,7 +2,7 @@
 
 import type { ServiceContext } from '../../services/context.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
-import { brief } from '../../services/story/calls/call.ts';
+import { brief } from '../../services/story/brief.ts';
 import type { StoryStep } from '../../services/story/steps.ts';
 import type { Story } from '../../services/story/story.ts';
 import type { SqlEvent, SqlFacts, StoreCommand } from './events.ts';

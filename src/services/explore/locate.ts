@@ -2,7 +2,7 @@
 
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import { sourceText } from '../../node-runtime/source/sites.ts';
-import { brief } from '../story/calls/call.ts';
+import { brief } from '../story/brief.ts';
 import type { Point } from './point.ts';
 
 const occurrences = new WeakMap<SourceSite, number>();

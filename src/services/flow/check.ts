@@ -19,7 +19,7 @@ import {
 } from '../checks/properties.ts';
 import { lacksOfServices } from '../checks/works.ts';
 import type { ServiceContext } from '../context.ts';
-import { brief } from '../story/calls/call.ts';
+import { brief } from '../story/brief.ts';
 import { contentStory } from '../story/flows/content.ts';
 import { duplicateStory } from '../story/flows/duplicate.ts';
 import { type FlowStory, withCode } from '../story/flows/flow-story.ts';

@@ -10,7 +10,7 @@ import { longWaitUs } from '../effects/code-log.ts';
 import { handledErrors, handlingsOf, isOfMessage } from '../effects/handlings.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
 import type { ServiceProcess, ServiceProcesses } from '../machines/processes.ts';
-import { briefError } from './calls/call.ts';
+import { briefError } from './brief.ts';
 import type { ProcessFacts, SourceExcerpt, StoryStep } from './steps.ts';
 
 /** What a story needs to know about its trial. */

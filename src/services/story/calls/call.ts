@@ -2,7 +2,6 @@
 
 import type { Micros } from '../../../base/ids.ts';
 import type { EventOrigin } from '../../effects/effects.ts';
-import { Redactor } from '../../redact.ts';
 import type { StoryStep } from '../steps.ts';
 import type { Story } from '../story.ts';
 
@@ -40,22 +39,4 @@ export interface Access {
   readonly snapshotUs: Micros;
   /** Others see its write from then on. */
   readonly visibleUs: Micros;
-}
-
-/** An error of several lines, as of Prisma, often has its reason in the last one. */
-export function briefError(text: string): string {
-  const lines = new Redactor('')
-    .text(text)
-    .split('\n')
-    .filter((one) => !/^\s+at |^\W*$/.test(one));
-  const whole = brief(lines.join(' '), 160);
-  return lines.length > 1 && whole.endsWith('…')
-    ? `${whole.slice(0, 80)}… ${brief(lines.at(-1)!, 160)}`
-    : whole;
-}
-
-/** Redacts first, because a truncated credential may not be recognised. */
-export function brief(text: string, most = 100): string {
-  const line = new Redactor('').text(text).replace(/\s+/g, ' ').trim();
-  return line.length > most ? `${line.slice(0, most)}…` : line;
 }

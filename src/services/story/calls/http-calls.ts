@@ -1,8 +1,8 @@
 /** Reads the HTTP/1.1 calls of one connection. A story shows no headers. */
 
 import type { Exchange } from '../../effects/effects.ts';
+import { brief } from '../brief.ts';
 import type { Call } from './call.ts';
-import { brief } from './call.ts';
 
 const requestLine = /^([A-Z]{3,10}) (\S+) HTTP\/1\.[01]\r\n/;
 

@@ -59,7 +59,7 @@ function forkOf(journey: Journey, first: Hop, second: Hop): Fork | undefined {
   return by === 'read' && twin?.parent && hop.parent ? forkOf(journey, hop, twin) : fork;
 }
 
-/** A match does not show that two copies are from one attempt, if the service had an earlier one. */
+/** A match does not show that two copies are from one attempt, if the service had another. */
 function apart(fork: Fork | undefined): Fork | undefined {
   if (fork === undefined) return undefined;
   const [a, b] = fork;

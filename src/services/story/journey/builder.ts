@@ -4,7 +4,7 @@ import { groupBy } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import type { Work } from '../../../node-runtime/probe/work.ts';
 import { isOfCluster } from '../../faults/reach.ts';
-import { briefError } from '../calls/call.ts';
+import { briefError } from '../brief.ts';
 import { tellFault } from '../interruption.ts';
 import type { ProcessFacts, StoryStep } from '../steps.ts';
 import { Story } from '../story.ts';
@@ -97,7 +97,7 @@ export class StoryBuilder {
     return this.story.note(step, batch > 1 ? { batch } : {})!;
   }
 
-  /** Adds the arrival, the effects and the outcome of an attempt, and the faults that made it fail. */
+  /** Adds the arrival, effects and outcome of an attempt, and the faults that made it fail. */
   attempt(attempt: Attempt, outcome: Outcome, marked?: Fact): void {
     this.arrival(attempt);
     const kindOf = ({ effect }: Hop): string =>
