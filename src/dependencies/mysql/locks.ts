@@ -10,10 +10,17 @@ function transactionsOf(admin: MysqlConnection): string {
 }
 
 /** Whether the transaction of a thread keeps a snapshot between its statements. */
-export const hasSnapshot = (admin: MysqlConnection, thread: number): boolean =>
-  transactionsOf(admin)
-    .split('---TRANSACTION')
-    .some((one) => one.includes(`thread id ${thread},`) && one.includes('Trx read view'));
+export function hasSnapshot(admin: MysqlConnection, thread: number): boolean {
+  if (admin.version.includes('MariaDB'))
+    return transactionsOf(admin)
+      .split('---TRANSACTION')
+      .some((one) => one.includes(`thread id ${thread},`) && one.includes('Trx read view'));
+  // MySQL leaves a transaction that has only read out of that text.
+  const [[level] = []] = admin.run(
+    `select isolation_level from performance_schema.events_transactions_current join performance_schema.threads using (thread_id) where processlist_id = ${thread}`,
+  );
+  return level === 'REPEATABLE READ';
+}
 
 /** Null while a lock is being handed over, or a deadlock is not yet resolved. */
 export function waitingThreads(admin: MysqlConnection): Map<number, WaitKind> | null {

@@ -31,7 +31,8 @@ const firstId = 1_000_000_000;
 const ofChance = /\b(uuid(_short)?|sysdate|random_bytes|connection_id)\s*\(/i;
 const kills = /^\s*kill\s+(?:(query)\s+|connection\s+)?'?(\d+|\?)'?[\s;]*$/i;
 /** Setting the clock would change what these return. */
-const readsDiagnostics = /^\s*(show\s+(warnings|errors)|get\s)|\brow_count\s*\(|@@\S*_count\b/i;
+const readsDiagnostics =
+  /^\s*(show\s+(warnings|errors|count)|get\s)|\brow_count\s*\(|@@\S*_count\b/i;
 
 export class MysqlServer extends LockStepServer<MysqlDriver> {
   readonly #settings: MysqlSettings;
@@ -199,6 +200,7 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
     const timeout = ownTimeoutOf(
       hasText ? given.toString('latin1', 5) : text,
       statement?.parameters ?? [],
+      this.#version,
     );
     let request =
       timeout && hasText ? packet(0, [given[4]!], Buffer.from(timeout.sql, 'latin1')) : given;

@@ -73,9 +73,9 @@ export class Session {
     if (!this.isInTransaction) this.transaction = this.#nextTransaction();
     const nowUs = this.#trial.context.now();
     if (!this.isInTransaction) this.#snapshotUs = undefined;
-    if (completion.hasSnapshot) this.#snapshotUs ??= nowUs;
     const isPlainRead =
       verb === 'SELECT' && !/\b(for\s+(update|share)|share\s+mode)\b/i.test(statement.text);
+    if (completion.hasSnapshot && isPlainRead) this.#snapshotUs ??= nowUs;
     const isRead = /^(SELECT|SHOW|DESC(RIBE)?|EXPLAIN)$/.test(verb);
     const isControl = /^(BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|USE|DO)$/.test(verb);
     const count = isControl ? '' : ` ${rows.length || affected}`;

@@ -42,12 +42,13 @@ const call = new RegExp(
 export function ownTimeoutOf(
   sql: string,
   parameters: readonly (string | null)[],
+  version: string,
 ): OwnTimeout | null {
   if (!/\b(wait|sleep|get_lock)\b/i.test(sql)) return null;
   const code = codeOf(sql);
   if (/;\s*\S|^\s*create\b/i.test(code)) return null;
   const wait = /(?<=\bwait\s+)[1-9]\d*/i.exec(code);
-  if (wait !== null) {
+  if (wait !== null && version.includes('MariaDB')) {
     const rest = sql.slice(wait.index + wait[0].length);
     return {
       sql: sql.slice(0, wait.index) + endlessS + rest,
