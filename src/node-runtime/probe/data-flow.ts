@@ -61,7 +61,7 @@ export function enclosing(
     if ((above as AnyNode & { callee: AnyNode }).callee === parent) add('into');
 
   // In the callee of `new`, a call would take that keyword.
-  for (const at of path.some(({ type }) => type === 'NewExpression') ? [] : [-2, -3]) {
+  for (const at of path.slice(0, -1).some(({ type }) => type === 'NewExpression') ? [] : [-2, -3]) {
     const { target, key, use } = accessOf(path.at(at), path.at(at - 1)) ?? {};
     const site =
       (node === target || node === key) && !isChained(path.at(at)!) ? siteOf(path.at(at)!) : null;

@@ -113,8 +113,11 @@ export abstract class ServiceProcess {
     const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
     const at = lines.findIndex((line) => errorWords.test(line));
     if (at >= 0) {
-      const text = lines
-        .slice(at, at + 3)
+      // Prisma quotes the source, and gives its reason just before the stack.
+      const [message, stack] = output.split('\n    at ', 2);
+      const reason = message!.trimEnd().split('\n').at(-1)!;
+      const isLong = stack !== undefined && lines.indexOf(reason) >= at + 3;
+      const text = (isLong ? [lines[at], reason] : lines.slice(at, at + 3))
         .join(' ')
         .replace(colors, '')
         .replace(/\s+/g, ' ');

@@ -5,8 +5,9 @@ import { Redactor } from '../redact.ts';
 export function briefError(text: string): string {
   const lines = new Redactor('')
     .text(text)
+    .split(/\n\s+at /)[0]!
     .split('\n')
-    .filter((one) => !/^\s+at |^\W*$/.test(one));
+    .filter((one) => one.trim() !== '');
   const whole = brief(lines.join(' '), 160);
   return lines.length > 1 && whole.endsWith('…')
     ? `${whole.slice(0, 80)}… ${brief(lines.at(-1)!, 160)}`

@@ -20,7 +20,8 @@ it('evaluates loops, ids and calls inside printjson', () => {
 });
 
 it('follows use and getSiblingDB', () => {
-  const init = "db.a.drop()\nuse shop\ndb.a.drop()\ndb = db.getSiblingDB('other')\ndb.a.drop()";
+  const init =
+    "db.a.drop()\nuse shop\ndb.a.drop()\nconst db = db.getSiblingDB('other')\ndb.a.drop()";
   expect(settingsOf({ init }).steps.map(({ database, place }) => `${database} ${place}`)).toEqual([
     'null init, line 1',
     'shop init, line 3',

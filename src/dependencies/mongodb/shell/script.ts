@@ -21,7 +21,7 @@ const withoutEffect =
 const onlyReads = anyOf(
   /^(_getEnv|passwordPrompt|cat|require|tojson|String|Number|Date|(E?JSON|Object|Math|rs)\.\w+)$/,
   /\.(find(One)?|distinct|\w*[cC]ount\w*|(get|list|to|read)\w+|stats|version|createUser|auth)$/,
-  /\.(sort|limit|pretty|map|filter|join|trim|split|slice|repeat|replace|includes)$/,
+  /\.(sort|limit|pretty|map|filter|join|trim|split|slice|repeat|replace|includes|isMaster|hello)$/,
 );
 
 const lineOf = (error: unknown): string =>
@@ -81,13 +81,17 @@ function* nodesOf(node: AnyNode): Generator<AnyNode> {
 /** Removes the calls without effect, which often read variables or data. Lines stay the same. */
 function prepared(source: string): string {
   const textOf = ({ start, end }: AnyNode): string => source.slice(start, end);
-  const nodes = [...nodesOf(parse(source, { ecmaVersion: 'latest', locations: true }))];
+  const program = parse(source, { ecmaVersion: 'latest', locations: true });
   const changes = (node: AnyNode): boolean =>
     /^(Assignment|Update)Expression$/.test(node.type) ||
     (node.type === 'CallExpression' && !onlyReads.test(textOf(node.callee)));
   const edited = new MagicString(source);
+  // As in mongosh, `const db = db.getSiblingDB(…)` works.
+  for (const node of program.body)
+    if (node.type === 'VariableDeclaration' && textOf(node.declarations[0]!.id) === 'db')
+      edited.update(node.start, node.start + node.kind.length, ';');
   let removedTo = 0;
-  for (const node of nodes) {
+  for (const node of nodesOf(program)) {
     if (node.start < removedTo) continue;
     if (node.type === 'ImportExpression' || ('async' in node && node.async))
       throw new Error(
