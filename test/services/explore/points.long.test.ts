@@ -58,8 +58,8 @@ it('finds the points of SQL, Redis, HTTP and files, and fails each effect in its
     .map((fault, atMs) => ({ ...fault, atMs: 500 + atMs }));
   const { history } = await runTrial(alone(machines, ...faults), '1');
   expect(history.processes.reports.map(({ facts }) => facts.text)).toEqual([
-    ...['sql 53100 +0', 'sql 40001 +0', 'sql ECONNRESET +0'],
-    ...['sql 53100 +0', 'sql 40001 +0', 'sql ECONNRESET +1'],
+    ...['sql 53100 +0', 'sql 40P01 +0', 'sql ECONNRESET +0'],
+    ...['sql 53100 +0', 'sql 40P01 +0', 'sql ECONNRESET +1'],
     ...['redis OOM +0', 'redis LOADING +0', 'redis Command +1'],
     ...['http 500 +0', 'http 503 +0', 'http fetch +1'],
     ...['file ENOSPC +0', 'file EIO +1'],

@@ -32,8 +32,11 @@ function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
     const removal = attempt.effects.find(
       ({ effect: { call } }) => call?.isWrite && effect.call && isReadOf(effect.call, call),
     );
+    // An entry of a stream stays pending until it is acknowledged.
+    const { isWrite = true, operation = '' } = attempt.read ?? {};
+    const removes = isWrite && !operation.startsWith('XREADGROUP');
     const step = removal ? builder.hop(removal) : builder.arrival(attempt);
-    return step && { kind: 'read', step, isOwn: !!removal || attempt.read?.isWrite !== false };
+    return step && { kind: 'read', step, isOwn: !!removal || removes };
   }
   const step = effect.call?.tellResponse?.(story, id) ?? builder.hop(attempt.hop);
   return step && { kind: attempt.by === 'row' ? 'row' : 'response', step, isOwn: true };
