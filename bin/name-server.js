@@ -5,6 +5,11 @@ export class NameServer {
   #addresses = new Map();
   #names = new Map();
 
+  add(name, ip) {
+    this.#addresses.set(name, ip.split('.').map(Number));
+    this.#names.set(ip, name);
+  }
+
   nameOf(ip) {
     return this.#names.get(ip) ?? ip;
   }

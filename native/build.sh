@@ -14,5 +14,6 @@ ${CC:-cc} -D_GNU_SOURCE -O2 -fPIC -shared -nostdlib -s -fno-stack-protector \
   -fno-asynchronous-unwind-tables -T "$native/vdso/vdso.ld" \
   -Wl,--hash-style=both,--build-id=none,-soname,linux-vdso.so.1 -o vdso.so "$native/vdso/vdso.c"
 ${CC:-cc} -D_GNU_SOURCE -std=gnu11 -O2 -fno-strict-aliasing -Wall -Wextra -Wshadow "$@" \
-  -o supervisor "$native"/*.c "$native"/calls/*.c "$native"/files/*.c "$native"/network/*.c
+  -o supervisor "$native"/*.c "$native"/calls/*.c "$native"/disk/*.c \
+  "$native"/files/*.c "$native"/network/*.c
 mv -f supervisor "$output"

@@ -1,10 +1,26 @@
 /* Starts the program in a state that does not depend on what started the supervisor. */
 #include "network/network.h"
+#include <grp.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 
 #define CANNOT_EXECUTE 127
+
+/* 0 to stay the present user. */
+static uid_t own_user;
+static gid_t own_group;
+
+void set_user(uid_t user, gid_t group) {
+  own_user = user;
+  own_group = group;
+}
+
+/* The user must own the output, or the program could not open /dev/stdout. */
+static bool become_user(void) {
+  return own_user == 0 || !(fchown(STDOUT_FILENO, own_user, own_group) || setgroups(0, NULL) ||
+                            setgid(own_group) || setuid(own_user));
+}
 
 static void set_limit(int resource, rlim_t wanted, bool is_hard) {
   struct rlimit limit;
@@ -26,7 +42,8 @@ static _Noreturn void become_program(char **words, char **variables, int output)
   set_limit(RLIMIT_STACK, 8 << 20, false);
   environ = variables;
   /* In this order: an allocator may read the host's clock, which repeats RDTSC unpredictably. */
-  if (drop_capabilities() && install_filter() && prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0)
+  if (drop_capabilities() && become_user() && install_filter() &&
+      prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0)
     execvp(words[0], words);
   perror(words[0]);
   _exit(CANNOT_EXECUTE);

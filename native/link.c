@@ -48,6 +48,14 @@ static void write_all(const void *bytes, size_t length) {
   }
 }
 
+/* The supervisor stops being a reader of its own output, so it cannot wait for ever at its end. */
+void flush_last(void) {
+  char link[32];
+  snprintf(link, sizeof link, "/proc/self/fd/%d", output);
+  SCOPED_FD writer = open(link, O_WRONLY);
+  if (dup2(writer, output) >= 0) flush_link();
+}
+
 void flush_link(void) {
   write_all(outbox.bytes, outbox.length);
   outbox.length = 0;

@@ -9,12 +9,14 @@ typedef enum {
   M_VARIABLE, /* text: NAME=value */
   M_WORD,     /* text: the next word of the command */
   M_TRACE,    /* text: a file that gets a line for each call */
+  M_USER,     /* id: the user of the program; value: its group */
+  M_ADDRESS,  /* value: the IPv4 address of the machine */
   M_START,    /* texts: root, directory, host name, start date; id: seed; value: the real start */
   /* To the supervisor. */
   M_RUN,    /* value: the time. The program runs until M_IDLE. */
   M_WALL,   /* value: the wall clock at time 0 */
   M_SIGNAL, /* value: the signal; id: the process, or 0 for the first */
-  M_ACCEPT, /* id: a new connection, below 0; value: its port */
+  M_ACCEPT, /* id: a new connection, below 0; value: its port; bytes: none, or its peer's IP */
   M_OPEN,   /* id: a connection of M_CONNECT, which is now established */
   /* In both directions. `id` is a connection, or 0 for the program's output. */
   M_DATA,
@@ -38,6 +40,17 @@ typedef enum {
   M_MAPPING, /* a request, or a response. id: a process; bytes: a line of its /proc/PID/maps */
   M_EXECUTE, /* id: a process; bytes: machine code */
   M_HOLD,
+  /* For disk/disk.h. */
+  M_DISK,    /* to the supervisor. value: what it asks and reports */
+  M_ASK,     /* id: a thread, which waits for M_PERMIT; bytes: a FileCall */
+  M_PERMIT,  /* id: that thread; value: 0, or the errno of its call */
+  M_BEGIN,   /* earlier M_OLD and M_NEW belong to a call that has failed */
+  M_OLD,     /* value: a position; bytes: what the next M_CHANGED replaced there */
+  M_NEW,     /* the same for what it wrote */
+  M_CHANGED, /* id: the thread that asked, or 0; bytes: a FileCall */
+  M_EDIT,    /* to the supervisor. bytes: a FileCall */
+  M_FLUSH,   /* to the supervisor, which responds with M_IDLE and runs no thread */
+  M_PATH,    /* bytes: a path that a call has named */
 } MessageType;
 
 /* If a mount with MAY_BIND fails, its source is bound instead. */
@@ -57,4 +70,5 @@ const char *read_message(Message *message);
 void emit(MessageType type, int id, long value, const void *bytes, size_t length);
 size_t emitted_bytes(void);
 void flush_link(void);
+void flush_last(void);
 _Noreturn void unsupported(long is_call, const char *name);

@@ -1,10 +1,12 @@
 /* Usage: supervisor INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h.
  * `supervisor --calls` lists the system calls with their classes. */
-#include "files/files.h"
+#include "disk/disk.h"
 #include "network/network.h"
 
 /* The program may get this far ahead of the simulation, which saves round trips. */
 #define LEAD (500 * US)
+/* As often as Linux looks for dirty pages. */
+#define STORES_EVERY (5 * SECOND)
 
 static const char *text_at(const char *texts, int index) {
   while (index-- > 0) texts += strlen(texts) + 1;
@@ -23,6 +25,8 @@ static Process *set_up(void) {
   while ((texts = read_message(&m)) && m.type != M_START) {
     if (m.type == M_MOUNT)
       add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), m.id);
+    else if (m.type == M_USER) set_user(m.id, (gid_t)m.value);
+    else if (m.type == M_ADDRESS) own_ip = (uint32_t)m.value;
     else if (m.type != M_TRACE) add_text(m.type == M_WORD ? &words : &variables, texts);
     else if (!(trace = fopen(texts, "we"))) fail(texts);
   }
@@ -39,7 +43,12 @@ static Process *set_up(void) {
 }
 
 static void run(Nanos from) {
+  static Nanos compared_at;
   if (page->now < from) page->now = from;
+  if (page->now - compared_at >= STORES_EVERY) {
+    report_all_stores();
+    compared_at = page->now;
+  }
   Nanos next = run_until(from + LEAD);
   report_closed_listeners();
   if (exit_code >= 0) emit(M_EXIT, 0, exit_code, NULL, 0);
@@ -47,7 +56,6 @@ static void run(Nanos from) {
   if (trace) fflush(trace);
   release_core();
   flush_link();
-  has_emitted_sends = false;
 }
 
 static void send_signal(pid_t pid, int signal) {
@@ -75,11 +83,18 @@ int main(int count, char **words) {
     case M_RUN: run((Nanos)m.value * US); break;
     case M_WALL: set_wall_offset((Nanos)m.value * US); break;
     case M_DNS: respond_to_query(&m, bytes); break;
-    case M_ACCEPT: accept_from_simulation(m.id, (int)m.value); break;
+    case M_ACCEPT: accept_from_simulation(m.id, (int)m.value, m.length ? bytes : NULL); break;
     case M_SIGNAL: send_signal(m.id ? m.id : program->pid, (int)m.value); break;
     case M_MAPPING: report_mappings(); break;
     case M_EXECUTE: execute_in(m.id, bytes, m.length); break;
     case M_HOLD: hold_writes(); break;
+    case M_DISK: set_disk_mode((int)m.value); break;
+    case M_PERMIT: permit(m.id, (int)m.value); break;
+    case M_EDIT: edit_file(bytes); break;
+    case M_FLUSH:
+      emit(M_IDLE, 0, 0, NULL, 0);
+      flush_link();
+      break;
     default: relay_message(&m, bytes);
     }
   }
@@ -88,6 +103,8 @@ int main(int count, char **words) {
   while (TEMP_FAILURE_RETRY(waitpid(-1, NULL, __WALL)) > 0) continue;
   for (Thread *t = threads; t; t = t->next) release_awaited(t);
   restore_mapped_times();
+  report_all_stores();
+  flush_last();
   close_link();
   _exit(0);
 }

@@ -14,6 +14,14 @@
 typedef struct user_regs_struct Registers;
 typedef struct Thread Thread;
 
+/*
+ * After DONE the thread continues. The kernel then runs its call, unless `respond` or `perform` has
+ * completed it. After WAITS the handler is called again at the thread's deadline, when a descriptor
+ * that it awaits is ready, or when a signal may have come.
+ */
+typedef enum { WAITS, DONE } Progress;
+typedef Progress Handler(Thread *t);
+
 /* Neither a Process nor a Thread is freed, so a pointer to one stays valid. */
 typedef struct Process {
   pid_t pid;
@@ -52,6 +60,13 @@ typedef struct {
     bool is_open;
     int fd;
   } fifo;
+  /* Its question to the simulated disk, and the errno of the response. */
+  struct {
+    enum { UNASKED, ASKED, ANSWERED } state;
+    int error;
+  } disk;
+  /* If set, it takes the place of the call's handler. */
+  Handler *continuation;
 } Call;
 
 struct Thread {
@@ -88,6 +103,7 @@ void enter_root(const char *root, const char *directory, const char *host_name);
 bool drop_capabilities(void);
 
 /* launch.c */
+void set_user(uid_t user, gid_t group);
 Process *launch(char **words, char **variables);
 
 /* threads.c */

@@ -2,14 +2,6 @@
 #pragma once
 #include "../supervisor.h"
 
-/*
- * After DONE the thread continues. The kernel then runs its call, unless `respond` or `perform` has
- * completed it. After WAITS the handler is called again at the thread's deadline, when a descriptor
- * that it awaits is ready, or when a signal may have come.
- */
-typedef enum { WAITS, DONE } Progress;
-typedef Progress Handler(Thread *t);
-
 /* table.c */
 typedef enum { UNKNOWN, EMULATED, PASSED, SKIPPED, ABSENT, REFUSED } Class;
 typedef struct {
@@ -45,6 +37,9 @@ typedef struct {
   bool is_library;
   /* It is in the list of loaded files. */
   bool is_recorded;
+  /* It was created or written since it was last closed. */
+  bool is_written;
+  struct Shadow *shadow;
   struct Socket *socket;
   struct Timer *timer;
   struct SignalFile *signals;

@@ -20,6 +20,7 @@ Progress refuse(Thread *t) {
 
 Progress dispatch(Thread *t) {
   SystemCall call = call_of(number_of(t));
+  if (t->call.continuation) return t->call.continuation(t);
   if (call.handler) return call.handler(t);
   /* The program may have a filter of its own. */
   return call.class == PASSED ? DONE : refuse(t);

@@ -1,5 +1,5 @@
 /* The class of every system call of x86-64. A call that is missing here is refused. */
-#include "../files/files.h"
+#include "../disk/disk.h"
 #include "../network/network.h"
 
 /* The thread stops, and the handler decides. */
@@ -87,22 +87,26 @@ const SystemCall system_calls[MOST_CALLS] = {
     EMULATE(unlinkat, on_change), EMULATE(rename, on_change), EMULATE(renameat, on_change),
     EMULATE(renameat2, on_change),
     EMULATE(fsync, on_sync), EMULATE(fdatasync, on_sync),
+    EMULATE(sync, on_sync_all), EMULATE(syncfs, on_sync_all),
+    EMULATE(pread64, on_file_read), EMULATE(preadv, on_file_read),
+    EMULATE(close, on_close),
     EMULATE(mmap, on_shared_mmap),
+    EMULATE(mremap, on_mremap),
     EMULATE(msync, on_msync),
     EMULATE(execve, on_execve),
     EMULATE(adjtimex, on_adjtimex), EMULATE(clock_adjtime, on_adjtimex),
 
     /* The process's own memory. */
-    PASS(brk), PASS(mprotect), PASS(munmap), PASS(mremap), PASS(mincore), PASS(madvise),
+    PASS(brk), PASS(mprotect), PASS(munmap), PASS(mincore), PASS(madvise),
     PASS(mlock), PASS(mlock2), PASS(munlock), PASS(mlockall), PASS(munlockall),
     PASS(remap_file_pages), PASS(membarrier), PASS(memfd_create), PASS(pkey_mprotect),
     PASS(pkey_alloc), PASS(pkey_free),
 
     /* Descriptors, and reads of files, which neither block nor show a time. */
-    PASS(close), PASS(close_range), PASS(dup), PASS(dup2), PASS(dup3), PASS(pipe), PASS(pipe2),
+    PASS(close_range), PASS(dup), PASS(dup2), PASS(dup3), PASS(pipe), PASS(pipe2),
     PASS(socketpair), PASS(shutdown), PASS(eventfd), PASS(eventfd2), PASS(epoll_create),
     PASS(epoll_create1), PASS(epoll_ctl), PASS(inotify_init), PASS(inotify_init1),
-    PASS(inotify_add_watch), PASS(inotify_rm_watch), PASS(lseek), PASS(pread64), PASS(preadv),
+    PASS(inotify_add_watch), PASS(inotify_rm_watch), PASS(lseek),
     PASS(readahead), PASS(fadvise64), PASS(getcwd), PASS(chdir), PASS(fchdir), PASS(chroot),
     PASS(umask), PASS(readlink), PASS(readlinkat), PASS(getdents), PASS(getxattr), PASS(lgetxattr),
     PASS(fgetxattr), PASS(listxattr), PASS(llistxattr), PASS(flistxattr), PASS(name_to_handle_at),
@@ -134,8 +138,8 @@ const SystemCall system_calls[MOST_CALLS] = {
     PASS(semop), PASS(semtimedop), PASS(msgsnd), PASS(msgrcv), PASS(mq_timedsend),
     PASS(mq_timedreceive),
 
-    /* A trial's files need not survive the host, and the supervisor chooses the core. */
-    SKIP(sync), SKIP(syncfs), SKIP(sync_file_range), SKIP(sched_setaffinity),
+    /* The first makes nothing durable, and the supervisor chooses the core. */
+    SKIP(sync_file_range), SKIP(sched_setaffinity),
 
     /* These would bypass the scheduler, or show the host. Programs then use other calls. */
     LACK(rseq), LACK(clone3), LACK(signalfd), LACK(io_setup), LACK(io_destroy), LACK(io_submit),

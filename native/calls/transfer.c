@@ -1,5 +1,5 @@
 /* Reads and writes. */
-#include "../files/files.h"
+#include "../disk/disk.h"
 #include "../network/network.h"
 #include <sys/sysmacros.h>
 #include <sys/uio.h>
@@ -90,7 +90,8 @@ Progress on_read(Thread *t) {
   SCOPED_FD own = borrow(t, arg(t, 0));
   if (fstat(own, &file)) return DONE;
   t->call.is_free = S_ISREG(file.st_mode);
-  if (t->call.is_free || (number_of(t) == SYS_read && arg(t, 2) == 0)) return DONE;
+  if (t->call.is_free) return may_read(t, own) ? DONE : wait_or_fail(t);
+  if (number_of(t) == SYS_read && arg(t, 2) == 0) return DONE;
   if (S_ISFIFO(file.st_mode) && is_only(own, O_WRONLY)) return DONE;
   if (S_ISCHR(file.st_mode) && is_ready(own, POLLIN)) return read_device(t, file.st_rdev);
   const Inode *inode = inode_for(&file);

@@ -1,7 +1,6 @@
 /* The calls that change a file or a folder. The kernel makes the change, and its times move here.
  */
-#include "../network/network.h"
-#include "files.h"
+#include "../disk/disk.h"
 #include <sys/un.h>
 
 /* What a call changes, and which of its arguments name the file. For RENAME, that is the target. */
@@ -58,15 +57,6 @@ static const Change changes[] = {
     [SYS_renameat2] = {RENAME, IN_FOLDER(2)},
 };
 
-/* Completes a call that writes to the regular file `own`, or changes its size. */
-Progress change_content(Thread *t, int own) {
-  if (must_follow_sends(t)) return WAITS;
-  long number = number_of(t), result = perform(t, NULL);
-  bool resizes = number == SYS_truncate || number == SYS_ftruncate || number == SYS_fallocate;
-  if (result > 0 || (result == 0 && resizes)) touch_content(own);
-  return DONE;
-}
-
 /* The kernel has stored the given times. Only those that mean "now" are wrong. */
 static void set_times(const Thread *t, int own, u64 address) {
   struct timespec given[] = {{0, address ? 0 : UTIME_NOW}, {0, address ? 0 : UTIME_NOW}};
@@ -81,23 +71,56 @@ static void set_times(const Thread *t, int own, u64 address) {
     set_modified(own, given[1].tv_nsec == UTIME_NOW ? now : from_timespec(file.st_mtim));
 }
 
-/* `before` is the file that the entry had, or -1. */
-static void change_entry(Thread *t, const Change *change, Path *path, int before) {
+/* `before` is the file that the entry had, or -1. Returns whether the call has succeeded. */
+static bool perform_on_entry(Thread *t, bool creates, const Path *path, int before) {
   struct stat file;
   Inode *replaced = fstat(before, &file) ? NULL : inode_for(&file);
-  if (perform(t, NULL) != 0) return;
+  if (perform(t, NULL) != 0) return false;
   touch_attributes(before);
   if (replaced) replaced->is_removed = fstat(before, &file) || file.st_nlink == 0;
   SCOPED_FD after = find_file(t, path, O_NOFOLLOW);
   SCOPED_FD parent = find_parent(t, path);
-  if (change->kind == CREATE) touch_new(after);
+  if (creates) touch_new(after);
   else touch_attributes(after);
   touch_content(parent);
-  if (change->kind != RENAME) return;
-  if (change->folder_at == NO_ARGUMENT) read_path(t, NO_ARGUMENT, 0, path);
-  else read_path(t, 0, 1, path);
-  SCOPED_FD source_parent = find_parent(t, path);
+  return true;
+}
+
+/* A power loss can bring a removed file back, so the simulation gets all of it. */
+static void report_removed(const FileCall *call, int own) {
+  char text[PATH_MAX];
+  report_replaced(own, 0, S_ISREG(call->mode) ? call->size : 0);
+  long length = S_ISLNK(call->mode) ? readlinkat(own, "", text, sizeof text) : 0;
+  if (length > 0) emit(M_OLD, 0, 0, text, length);
+}
+
+static Progress change_entry(Thread *t, const Change *change, const Path *path, int before) {
+  static const FileCallKind kinds[] = {
+      [CREATE] = D_CREATE, [LINK] = D_LINK, [REMOVE] = D_REMOVE, [RENAME] = D_RENAME};
+  char name[PATH_MAX], source_name[PATH_MAX];
+  Path from;
+  bool adds = change->kind == CREATE || change->kind == LINK;
+  /* These fail without the disk. */
+  if (adds ? before >= 0 : change->kind == REMOVE && before < 0) return DONE;
+  bool has_source = change->kind == LINK || change->kind == RENAME;
+  bool has_folder = change->folder_at != NO_ARGUMENT;
+  bool follows = number_of(t) == SYS_linkat && arg(t, 4) & AT_SYMLINK_FOLLOW;
+  if (has_source) read_path(t, has_folder ? 0 : NO_ARGUMENT, has_folder, &from);
+  SCOPED_FD source = has_source ? find_file(t, &from, follows ? 0 : O_NOFOLLOW) : -1;
+  FileCall call = file_call(kinds[change->kind], before);
+  if (number_of(t) == SYS_renameat2 && arg(t, 4) & RENAME_EXCHANGE) call.kind = D_EXCHANGE;
+  call.source_mode = file_call(D_READ, source).mode;
+  name_entry(t, path, name);
+  name_of(source, source_name);
+  if (!is_permitted(t, &call, name, source_name)) return wait_or_fail(t);
+  if (!adds && is_on_disk(&call, name)) report_removed(&call, before);
+  if (!perform_on_entry(t, change->kind == CREATE, path, before)) return DONE;
+  SCOPED_FD created = change->kind == CREATE ? find_file(t, path, O_NOFOLLOW) : -1;
+  if (created >= 0) call = file_call(D_CREATE, created);
+  report_change(t->tid, &call, name, source_name);
+  SCOPED_FD source_parent = change->kind == RENAME ? find_parent(t, &from) : -1;
   touch_content(source_parent);
+  return DONE;
 }
 
 Progress on_change(Thread *t) {
@@ -105,7 +128,6 @@ Progress on_change(Thread *t) {
   Path path;
   struct stat file;
   t->call.is_free = true;
-  if (must_follow_sends(t)) return WAITS;
   read_path(t, change->folder_at, change->text_at, &path);
   u64 flags = change->flags_at ? arg(t, change->flags_at) : 0;
   bool follows = change->follows && !(flags & AT_SYMLINK_NOFOLLOW);
@@ -118,7 +140,7 @@ Progress on_change(Thread *t) {
   case TIMES:
     if (perform(t, NULL) == 0) set_times(t, own, arg(t, change->text_at + 1));
     break;
-  default: change_entry(t, change, &path, own);
+  default: return change_entry(t, change, &path, own);
   }
   return DONE;
 }
@@ -129,16 +151,6 @@ Progress on_path_bind(Thread *t) {
   Path path = {.folder = AT_FDCWD};
   peek(t, arg(t, 1), &address, LEAST((socklen_t)arg(t, 2), sizeof address));
   memcpy(path.text, address.sun_path, sizeof address.sun_path);
-  if (address.sun_family == AF_UNIX && *path.text)
-    change_entry(t, &(Change){.kind = CREATE}, &path, -1);
+  if (address.sun_family == AF_UNIX && *path.text) perform_on_entry(t, true, &path, -1);
   return DONE;
-}
-
-/* A trial's files need not survive the host, so only an invalid call reaches the kernel. */
-Progress on_sync(Thread *t) {
-  struct stat file;
-  SCOPED_FD own = borrow(t, arg(t, 0));
-  t->call.is_free = true;
-  bool is_valid = fstat(own, &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode));
-  return is_valid ? respond(t, 0) : DONE;
 }

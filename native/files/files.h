@@ -19,6 +19,7 @@ void read_path(const Thread *t, int folder_at, int text_at, Path *path);
 int find_file(const Thread *t, const Path *path, int flags);
 int find_parent(const Thread *t, const Path *path);
 void name_of(int own, char name[PATH_MAX]);
+void name_entry(const Thread *t, const Path *path, char name[PATH_MAX]);
 void replace_path(Request *request, int at, const char *path);
 
 /* open.c */
@@ -28,11 +29,10 @@ Handler on_open;
 Handler on_access, on_stat, on_statx, on_statfs;
 
 /* changes.c */
-Handler on_change, on_path_bind, on_sync;
-Progress change_content(Thread *t, int own);
+Handler on_change, on_path_bind;
 
 /* mappings.c */
-Handler on_shared_mmap, on_msync;
+Handler on_shared_mmap, on_mremap, on_msync;
 void restore_mapped_times(void);
 
 /* times.c */

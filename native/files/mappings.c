@@ -2,13 +2,14 @@
  * A write through a shared mapping makes no call. The file's times move when it is mapped for
  * writing and at msync. The kernel's own updates depend on when the host writes pages back.
  */
-#include "files.h"
+#include "../disk/disk.h"
 #include <sys/mman.h>
 
 typedef struct Mapping {
   struct Mapping *next;
   const Process *process;
-  u64 address, length;
+  u64 address, length, position;
+  const Inode *inode;
   char *path;
 } Mapping;
 
@@ -26,19 +27,43 @@ Progress on_shared_mmap(Thread *t) {
   if (address < 0) return DONE;
   touch_content(own);
   name_of(own, path);
-  Mapping mapping = {mappings, t->process, address, arg(t, 1), copy_text(path)};
+  Mapping mapping = {mappings, t->process, address, arg(t, 1), arg(t, 5), inode_for(&file), NULL};
+  mapping.path = copy_text(path);
+  add_shadow(own);
   mappings = memcpy(NEW(Mapping), &mapping, sizeof mapping);
   return DONE;
 }
 
+/* A child has the mappings of its parent. */
+static const Mapping *mapping_at(const Process *p, u64 address) {
+  for (; p; p = p->parent)
+    for (const Mapping *m = mappings; m; m = m->next)
+      if (m->process == p && address - m->address < m->length) return m;
+  return NULL;
+}
+
+Progress on_mremap(Thread *t) {
+  const Mapping *m = mapping_at(t->process, arg(t, 0));
+  t->call.is_free = true;
+  long address = m ? perform(t, NULL) : -1;
+  if (address < 0) return DONE;
+  u64 position = m->position + arg(t, 0) - m->address;
+  Mapping moved = {mappings, t->process, address, arg(t, 2), position, m->inode, m->path};
+  mappings = memcpy(NEW(Mapping), &moved, sizeof moved);
+  return DONE;
+}
+
 Progress on_msync(Thread *t) {
-  const Mapping *m = mappings;
+  const Mapping *m = mapping_at(t->process, arg(t, 0));
   t->call.is_free = true;
   if (arg(t, 0) % PAGE_BYTES != 0) return DONE;
-  while (m && (m->process != t->process || arg(t, 0) - m->address >= m->length)) m = m->next;
-  SCOPED_FD own = m ? open(m->path, O_PATH) : -1;
-  touch_content(own);
-  return respond(t, 0);
+  if (!m) return respond(t, 0);
+  /* The file may have been renamed. */
+  SCOPED_FD own = m->inode->shadow ? dup(shadowed_file(m->inode)) : open(m->path, O_PATH);
+  if (!t->call.is_retry) touch_content(own);
+  if (!(arg(t, 2) & MS_SYNC) || arg(t, 1) == 0) return respond(t, 0);
+  u64 length = (LEAST(arg(t, 1), m->length) + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+  return sync_range(t, own, (off_t)(m->position + arg(t, 0) - m->address), (off_t)length);
 }
 
 /* Call it when all processes have ended. It renews the stamps that the kernel has overwritten. */

@@ -1,6 +1,5 @@
 /* Opening a file: it may be replaced, created or truncated, be a library, or be a FIFO. */
-#include "../network/network.h"
-#include "files.h"
+#include "../disk/disk.h"
 #include <linux/magic.h>
 #include <sys/statfs.h>
 
@@ -41,17 +40,28 @@ static Progress open_fifo(Thread *t, int flags_at) {
   return DONE;
 }
 
-static Progress open_changing(Thread *t, u64 flags, bool is_new) {
+/* It truncates the file `before`, or creates one if that is -1. */
+static Progress open_changing(Thread *t, u64 flags, const Path *path, int before) {
   struct stat file;
   Path real = {.folder = AT_FDCWD};
-  if (must_follow_sends(t)) return WAITS;
+  bool is_new = before < 0;
+  FileCall call = file_call(is_new ? D_CREATE : D_RESIZE, before);
+  if (!is_new && !S_ISREG(call.mode)) return DONE;
+  if (is_new) name_entry(t, path, real.text);
+  else name_of(before, real.text);
+  if (!is_permitted(t, &call, real.text, "")) return wait_or_fail(t);
+  if (!is_new && is_on_disk(&call, real.text)) report_replaced(before, 0, call.size);
   long fd = perform(t, NULL);
   SCOPED_FD own = fd < 0 ? -1 : borrow(t, fd);
   if (fstat(own, &file) || !S_ISREG(file.st_mode)) return DONE;
   if (is_new) touch_new(own);
   else touch_content(own);
-  if (!is_new || !(flags & O_CREAT)) return DONE;
+  if (is_new) call = file_call(D_CREATE, own);
+  inode_for(&file)->is_written = true;
+  update_shadow(own, 0, 0);
   name_of(own, real.text);
+  report_change(t->tid, &call, real.text, "");
+  if (!is_new || !(flags & O_CREAT)) return DONE;
   SCOPED_FD parent = find_parent(t, &real);
   touch_content(parent);
   return DONE;
@@ -89,7 +99,7 @@ Progress on_open(Thread *t) {
   bool may_block = !(flags & (O_NONBLOCK | O_PATH | O_RDWR));
   if (is_plain && may_block && is_named_fifo(own)) return open_fifo(t, at + 1);
   bool is_new = (own < 0 && flags & O_CREAT) || (flags & O_TMPFILE) == O_TMPFILE;
-  if (is_new || flags & O_TRUNC) return open_changing(t, flags, is_new);
+  if (is_new || flags & O_TRUNC) return open_changing(t, flags, &path, is_new ? -1 : own);
   if (own < 0) return DONE;
   if (has_fixed_time(path.text)) inode_of(own)->is_library = true;
   notice_library(t, path.text, own);

@@ -1,12 +1,20 @@
 /* Finds the files that a thread's call names. */
-#include "files.h"
+#include "../disk/disk.h"
 #include <libgen.h>
+
+static void report_path(const Thread *t, const Path *path) {
+  char folder[PATH_MAX] = "", whole[2 * PATH_MAX];
+  SCOPED_FD own = *path->text == '/' ? -1 : find_file(t, &(Path){.folder = path->folder}, 0);
+  name_of(own, folder);
+  emit(M_PATH, 0, 0, whole, snprintf(whole, sizeof whole, "%s/%s", folder, path->text));
+}
 
 /* A call without a path, or with a null pointer for it, gets an empty text. */
 void read_path(const Thread *t, int folder_at, int text_at, Path *path) {
   path->folder = folder_at == NO_ARGUMENT ? AT_FDCWD : (int)arg(t, folder_at);
   path->text[0] = 0;
   if (text_at != NO_ARGUMENT) peek_text(t, arg(t, text_at), path->text, sizeof path->text);
+  if (disk_mode & REPORTS_PATHS && *path->text) report_path(t, path);
 }
 
 /* Returns a descriptor that only identifies the file, or -1. An empty text means `folder`. */
@@ -36,6 +44,15 @@ void name_of(int own, char name[PATH_MAX]) {
   snprintf(link, sizeof link, "/proc/self/fd/%d", own);
   long length = readlink(link, name, PATH_MAX - 1);
   name[length < 0 ? 0 : length] = 0;
+}
+
+/* The same for an entry that need not exist. It is empty if its folder does not. */
+void name_entry(const Thread *t, const Path *path, char name[PATH_MAX]) {
+  Path copy = *path;
+  SCOPED_FD parent = find_parent(t, path);
+  name_of(parent, name);
+  size_t length = strcmp(name, "/") == 0 ? 0 : strlen(name);
+  if (*name) snprintf(name + length, PATH_MAX - length, "/%s", basename(copy.text));
 }
 
 /* Does nothing if `path` is NULL. */

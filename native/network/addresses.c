@@ -1,6 +1,8 @@
 /* The IP addresses that the program passes and gets. Functions return 0 or a negative errno. */
 #include "network.h"
 
+uint32_t own_ip;
+
 struct in6_addr from_ipv4(uint32_t ip) {
   return (struct in6_addr){.s6_addr32 = {0, 0, htonl(0xffff), htonl(ip)}};
 }
@@ -12,7 +14,7 @@ bool is_wildcard(const struct in6_addr *ip) {
 bool is_local(const struct in6_addr *ip) {
   uint32_t v4 = ntohl(ip->s6_addr32[3]);
   if (is_wildcard(ip) || IN6_IS_ADDR_LOOPBACK(ip)) return true;
-  return IN6_IS_ADDR_V4MAPPED(ip) && (v4 >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET || v4 == OWN_IP);
+  return IN6_IS_ADDR_V4MAPPED(ip) && (v4 >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET || v4 == own_ip);
 }
 
 /* Reads the address of bind or connect. */

@@ -66,7 +66,7 @@ static void begin(Socket *s, int own) {
   struct in6_addr *ip = &s->peer.ip;
   if (is_wildcard(ip))
     *ip = IN6_IS_ADDR_V4MAPPED(ip) ? from_ipv4(INADDR_LOOPBACK) : in6addr_loopback;
-  s->own.ip = is_local(ip) ? *ip : from_ipv4(OWN_IP);
+  s->own.ip = is_local(ip) ? *ip : from_ipv4(own_ip);
   if (!s->own.port) s->own.port = free_port();
   s->is_unconfirmed = true;
   s->state = is_local(ip) && connect_inside(own, s) ? CONNECTED : CONNECTING;

@@ -120,6 +120,10 @@ bool connect_inside(int own, Socket *client) {
   set_buffer_size(end);
   for (Socket *listener = bound; listener; listener = listener->next) {
     Socket *server = enqueue(listener, end, client->own, client->peer);
+    /* Other machines reach a listener on any address under this one's name, and so does it. */
+    uint32_t ips[] = {ntohl(client->peer.ip.s6_addr32[3]), ntohl(listener->own.ip.s6_addr32[3])};
+    if (!server && (ips[0] == own_ip || (ips[0] == INADDR_LOOPBACK && ips[1] == own_ip)))
+      server = enqueue(listener, end, client->own, (Endpoint){listener->own.ip, client->peer.port});
     if (!server) continue;
     add_relay(LOCAL_ID, end, server, 0);
     add_relay(LOCAL_ID, connect_to_supervisor(own), client, 0);
@@ -130,16 +134,19 @@ bool connect_inside(int own, Socket *client) {
   return false;
 }
 
-/* The peer appears to be local, so a server that trusts only loopback accepts it. */
-void accept_from_simulation(int id, int port) {
+/* Without `peer_ip` the peer appears to be local, for a server that trusts only loopback. */
+void accept_from_simulation(int id, int port, const void *peer_ip) {
   int end = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
   set_buffer_size(end);
   Socket *s = NULL;
   for (Socket *listener = bound; listener && !s; listener = listener->next) {
-    Endpoint to = {from_ipv4(INADDR_LOOPBACK), port};
+    Endpoint to = {from_ipv4(peer_ip ? own_ip : INADDR_LOOPBACK), port};
     if (!covers(listener, &to))
       to.ip = is_wildcard(&listener->own.ip) ? in6addr_loopback : listener->own.ip;
-    s = enqueue(listener, end, (Endpoint){to.ip, free_port()}, to);
+    Endpoint from = {to.ip, free_port()};
+    if (peer_ip && to.ip.s6_addr32[3] == htonl(own_ip))
+      memcpy(&from.ip.s6_addr32[3], peer_ip, sizeof own_ip);
+    s = enqueue(listener, end, from, to);
   }
   if (s) {
     add_relay(id, end, s, 0);

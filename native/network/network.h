@@ -7,9 +7,6 @@
 #include "../calls/calls.h"
 #include <arpa/inet.h>
 
-/* 198.19.255.2, in a range for benchmarks. */
-#define OWN_IP 0xc613ff02
-
 /* An IPv4 address is mapped to IPv6. `port` is 0 while there is none. */
 typedef struct {
   struct in6_addr ip;
@@ -41,6 +38,7 @@ typedef struct Socket {
 } Socket;
 
 /* addresses.c */
+extern uint32_t own_ip;
 Handler on_socket_name;
 struct in6_addr from_ipv4(uint32_t ip);
 bool is_wildcard(const struct in6_addr *ip);
@@ -68,7 +66,7 @@ int transfer_error(Socket *s, int own, short direction);
 Handler on_bind, on_listen, on_accept;
 int free_port(void);
 bool connect_inside(int own, Socket *client);
-void accept_from_simulation(int id, int port);
+void accept_from_simulation(int id, int port, const void *peer_ip);
 void report_closed_listeners(void);
 
 /* options.c */
@@ -80,14 +78,11 @@ void report_timeouts(const Socket *s);
 #define OUTPUT_ID 0
 /* In place of an id, for a connection that stays within the machine. */
 #define LOCAL_ID INT_MIN
-/* Whether the simulation has yet to see bytes that the program has sent. */
-extern bool has_emitted_sends;
 int connection_of(const Socket *s);
 void join_relays(const Socket *a, const Socket *b);
 void serve_local_relays(void);
 void before_write(const Inode *inode, int own);
 void flush_last_write(void);
-bool must_follow_sends(Thread *t);
 void add_relay(int id, int fd, Socket *socket, size_t filler);
 void list_relays(Buffer *fds);
 bool serve_relays(const struct pollfd *fds);

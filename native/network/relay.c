@@ -26,7 +26,6 @@ typedef struct Relay {
   struct Relay *partner;
 } Relay;
 
-bool has_emitted_sends;
 static Relay *relays;
 /* The only relay that can have unread bytes, unless it is paused. That keeps writes in order. */
 static Relay *last_written;
@@ -102,7 +101,6 @@ static void forward(Relay *r, MessageType type, int error, size_t length) {
   Relay *to = r->partner;
   if (r->id != LOCAL_ID) {
     emit(type, r->id, error, chunk, length);
-    has_emitted_sends |= type == M_DATA && r->id != OUTPUT_ID;
   } else if (!to) {
     /* As in TCP, the first write to a closed socket succeeds, and the next one fails. */
     r->then = CLOSE;
@@ -166,18 +164,6 @@ void before_write(const Inode *inode, int own) {
   if (!r) return;
   if (r != last_written || !is_ready(own, POLLOUT)) flush_last_write();
   if (r->fd >= 0) last_written = r;
-}
-
-/*
- * Whether the thread must wait before it changes a file. A crash at one of its earlier sends must
- * not find the change, so the simulation sees those first.
- */
-bool must_follow_sends(Thread *t) {
-  flush_last_write();
-  if (!has_emitted_sends) return false;
-  t->deadline = page->now;
-  yield_to_simulation();
-  return true;
 }
 
 /* Returns whether any was ready. A thread may then have become able to read or write. */

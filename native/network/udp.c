@@ -22,11 +22,13 @@ void open_udp(void) {
   struct sockaddr any = address_of(INADDR_ANY, 0), own = address_of(INADDR_LOOPBACK, DNS_PORT);
   struct ifreq up = {.ifr_name = "lo", .ifr_flags = IFF_UP};
   /* A resolver asks for IPv4 addresses only if the host has one beside 127.0.0.1. */
-  struct ifreq alias = {.ifr_name = "lo:0", .ifr_addr = address_of(OWN_IP, 0)};
+  struct ifreq alias = {.ifr_name = "lo:0", .ifr_addr = address_of(own_ip, 0)};
+  struct ifreq mask = {.ifr_name = "lo:0", .ifr_netmask = address_of(INADDR_NONE, 0)};
   struct rtentry route = {
       .rt_dst = any, .rt_genmask = any, .rt_flags = RTF_UP, .rt_dev = up.ifr_name};
   if (ioctl(name_server, SIOCSIFFLAGS, &up) || ioctl(name_server, SIOCSIFADDR, &alias) ||
-      ioctl(name_server, SIOCADDRT, &route) || bind(name_server, &own, sizeof own))
+      ioctl(name_server, SIOCSIFNETMASK, &mask) || ioctl(name_server, SIOCADDRT, &route) ||
+      bind(name_server, &own, sizeof own))
     fail("set up the loopback interface");
 }
 

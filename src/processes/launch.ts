@@ -7,8 +7,10 @@ import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { CommandMachine } from '../services/commands/runner.ts';
 import { type Launch, launchOf } from '../services/commands/wiring.ts';
 import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
+import { isRoot } from './files/host-protection.ts';
 import { isWithin, upFrom } from './files/root.ts';
 import { loopback } from './ports.ts';
+import { otherUserOf } from './user.ts';
 
 /** What finds a toolchain. Any other variable of the shell could lead to production. */
 const inherited = [
@@ -74,6 +76,8 @@ function* problemsOf(settings: OwnMachine, cwd: string): Iterable<string> {
   if (process.platform === 'win32') yield 'command: it needs POSIX signals: run Ordeal in WSL';
   if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
     yield `cwd: ${cwd} is not a directory: correct it`;
+  if (settings.user !== undefined && isRoot() && otherUserOf(settings) === undefined)
+    yield `user: /etc/passwd has no user "${settings.user}": use one that exists, such as nobody`;
   for (const [at, source] of Object.entries(settings.mounts ?? {}))
     if (!existsSync(cwdOf({ cwd: source }, cwd)))
       yield `mounts: ${cwdOf({ cwd: source }, cwd)} does not exist: correct or remove ${at}`;
@@ -82,12 +86,14 @@ function* problemsOf(settings: OwnMachine, cwd: string): Iterable<string> {
   const commands = { command: settings.command, 'server.prepare': settings.server?.prepare };
   for (const [field, [program, ...args] = []] of Object.entries(commands)) {
     if (program === undefined || program.includes('{{') || isMounted(program)) continue;
-    if (findProgram(program, cwd, launchOf(settings).env.PATH) === undefined) {
+    const { PATH = process.env.PATH } = launchOf(settings).env;
+    if (findProgram(program, cwd, PATH) === undefined) {
       const place = program.includes('/') ? `an executable file in ${cwd}` : 'on the PATH';
       const remedy = program.includes(' ')
         ? 'list each argument separately'
         : 'install or build it';
-      yield `${field}: "${program}" is not ${place}: ${remedy}`;
+      const searched = program.includes('/') ? '' : `. It was looked for in ${PATH}`;
+      yield `${field}: "${program}" is not ${place}: ${remedy}${searched}`;
     }
     const main = args[args.indexOf('-jar') + 1] ?? '';
     const isScript = /^[\w./][\w./-]*\.(jar|py|[cm]?[jt]s)$/.test(main);
@@ -100,6 +106,12 @@ export const mapTexts = ({ words, env }: Launch, change: (text: string) => strin
   words: words.map(change),
   env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, change(value)])),
 });
+
+/** Replaces `{{address}}` and `{{address:machine}}`. */
+export const withAddresses = (launch: Launch, addressOf: (machine?: string) => string): Launch =>
+  mapTexts(launch, (text) =>
+    text.replace(/\{\{address(?::([\w-]+))?\}\}/g, (_, name) => addressOf(name)),
+  );
 
 /**
  * `server.prepare`, if there is one, and the command. Addresses are still the simulated ones. A

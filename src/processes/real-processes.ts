@@ -1,6 +1,6 @@
 /** Runs the `command` machines of one trial in real time, each isolated if the host allows. */
 
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Strain } from '../harness/run/verdict.ts';
@@ -16,7 +16,16 @@ import { InstanceFiles } from './files/instance-files.ts';
 import type { Root } from './files/root.ts';
 import { SharedFiles } from './files/shared-files.ts';
 import { Incarnation, type IncarnationParts } from './incarnation.ts';
-import { checkCommands, cwdOf, findProgram, inheritedEnv, launchesOf, mapTexts } from './launch.ts';
+import {
+  checkCommands,
+  cwdOf,
+  findProgram,
+  findTool,
+  inheritedEnv,
+  launchesOf,
+  mapTexts,
+  withAddresses,
+} from './launch.ts';
 import { type Isolation, isolation } from './network/availability.ts';
 import {
   awaitTurn,
@@ -32,6 +41,7 @@ import { sharedNetwork } from './network/shared.ts';
 import { Pacer } from './pacer.ts';
 import { loopback, Ports } from './ports.ts';
 import { batched, ProcessGroup } from './process-group.ts';
+import { giveTo, otherUserOf } from './user.ts';
 import { Workspace } from './workspace.ts';
 
 /** The set-up of the cluster runs faster than real time, and no clock may step back after it. */
@@ -92,11 +102,23 @@ export class RealProcesses implements CommandRunner {
     const { machine, settings, onOutput } = given;
     const world = this.#world;
     const port = await this.#ports.reserve();
-    const scratch = this.#workspace!.folder(machine.name);
+    const user = otherUserOf(settings);
+    const scratch = giveTo(user, this.#workspace!.folder(machine.name));
+    if (user) chmodSync(this.#workspace!.directory, 0o711);
+    const asUser = user
+      ? [
+          findTool('setpriv') ?? 'setpriv',
+          `--reuid=${user.uid}`,
+          `--regid=${user.gid}`,
+          '--clear-groups',
+        ]
+      : [];
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch };
     this.machines[machine.name] = real;
     const served = this.#wiring.portsOf(given.name);
-    const launches = launchesOf(given, this.shared.has(given.name) ? served : null);
+    const launches = launchesOf(given, this.shared.has(given.name) ? served : null).map((launch) =>
+      withAddresses(launch, (name = loopback) => name),
+    );
     const current = (): Incarnation | undefined => this.#running.get(machine.name);
     const files = this.#filesOf(given, launches);
     files?.root.bind(scratch);
@@ -112,7 +134,10 @@ export class RealProcesses implements CommandRunner {
     for (const [name, text] of Object.entries(given.files ?? {}))
       writeFileSync(join(scratch, name), fill(text));
     const cwd = cwdOf(settings);
-    const base = { ...inheritedEnv(), TMPDIR: this.#workspace!.folder(`${machine.name}.tmp`) };
+    const base = {
+      ...inheritedEnv(),
+      TMPDIR: giveTo(user, this.#workspace!.folder(`${machine.name}.tmp`)),
+    };
     const steps = launches.map((launch) => (onLine: (line: string) => void) => {
       const filled = mapTexts(network.wired(launch), fill);
       const program = findProgram(filled.words[0]!, cwd, filled.env.PATH) ?? filled.words[0]!;
@@ -121,7 +146,7 @@ export class RealProcesses implements CommandRunner {
         ...found,
         env: { ...base, ...found.env },
       };
-      const whole = { words: network.enter(words, files?.cwd ?? cwd, env), env };
+      const whole = { words: network.enter([...asUser, ...words], files?.cwd ?? cwd, env), env };
       return new ProcessGroup(whole, cwd, this.#workspace!, onLine);
     });
     this.#pacer ??= new Pacer(world.network.kernel);

@@ -51,6 +51,9 @@ function gapsOf(runs: readonly TrialResult[]): string[] {
     ...named('no flow covers', 'outside-flows', 'subject'),
     ...named('flows may not cover', 'writer-unknown', 'subject'),
     ...named('no fault could reach', 'no-fault-point', 'detail'),
+    ...named('could not read the requests to', 'protocol-not-read', 'detail'),
+    ...named('a power loss could not lose the writes of', 'writes-not-lost', 'subject'),
+    ...named('nothing read what survived on', 'loss-not-read', 'subject'),
   ];
 }
 

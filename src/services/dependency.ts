@@ -32,6 +32,8 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   readonly port?: number;
   /** Its data survives a crash and a power loss, so the service mix injects both. */
   readonly isDurable?: boolean;
+  /** If false, the mix leaves out the power loss of a durable dependency. */
+  readonly survivesPowerLoss?: boolean;
   /** More faults for the service mix, which sets their target and time. */
   readonly faults?: readonly MixedFault[];
   /** Like `faults`, but they only slow it down, so the mix injects them more often. */

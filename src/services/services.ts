@@ -38,6 +38,8 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   readonly stuck = new Set<string>();
   /** A service keeps exiting: the trial has its verdict and can end. */
   isHopeless = false;
+  /** The paths of the `file` ends. */
+  readonly fileEnds: string[] = [];
   /** Only `init` sets it, to learn what the processes of a machine serve, read and print. */
   watcherOf?: (machine: string) => ProcessWatcher;
 
@@ -60,7 +62,10 @@ export class Services<Context extends ServiceContext = ServiceContext> {
       });
       return { entries: () => reports.filter(({ kind }) => kind === end.name).map(entryOf) };
     }
-    if (end.kind === 'file') return writtenEnd(this.context, end);
+    if (end.kind === 'file') {
+      this.fileEnds.push(end.name);
+      return writtenEnd(this.context, end);
+    }
     const source = dependencies.get(end.at!)!.end?.(end);
     if (source !== undefined) return source;
     const { reportsWrites, protocol } = declared.get(end.at!)!;

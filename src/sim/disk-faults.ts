@@ -37,6 +37,9 @@ export interface DiskEffects {
   callsBlocked: number;
 }
 
+/** A process, or one thread of a real process. */
+type Caller = Pick<SimProcess, 'stall' | 'unstall' | 'block'>;
+
 const mostCallUs: Micros = 1_000_000;
 
 export class DiskFaults {
@@ -78,7 +81,7 @@ export class DiskFaults {
   #stalled = false;
   #syncFactor = 1;
   #callUs: Micros = 0;
-  readonly #blocked = new Set<SimProcess>();
+  readonly #blocked = new Set<Caller>();
 
   constructor(disk: SimDisk, stream: SimRandomStream, capacityBytes: number, sectorBytes: number) {
     this.#disk = disk;
@@ -261,6 +264,10 @@ export class DiskFaults {
     return this.#failingSyncs > 0;
   }
 
+  get mayRefuseRead(): boolean {
+    return this.#failingReads > 0 || this.#broken.size > 0;
+  }
+
   refusesRead(): boolean {
     if (this.#failingReads === 0) return false;
     this.#failingReads--;
@@ -288,7 +295,7 @@ export class DiskFaults {
   }
 
   /** Charges a process for a call that changes a file. */
-  charge(owner: SimProcess): void {
+  charge(owner: Caller): void {
     if (this.#stalled) {
       this.#blocked.add(owner);
       this.effects.callsBlocked++;

@@ -53,6 +53,20 @@ export class DiskTree {
     return { directory, name: path.slice(cut + 1) };
   }
 
+  /** Gives a node a name. A file of a real process can have several. */
+  link(path: string, node: TreeNode, time: Micros): void {
+    this.#change([{ ...this.parent(path, 'link'), node }], time);
+  }
+
+  /** Swaps two entries in one operation. */
+  exchange(one: string, other: string, time: Micros): void {
+    const changes = [
+      { ...this.parent(one, 'rename'), node: this.get(other) },
+      { ...this.parent(other, 'rename'), node: this.get(one) },
+    ];
+    this.#change(changes, time, [...this.#directoriesAbove(one), ...this.#directoriesAbove(other)]);
+  }
+
   createFile(path: string, time: Micros): FileContent {
     const file = new FileContent();
     const { directory, name } = this.parent(path, 'open');
@@ -108,6 +122,10 @@ export class DiskTree {
   /** Operations on this directory up to this one are durable. */
   settle(directory: Directory, sequence: number): void {
     this.#journal.settle(directory, sequence);
+  }
+
+  settleBefore(time: Micros): void {
+    this.#journal.settleBefore(time);
   }
 
   /** Writeback, as it stands at this time. */

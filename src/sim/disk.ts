@@ -2,7 +2,7 @@ import type { Micros } from '../base/ids.ts';
 import { mark } from '../base/mark.ts';
 import { DiskError } from '../host/disk.ts';
 import { type DiskEffects, DiskFaults } from './disk-faults.ts';
-import type { FileContent } from './disk-file.ts';
+import { FileContent } from './disk-file.ts';
 import { Directory, type TreeNode } from './disk-journal.ts';
 import { DiskTree, filesOf } from './disk-tree.ts';
 import type { SimProcess } from './incarnation.ts';
@@ -27,6 +27,14 @@ export interface DiskOptions {
   readonly writebackUs?: Micros;
 }
 
+/** The files of a real process, whose bytes the disk does not hold. */
+export interface RealFiles {
+  /** Calls `lose`, and makes the files what the tree then says. */
+  follow(lose: () => void): void;
+  wipe(): void;
+  read(paths: readonly string[]): Uint8Array[];
+}
+
 const defaultSyncLatency: LatencyModel = {
   baseUs: 300,
   jitterUs: 100,
@@ -42,6 +50,9 @@ export class SimDisk {
   readonly machine: string;
   readonly faults: DiskFaults;
   readonly tree: DiskTree;
+  realFiles: RealFiles | null = null;
+  /** Called after a power loss, a failed sync and a wipe. */
+  onLoss: (() => void) | null = null;
   readonly #kernel: Kernel;
   readonly #stream: SimRandomStream;
   readonly #sectorBytes: number;
@@ -141,7 +152,7 @@ export class SimDisk {
     if (this.faults.refusesSync(path)) {
       mark('sync-failed');
       error = new DiskError('EIO', path, 'sync');
-      if (!(target instanceof Directory)) this.#drop(target, upTo);
+      if (!(target instanceof Directory)) this.#lose(() => this.#drop(target, upTo));
     } else if (this.faults.ignoresSyncs) {
       this.effects.syncsIgnored++;
     } else if (target instanceof Directory) {
@@ -185,8 +196,27 @@ export class SimDisk {
     this.#run(request);
   }
 
+  /** Reads files without a process and without faults. A missing file is empty. */
+  contentsOf(paths: readonly string[]): Uint8Array[] {
+    if (this.realFiles !== null) return this.realFiles.read(paths);
+    return paths.map((path) => {
+      const file = this.tree.get(path);
+      return (file instanceof FileContent && file.read(0, file.size)) || new Uint8Array();
+    });
+  }
+
   /** The machine loses its power. */
   losePower(): void {
+    this.#lose(() => this.#loseUnsynced());
+  }
+
+  #lose(lose: () => void): void {
+    if (this.realFiles === null) lose();
+    else this.realFiles.follow(lose);
+    this.onLoss?.();
+  }
+
+  #loseUnsynced(): void {
     const before = this.#durableBefore(this.#kernel.now);
     const { tree, effects } = this;
     const stream = this.#stream;
@@ -217,6 +247,8 @@ export class SimDisk {
     this.tree.lose(0);
     this.#stalledSyncs = [];
     this.#usedBytes = 0;
+    this.realFiles?.wipe();
+    this.onLoss?.();
   }
 
   #submit(request: SyncRequest): void {

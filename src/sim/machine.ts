@@ -89,6 +89,11 @@ export class Machine {
     return this.#node.powered ? 'dead' : 'off';
   }
 
+  /** Null while none runs. */
+  get process(): SimProcess | null {
+    return this.#owner;
+  }
+
   /** Virtual time as its process sees it, which a blocking disk call moves on within an event. */
   get localNow(): number {
     return this.#owner?.localNow() ?? this.#world.kernel.now;

@@ -24,7 +24,7 @@ export interface MachineProfile {
   readonly role: 'server' | 'internal' | 'client' | 'service';
   /** All machines that run the same service, starting with this one. Otherwise only this one. */
   readonly instances: readonly string[];
-  /** Set for a real process, which uses the disk of the host. */
+  /** Set for a real process. */
   readonly isReal?: true;
 }
 

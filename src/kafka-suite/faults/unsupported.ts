@@ -14,6 +14,8 @@ export function withoutFiles(
     return `${name} is a dedicated controller and stores no records: set of: 'metadata'`;
   if (role === 'service' && fault.of === 'metadata')
     return `${name} has no metadata log: set of: 'anything'`;
+  if (machine.isReal)
+    return `${name} is a real process, whose synced bytes cannot be damaged: use read-error or power-loss`;
   return withoutDisk(fault, machine);
 }
 

@@ -6,6 +6,7 @@
 import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { addressOf } from '../../node-runtime/modules/addresses.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
 import { cwdOf, mapTexts, pathsOf } from '../launch.ts';
@@ -178,7 +179,9 @@ export class InstanceFiles {
   #addNames(): void {
     const { machine, nameServer, isSupervised } = this.#parts;
     const files = {
-      hosts: `127.0.0.1 localhost ${machine} ${isSupervised ? '' : hostname()}\n::1 localhost\n`,
+      hosts: isSupervised
+        ? `127.0.0.1 localhost\n::1 localhost\n${addressOf(machine, machine)} ${machine}\n`
+        : `127.0.0.1 localhost ${machine} ${hostname()}\n::1 localhost\n`,
       'resolv.conf': `nameserver ${nameServer}\n`,
       'nsswitch.conf': existsSync('/etc/nsswitch.conf')
         ? readFileSync('/etc/nsswitch.conf', 'utf8').replace(/^hosts:.*/m, 'hosts: files dns')

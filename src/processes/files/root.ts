@@ -52,6 +52,8 @@ export class Root {
   readonly mounts: Mount[] = [];
   readonly shared: SharedFiles | undefined;
   readonly #newFolder: () => string;
+  /** The files and folders that are bound in place of an overlay. */
+  readonly #copies = new Set<string>();
   readonly hostMounts = fs
     .readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')
@@ -103,6 +105,7 @@ export class Root {
     const { mode, size } = fs.statSync(source);
     if (!isFolder(source)) {
       const copy = join(upper, 'copy');
+      this.#copies.add(copy);
       if (size <= mostCopiedBytes && isReadable(source)) fs.copyFileSync(source, copy);
       this.bind(fs.existsSync(copy) ? copy : source, at);
       return;
@@ -110,6 +113,7 @@ export class Root {
     fs.chmodSync(upper, mode | 0o700);
     // An overlay does not show the mounts inside its lower layer.
     if (this.hostMounts.some((one) => one !== source && isWithin(one, source))) {
+      this.#copies.add(upper);
       this.bind(upper, at);
       this.#forEntries(source, upper, [], (path) =>
         this.overlay(path, below, join(at, basename(path))),
@@ -117,6 +121,19 @@ export class Root {
       return;
     }
     this.#addLayers(source, below, at, upper, false);
+  }
+
+  isCopy(source: string): boolean {
+    return this.#copies.has(source);
+  }
+
+  /** Removes what was written to its overlays. Nothing may have them mounted. */
+  wipe(): void {
+    for (const { layers } of this.mounts) if (layers) empty(layers.upper);
+    for (const path of ['/tmp', '/ordeal/tmp']) empty(this.folder(path));
+    for (const name of fs.readdirSync(this.path))
+      if (!fs.existsSync(`/${name}`) && name !== 'ordeal')
+        fs.rmSync(join(this.path, name), { recursive: true, force: true });
   }
 
   /** Like `overlay`, but the mounts inside the folder stay the host's. */
@@ -192,4 +209,9 @@ export function isReadable(path: string): boolean {
   } catch {
     return false;
   }
+}
+
+export function empty(folder: string): void {
+  for (const name of fs.readdirSync(folder))
+    fs.rmSync(join(folder, name), { recursive: true, force: true });
 }

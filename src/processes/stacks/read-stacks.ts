@@ -24,6 +24,7 @@ const mostColumns = 200;
 export function readStacks(link: Link, files: InstanceFiles, followsDelivery: boolean): Stacks {
   if (followsDelivery) link.send('hold', 0);
   else link.dropUnsent();
+  link.send('disk', 0);
   const [program, sources] = [new IsolatedProgram(link), new Sources(files)];
   const bytesOf: Target['bytesOf'] = ({ path }) =>
     isReadable(files.onHost(path)) ? readFileSync(files.onHost(path)) : Buffer.alloc(0);

@@ -2,17 +2,22 @@
 
 import { pathToFileURL } from 'node:url';
 import type { Address } from '../../host/network.ts';
+import { addressOf } from '../../node-runtime/modules/addresses.ts';
+import type { CommandMachine } from '../../services/commands/runner.ts';
 import { isLoopback, type Launch, type Wiring } from '../../services/commands/wiring.ts';
+import { instancesOf } from '../../services/machines/schema.ts';
+import { withAddresses } from '../launch.ts';
 import { loopback } from '../ports.ts';
 import { packageFile } from '../workspace.ts';
 
 /** The value of `{{port}}`. Those of `{{port2}}` to `{{port9}}` and `{{port:host}}` follow. */
 export const ownPort = 11_000;
 const firstAliasPort = ownPort + 10;
-/** As in native/network/network.h. */
-const ownIp = '198.19.255.2';
+
+export const bytesOfIp = (ip: string): Buffer => Buffer.from(ip.split('.').map(Number));
 
 interface NameServer {
+  add(name: string, ip: string): void;
   /** The name that was resolved to `ip`, or else `ip`. */
   nameOf(ip: string): string;
   /** Null for a malformed query. */
@@ -32,8 +37,21 @@ export class Addresses {
   readonly #served: readonly number[];
   /** By loopback port, where it leads. With several addresses, connections go to them in turn. */
   readonly #aliases: Map<number, Address[]>;
+  readonly #machine: string;
+  /** A program that is told its own address forms a cluster, and needs those of its peers. */
+  readonly #seesPeers: boolean;
 
-  constructor(wiring: Wiring, name: string, launches: readonly Launch[], names: NameServer) {
+  constructor(
+    wiring: Wiring,
+    { name, machine }: CommandMachine,
+    launches: readonly Launch[],
+    names: NameServer,
+  ) {
+    // A simulated service gets the same address for each name.
+    for (const one of [...instancesOf(wiring.layout).values()].flat())
+      names.add(one, addressOf(one, one));
+    this.#machine = machine.name;
+    this.#seesPeers = JSON.stringify(launches).includes('{{address}}');
     this.names = names;
     this.#wiring = wiring;
     this.#served = wiring.portsOf(name);
@@ -44,7 +62,7 @@ export class Addresses {
     const usesPort = JSON.stringify(launch).includes('{{port}}');
     const isOwn = (one: Address): boolean => isLoopback(one) && this.#served.includes(one.port);
     return this.#wiring.replace(
-      launch,
+      withAddresses(launch, (name = this.#machine) => addressOf(name, name)),
       (address) => (usesPort && isOwn(address) ? { host: loopback, port: ownPort } : address),
       (address) => {
         const port = firstAliasPort + this.#aliases.size;
@@ -54,9 +72,15 @@ export class Addresses {
     );
   }
 
+  /** Undefined if the peer is to appear on loopback. */
+  ipOfPeer(peer: string): Buffer | undefined {
+    return this.#seesPeers ? bytesOfIp(addressOf(peer.split(':')[0]!, this.#machine)) : undefined;
+  }
+
   /** Null for a port on which the program itself may be about to listen. */
   targetOf(ip: string, port: number, isListening: boolean): Address | null {
-    const address = { host: ip === ownIp ? loopback : this.names.nameOf(ip), port };
+    const host = this.names.nameOf(ip);
+    const address = { host: host === this.#machine ? loopback : host, port };
     if (!isLoopback(address)) return address;
     if (port === ownPort || (this.#served.includes(port) && !isListening)) return null;
     const targets = this.#aliases.get(port) ?? [address];

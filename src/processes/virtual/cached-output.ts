@@ -3,12 +3,13 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { scratchPath } from '../../services/commands/fields.ts';
 import type { Job } from '../../services/commands/runner.ts';
 import { cachePath, Workspace } from '../workspace.ts';
 import { whyNoSupervisor } from './availability.ts';
 import { Connections } from './connections.ts';
 import { supervisorPath } from './executable.ts';
-import { fill, Sandbox, scratchPath } from './sandbox.ts';
+import { fill, Sandbox } from './sandbox.ts';
 
 const endsWithinUs = 300_000_000;
 /** Any fixed time serves, if it is before the trials. */

@@ -36,10 +36,10 @@ export class Connections {
   }
 
   /** `port` is the one on which the program listens. */
-  accept(port: number, peer: Peer): ConnectionHandler {
+  accept(port: number, peer: Peer, peerIp?: Uint8Array): ConnectionHandler {
     const id = --this.#lastAccepted;
     this.#peers.set(id, peer);
-    this.#send('accept', id, port);
+    this.#send('accept', id, port, peerIp);
     return this.#handlerOf(id);
   }
 

@@ -2,6 +2,7 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import type { Host, RunningProgram } from '../../host/host.ts';
+import type { RealDisk } from '../disk/real-disk.ts';
 import { exitReason, LineReader } from '../output.ts';
 import type { Addresses } from './addresses.ts';
 import { Connections } from './connections.ts';
@@ -11,6 +12,7 @@ import { Stepper } from './stepper.ts';
 
 export interface IncarnationParts {
   readonly addresses: Addresses;
+  readonly disk: RealDisk;
   readonly server: Readiness | undefined;
   /** The commands that are still to run, in order. The last one is the machine's own. */
   readonly steps: ((seed: number) => Link)[];
@@ -18,6 +20,7 @@ export interface IncarnationParts {
   isFrozen(): boolean;
   /** Called before a frozen program is ended. */
   readStacks(link: Link): void;
+  onEnd(): void;
   onPreempted(): void;
   onRefused(call: string): void;
   /** The process cannot go on. */
@@ -60,12 +63,17 @@ export class VirtualIncarnation implements RunningProgram {
     else this.#exit(128 + sigterm);
   }
 
+  get link(): Link | null | undefined {
+    return this.#stepper?.link;
+  }
+
   kill(): void {
-    const link = this.#stepper?.link;
+    const { link } = this;
     try {
       if (link && this.#parts.isFrozen()) this.#parts.readStacks(link);
     } finally {
       this.#stepper?.close();
+      this.#parts.onEnd();
     }
   }
 
@@ -76,6 +84,7 @@ export class VirtualIncarnation implements RunningProgram {
       link,
       (message) => this.#apply(message),
       this.#parts.isFrozen,
+      this.#parts.disk,
     );
   }
 
@@ -95,6 +104,8 @@ export class VirtualIncarnation implements RunningProgram {
     } else if (type === 'listen' || type === 'unlisten') {
       if (steps.length === 1) this.listeners[type === 'listen' ? 'add' : 'remove'](value);
     } else if (type === 'exit') this.#exit(value);
+    else if (type === 'ask' || type === 'changed')
+      this.#parts.disk.apply(message, this.#host, this.#stepper!.send);
     else if (type === 'preempted') this.#parts.onPreempted();
     else if (type === 'refused') this.#parts.onRefused(String(bytes));
     else if (type === 'unsupported' || type === 'failure') {
@@ -109,6 +120,7 @@ export class VirtualIncarnation implements RunningProgram {
     this.#lines.end();
     if (code === 0 && steps.length > 1 && !this.#isStopping) {
       steps.shift();
+      this.#parts.disk.settle();
       this.#launch();
       return;
     }

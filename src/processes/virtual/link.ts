@@ -8,10 +8,13 @@ import { supervisorPath } from './executable.ts';
 
 /** native/link.h has the same order, and describes each. */
 export const messageTypes = [
-  ...(['mount', 'variable', 'word', 'trace', 'start', 'run', 'wall', 'signal', 'accept'] as const),
+  ...(['mount', 'variable', 'word', 'trace', 'user', 'address', 'start'] as const),
+  ...(['run', 'wall', 'signal', 'accept'] as const),
   ...(['open', 'data', 'end', 'close', 'pause', 'resume', 'dns', 'connect', 'listen'] as const),
   ...(['unlisten', 'timeouts', 'refused', 'exit', 'preempted'] as const),
   ...(['unsupported', 'failure', 'idle', 'mapping', 'execute', 'hold'] as const),
+  ...(['disk', 'ask', 'permit', 'begin', 'old', 'new', 'changed'] as const),
+  ...(['edit', 'flush', 'path'] as const),
 ];
 
 export interface Message {
@@ -35,6 +38,7 @@ export class Link {
   readonly #output: number;
   readonly #input: number;
   #unsent: Uint8Array[] = [];
+  #hasStarted = false;
 
   /** `folder` must be empty. The supervisor and its processes end when this process does. */
   constructor(folder: string, prefix: readonly string[] = []) {
@@ -82,6 +86,21 @@ export class Link {
   run(fromUs: number): Message[] {
     this.nowUs = fromUs;
     this.send('run', 0, fromUs);
+    return this.#exchange();
+  }
+
+  /** Has these edits made at once. No thread runs, and unsent messages stay. */
+  edit(edits: readonly Uint8Array[]): Message[] {
+    const unsent = this.#hasStarted ? this.#unsent.splice(0) : [];
+    for (const bytes of edits) this.send('edit', 0, 0, bytes);
+    this.send('flush', 0);
+    const messages = this.#exchange();
+    this.#unsent = unsent;
+    return messages;
+  }
+
+  #exchange(): Message[] {
+    this.#hasStarted = true;
     const all = Buffer.concat(this.#unsent);
     this.#unsent = [];
     try {
@@ -92,17 +111,20 @@ export class Link {
     }
   }
 
-  /** Returns when all its processes are gone, and with them their file locks. */
-  close(): void {
+  /** Returns the last messages, when all its processes are gone, and with them their file locks. */
+  close(): Message[] {
     closeSync(this.#output);
+    const last = this.#receive(true);
     while (this.#read() > 0);
     closeSync(this.#input);
+    return last;
   }
 
-  #receive(): Message[] {
+  #receive(isLast = false): Message[] {
     const messages: Message[] = [];
     for (let rest = noBytes; ; ) {
       const length = this.#read();
+      if (length === 0 && isLast) return messages;
       if (length === 0) throw new Error('it has ended');
       rest = Buffer.concat([rest, chunk.subarray(0, length)]);
       while (rest.length >= headerBytes && rest.length >= headerBytes + rest.readUInt32LE(16)) {

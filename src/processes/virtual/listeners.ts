@@ -55,18 +55,24 @@ export class Listeners {
   }
 
   #update(): void {
+    const { routes } = this;
     if (this.#whyWaiting !== null) {
       if (this.#isListening && !this.#isChecking) void this.#check();
-      return;
+      // The members of a cluster become ready only when they reach each other on other ports.
+      routes.delete(this.#server!.port);
     }
-    const { routes } = this;
     for (const [port, listener] of this.#open)
       if (!routes.has(port) && this.#open.delete(port)) listener.close();
     for (const port of routes.keys()) {
       if (this.#open.has(port)) continue;
       const listener = this.#host.network.listen(
         port,
-        (peer) => this.#connections.accept(this.routes.get(port) ?? port, peer),
+        (peer) =>
+          this.#connections.accept(
+            this.routes.get(port) ?? port,
+            peer,
+            this.#addresses.ipOfPeer(peer.peer),
+          ),
         () => {},
       );
       this.#open.set(port, listener);

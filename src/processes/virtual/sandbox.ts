@@ -2,17 +2,19 @@
 
 import { accessSync, constants, mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { placeholder } from '../../services/commands/fields.ts';
+import { addressOf } from '../../node-runtime/modules/addresses.ts';
+import { placeholder, scratchPath } from '../../services/commands/fields.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
+import { inBytes } from '../disk/messages.ts';
 import { type FileParts, InstanceFiles } from '../files/instance-files.ts';
+import { isWithin } from '../files/root.ts';
 import { loopback } from '../ports.ts';
 import { FixedHost, userOf } from '../toolchain/fixed-host.ts';
+import type { User } from '../user.ts';
 import { cachePath, type Workspace } from '../workspace.ts';
-import { ownPort } from './addresses.ts';
+import { bytesOfIp, ownPort } from './addresses.ts';
 import { Link } from './link.ts';
 import { addSystemFiles, addUser } from './system-files.ts';
-
-export const scratchPath = '/ordeal/scratch';
 
 export const fill = (text: string): string =>
   text.replace(placeholder, (whole, name: string) => {
@@ -27,6 +29,7 @@ export interface SandboxParts extends Omit<FileParts, 'nameServer' | 'isSupervis
   /** Whether the shell's PATH and toolchain variables apply. */
   readonly inherits: boolean;
   readonly hasOwnServer?: boolean;
+  readonly user?: User | undefined;
 }
 
 export class Sandbox {
@@ -47,8 +50,22 @@ export class Sandbox {
     addUser(this.files.root, user);
   }
 
+  /** The path of a file without its aliases. Null if the host or another instance shares the file. */
+  ownPathOf(path: string): string | null {
+    if (path.startsWith(`${scratchPath}/`) || path === scratchPath) return path;
+    const { root } = this.files;
+    let own = inBytes(root.path) + path;
+    for (const { source, target, layers } of root.mounts.toReversed()) {
+      if (!`${own}/`.startsWith(`${inBytes(target)}/`)) continue;
+      if (layers) break;
+      if (!isWithin(source, root.path)) return root.isCopy(source) ? path : null;
+      own = inBytes(source) + own.slice(inBytes(target).length);
+    }
+    return own.slice(inBytes(root.path).length);
+  }
+
   start(launch: Launch, seed: number): Link {
-    const { workspace, machine, startDateMs } = this.#parts;
+    const { workspace, machine, startDateMs, user } = this.#parts;
     const { root, cwd } = this.files;
     const { words, env } = this.host.placed(launch);
     const link = new Link(workspace.numberedFolder(), root.shared?.prefix);
@@ -56,6 +73,8 @@ export class Sandbox {
       const flags = (mount.isFile ? 1 : 0) | (mount.isReadOnly ? 2 : 0) | (mount.mayFail ? 4 : 0);
       link.send('mount', flags, 0, texts(mount.source, mount.target, ...root.argumentsOf(mount)));
     }
+    link.send('address', 0, bytesOfIp(addressOf(machine, machine)).readUInt32BE());
+    if (user) link.send('user', user.uid, user.gid);
     for (const word of words) link.send('word', 0, 0, texts(word));
     for (const name of Object.keys(env).sort())
       link.send('variable', 0, 0, texts(`${name}=${env[name]}`));

@@ -3,6 +3,7 @@
 import type { Micros } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import type { Timer } from '../../host/timers.ts';
+import type { RealDisk } from '../disk/real-disk.ts';
 import type { Link, Message, Send } from './link.ts';
 
 /** The wall clock has whole milliseconds, so a smaller change is no jump. */
@@ -14,6 +15,8 @@ export class Stepper {
   readonly #onMessage: (message: Message) => void;
   readonly #isFrozen: () => boolean;
   readonly #startUs: Micros;
+  readonly #disk: RealDisk | undefined;
+  #diskMode = 0;
   #wallOffsetUs = 0;
   #timer: Timer | undefined;
   /** While the program is `ahead`, what it did waits for the simulation to reach its time. */
@@ -25,7 +28,9 @@ export class Stepper {
     link: Link,
     onMessage: (message: Message) => void,
     isFrozen = (): boolean => false,
+    disk?: RealDisk,
   ) {
+    this.#disk = disk;
     this.#isFrozen = isFrozen;
     this.#host = host;
     this.#link = link;
@@ -45,7 +50,8 @@ export class Stepper {
   }
 
   close(): void {
-    if (this.#state !== 'closed') this.#link.close();
+    const last = this.link?.close();
+    if (last) this.#disk?.record(last);
     this.#state = 'closed';
     this.#timer?.cancel();
   }
@@ -69,7 +75,12 @@ export class Stepper {
       this.#wallOffsetUs = offsetUs;
       this.#link.send('wall', 0, offsetUs);
     }
+    if (this.#disk && this.#disk.mode !== this.#diskMode) {
+      this.#diskMode = this.#disk.mode;
+      this.#link.send('disk', 0, this.#diskMode);
+    }
     const messages = this.#link.run(this.#nowUs);
+    this.#disk?.record(messages);
     const { id: aheadUs, value: nextUs } = messages.at(-1)!;
     if (messages.at(-1)!.type === 'idle') messages.pop();
     const apply = (): void => {

@@ -1,11 +1,11 @@
 /** Runs the `command` machines of one trial on the virtual clock. */
 
 import { writeFileSync } from 'node:fs';
-import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { RealMachine } from '../../services/commands/fields.ts';
+import { scratchPath } from '../../services/commands/fields.ts';
 import type {
   CommandMachine,
   CommandRunner,
@@ -15,18 +15,22 @@ import type { StackRequest } from '../../services/commands/stacks.ts';
 import type { Toolchain } from '../../services/commands/toolchain.ts';
 import type { Wiring } from '../../services/commands/wiring.ts';
 import type { World } from '../../sim/world.ts';
-import type { Root } from '../files/root.ts';
+import { RealDisk } from '../disk/real-disk.ts';
+import { empty, type Root } from '../files/root.ts';
 import { SharedFiles } from '../files/shared-files.ts';
 import { checkCommands, launchesOf, mapTexts } from '../launch.ts';
 import { loopback, Ports } from '../ports.ts';
 import { readStacks } from '../stacks/read-stacks.ts';
 import { toolchainOf } from '../toolchain/record.ts';
+import { giveTo, otherUserOf } from '../user.ts';
 import { Workspace } from '../workspace.ts';
 import { Addresses, newNameServer } from './addresses.ts';
 import { withClassArchive } from './class-archive.ts';
+import type { Peer } from './connections.ts';
 import { type IncarnationParts, VirtualIncarnation } from './incarnation.ts';
 import { OutsideCalls } from './outside-calls.ts';
-import { fill, Sandbox, scratchPath } from './sandbox.ts';
+import { prepareFromCache } from './prepared.ts';
+import { fill, Sandbox } from './sandbox.ts';
 
 /** A replay for stacks goes on for this long, so that the bytes of a delivery reach the link. */
 const deliveredWithinUs = 20_000;
@@ -41,6 +45,7 @@ export class VirtualProcesses implements CommandRunner {
   toolchain: Toolchain | undefined;
   wantedStacks: StackRequest | undefined;
   readonly refusedCalls = new Map<string, Set<string>>();
+  readonly sparedFiles = new Map<string, string>();
   readonly #sandboxes: Sandbox[] = [];
   readonly #world: World;
   readonly #outside: OutsideCalls;
@@ -55,7 +60,9 @@ export class VirtualProcesses implements CommandRunner {
   /** It starts nothing. */
   constructor(world: World) {
     this.#world = world;
-    this.#outside = new OutsideCalls(world.network.kernel);
+    this.#outside = new OutsideCalls(world.network.kernel, (why) => {
+      this.whyInexact ??= `the scenario's own code ${why}`;
+    });
   }
 
   async open(wiring: Wiring): Promise<void> {
@@ -83,6 +90,8 @@ export class VirtualProcesses implements CommandRunner {
     let starts = 0;
     return {
       localOf: null,
+      cwd: this.#sandboxes.at(-1)!.files.cwd,
+      settle: () => parts.disk.settle(),
       whyNotReady: () =>
         this.#running.has(name)
           ? this.#running.get(name)!.listeners.whyNotReady
@@ -124,7 +133,9 @@ export class VirtualProcesses implements CommandRunner {
     const launches = launchesOf(given, null);
     const usesHostFiles = this.#wiring.usesHostFiles(given.name);
     const workspace = this.#workspace!;
-    const sandbox = new Sandbox({
+    const user = otherUserOf(settings);
+    const sandboxParts = {
+      user,
       workspace,
       machine: name,
       settings,
@@ -135,33 +146,59 @@ export class VirtualProcesses implements CommandRunner {
       startDateMs: this.#world.network.kernel.wallStartMs,
       inherits: !given.ignoresShell,
       hasOwnServer: Object.values(this.#wiring.layout.machines).some((one) => one.server),
-    });
+    };
+    const sandbox = new Sandbox(sandboxParts);
     this.#sandboxes.push(sandbox);
     const { root } = sandbox.files;
     if (settings.setUp) this.#setUps.push(root);
     else this.files.set(name, sandbox.files);
     if (usesHostFiles) this.whyInexact ??= `${given.name} uses the host's files`;
     const port = await this.#serve(given);
-    const scratch = workspace.folder(name);
+    const scratch = giveTo(user, workspace.folder(name));
     root.bind(scratch, scratchPath);
-    for (const [file, text] of Object.entries(given.files ?? {}))
-      writeFileSync(join(scratch, file), fill(text));
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch };
     this.machines[name] = real;
-    const addresses = new Addresses(this.#wiring, given.name, launches, await newNameServer());
+    const addresses = new Addresses(this.#wiring, given, launches, await newNameServer());
     const { server } = settings;
     const check = (): Promise<string | null> =>
       this.outside(() => server!.ready!(real)).then(
         (result) => (result === false ? 'server.ready did not succeed' : null),
         (error: unknown) => `server.ready threw ${String(error)}`,
       );
+    const wired = launches
+      .map((launch) => (launch === launches.at(-1) ? withClassArchive(launch, sandbox) : launch))
+      .map((launch) => mapTexts(addresses.wired(launch), fill));
+    const steps: IncarnationParts['steps'] = [];
+    const setUp = (isPrepared: boolean): void => {
+      for (const [file, text] of Object.entries(given.files ?? {}))
+        writeFileSync(join(scratch, file), fill(text));
+      steps.length = 0;
+      for (const launch of wired.slice(Number(isPrepared)))
+        steps.push((seed) => sandbox.start(launch, seed));
+    };
+    setUp(wired.length > 1 && !given.files && prepareFromCache(sandboxParts, wired[0]!, scratch));
+    const onProblem = (problem: string): void => {
+      this.#problem ??= `${name} ${problem}: set realTime: true`;
+    };
+    const disk = new RealDisk({
+      machine: given.machine,
+      sandbox,
+      watcher: given.fileWatcher,
+      link: () => this.#running.get(name)?.link,
+      onWipe() {
+        root.wipe();
+        empty(scratch);
+        setUp(false);
+      },
+      onSpared: (path) => this.sparedFiles.set(name, path),
+      onProblem,
+    });
     return {
       addresses,
+      disk,
       server: server && { port: server.port, check: server.ready && check },
-      steps: launches
-        .map((launch) => (launch === launches.at(-1) ? withClassArchive(launch, sandbox) : launch))
-        .map((launch) => mapTexts(addresses.wired(launch), fill))
-        .map((launch) => (seed) => sandbox.start(launch, seed)),
+      steps,
+      onEnd: () => given.fileWatcher?.onEnd(),
       isFrozen: () =>
         this.wantedStacks?.machine === name && this.#world.now >= this.wantedStacks.atUs,
       readStacks: (link) => {
@@ -172,25 +209,23 @@ export class VirtualProcesses implements CommandRunner {
         this.whyInexact = `a thread of ${name} ran for 5 s without a system call, and was preempted`;
       },
       onRefused: (call) => getOrCreate(this.refusedCalls, given.name, () => new Set()).add(call),
-      onProblem: (problem) => {
-        this.#problem ??= `${name} ${problem}: set realTime: true`;
-      },
+      onProblem,
     };
   }
 
   /** Returns the host's port at which the scenario's own code reaches the machine while it runs. */
   async #serve({ machine, name }: CommandMachine): Promise<number> {
-    const sockets = new Set<Socket>();
+    const peers = new Set<Peer>();
     machine.onState = (state) => {
       if (state !== 'ended') return;
       this.#running.get(machine.name)?.kill();
       this.#running.delete(machine.name);
-      for (const socket of sockets) socket.destroy();
+      for (const peer of peers) peer.reset();
+      peers.clear();
     };
     const port = await this.#ports.listen(0, (socket) => {
-      sockets.add(socket.on('close', () => sockets.delete(socket)));
-      this.whyInexact ??= `the scenario's own code connects to ${name}`;
       this.#outside.connect(socket, (peer) => {
+        peers.add(peer);
         const current = this.#running.get(machine.name);
         const inner = current?.listeners.routes.get(this.#wiring.portsOf(name)[0]!);
         return inner === undefined ? undefined : current!.connections.accept(inner, peer);

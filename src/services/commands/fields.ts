@@ -33,3 +33,6 @@ export const serverSchema = z.strictObject({
 });
 
 export const placeholder = /\{\{([a-z][\w:-]*)\}\}/g;
+
+/** The value of `{{scratch}}` on the virtual clock. */
+export const scratchPath = '/ordeal/scratch';

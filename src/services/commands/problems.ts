@@ -1,12 +1,19 @@
 /** What the fields of a `command` must agree with. */
 
 import type { HasMachines } from '../machines/schema.ts';
-import { dependenciesOf } from '../machines/schema.ts';
+import { dependenciesOf, instancesOf } from '../machines/schema.ts';
 import { placeholder } from './fields.ts';
 
 export function* commandProblems(given: HasMachines): Iterable<string> {
   const servers = [...dependenciesOf(given)].filter(([, { port }]) => port !== undefined);
-  const known = ['brokers', 'scratch', 'port', ...servers.map(([name]) => `port:${name}`)];
+  const known = [
+    'brokers',
+    'scratch',
+    'port',
+    ...servers.map(([name]) => `port:${name}`),
+    'address',
+    ...[...instancesOf(given).values()].flat().map((name) => `address:${name}`),
+  ];
   for (const [name, machine] of Object.entries(given.machines)) {
     const { command, args, env, server } = machine;
     if (command === undefined) {
@@ -17,6 +24,7 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
         'hostFiles',
         'mounts',
         'defaultEnv',
+        'user',
       ] as const)
         if (machine[field] !== undefined)
           yield `machines.${name}.${field}: it needs a command: add one`;

@@ -4,11 +4,21 @@ import type { Strain } from '../../harness/run/verdict.ts';
 import type { Program } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import type { Machine } from '../../sim/machine.ts';
+import type { FileRecorder } from '../effects/file-writes.ts';
 import type { OwnMachine } from '../machines/schema.ts';
 import type { RealMachine } from './fields.ts';
 import type { StackRequest } from './stacks.ts';
 import type { Toolchain } from './toolchain.ts';
 import type { Wiring } from './wiring.ts';
+
+/** Sees what a process on the virtual clock does to its files. Paths are absolute. */
+export interface FileWatcher {
+  /** A fault point, which may throw a DiskError. Call its result when the call has taken effect. */
+  before(call: string, path: string): (() => void) | undefined;
+  /** Undefined for a file that is no output. */
+  recorderOf(path: string): FileRecorder | undefined;
+  onEnd(): void;
+}
 
 export interface CommandMachine {
   readonly machine: Machine;
@@ -21,6 +31,7 @@ export interface CommandMachine {
   readonly files?: Readonly<Record<string, string>>;
   /** On the virtual clock, it inherits no variable and no folder of the PATH. */
   readonly ignoresShell?: boolean;
+  readonly fileWatcher?: FileWatcher;
   onOutput(line: string, incarnation: number): void;
 }
 
@@ -29,6 +40,10 @@ export interface RunningCommand {
   readonly program: Program;
   /** The loopback address at which this machine reaches a broker. Null if it is isolated. */
   readonly localOf: ((address: Address) => Address | undefined) | null;
+  /** On the virtual clock, the working directory that the process sees. */
+  readonly cwd?: string;
+  /** Makes what it has written so far durable. */
+  settle?(): void;
   /** Null while the current process accepts connections. */
   whyNotReady(): string | null;
 }
@@ -49,6 +64,8 @@ export interface CommandRunner {
   readonly toolchain?: Toolchain | undefined;
   /** By entry of `machines`, the system calls that the supervisor has refused. */
   readonly refusedCalls?: ReadonlyMap<string, ReadonlySet<string>>;
+  /** By instance, a file that a power loss has spared, because others share it. */
+  readonly sparedFiles?: ReadonlyMap<string, string>;
   /** On the virtual clock, the trial ends at that moment, because reading disturbs the process. */
   wantedStacks?: StackRequest | undefined;
   /** Throws InvalidInputError if a process could reach a local server. The first call counts. */

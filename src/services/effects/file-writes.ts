@@ -5,122 +5,193 @@
 
 import { appendTo, getOrCreate } from '../../base/collections.ts';
 import type { Disk, DiskFile } from '../../host/disk.ts';
+import type { SimDisk } from '../../sim/disk.ts';
 import type { ServiceContext } from '../context.ts';
-import type { Disturbance } from '../faults/disturbance.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { recorded as causeOf } from './effects.ts';
 import type { HostSubscriber } from './intercept.ts';
 import { hasWord } from './table/words.ts';
-import type { Write } from './writes.ts';
+import type { Store, Write } from './writes.ts';
 
 const overwritten = new WeakSet<Write>();
+/** By the writes of a file, the end of their bytes. A write beyond it fills allocated space. */
+const ends = new WeakMap<Write[], number>();
 
-/** Call it before a process starts. After a power loss, it reads what its files still hold. */
-export function findLostWrites(disk: Disk, machine: string, context: ServiceContext): void {
-  const endUs = context.processes.on(machine).at(-1)?.end?.atUs ?? context.now();
-  const held = context.effects.writes.inFiles.get(machine);
-  const hasCrashed = ({ kind, machines }: Disturbance): boolean =>
-    /power-loss|wipe/.test(kind) && machines.includes(machine);
-  if (!held?.size || !context.disturbances(endUs, context.now()).some(hasCrashed)) return;
+/** A binary file may have no line end. */
+const mostLineLength = 16 << 20;
+
+const namesOf = (write: Write | undefined): Write[] =>
+  write ? [write, ...namesOf(write.renamedFrom)] : [];
+
+/** Call it when the disk has lost something. It reads what the files still hold. */
+export function findLostWrites(disk: SimDisk, context: ServiceContext): void {
+  const held = context.effects.writes.inFiles.get(disk.machine) ?? new Map<string, Write[]>();
+  const names = [
+    ...new Set(
+      [...held.values()]
+        .flat()
+        .flatMap(namesOf)
+        .map(({ name }) => name),
+    ),
+  ];
+  const contents = disk.contentsOf(names.map((name) => name.slice(1)));
+  const texts = new Map(names.map((name, at) => [name, new TextDecoder().decode(contents[at])]));
   for (const [path, writes] of held) {
-    const text = textOf(disk, path);
+    const text = texts.get(`/${path}`) ?? '';
     const lines = new Set(text.split(/\r?\n/));
     for (const write of writes) {
       const { value } = write.record;
       if (overwritten.has(write) || lines.has(value) || hasWord(text, value)) continue;
-      for (let one: Write | undefined = write; one; one = one.renamedFrom)
-        one.isLost = one === write || !textOf(disk, one.name.slice(1)).includes(value);
+      for (const one of namesOf(write))
+        one.isLost = one === write || !texts.get(one.name)!.includes(value);
     }
-    held.set(
-      path,
-      writes.filter(({ isLost }) => !isLost),
-    );
+    const kept = writes.filter(({ isLost }) => !isLost);
+    held.set(path, kept);
+    ends.set(kept, Math.min(ends.get(writes) ?? 0, Buffer.byteLength(text)));
   }
 }
 
-function textOf(disk: Disk, path: string): string {
-  if (!disk.exists(path)) return '';
-  const file = disk.open(path, false);
-  try {
-    return new TextDecoder().decode(file.read(0, file.size()));
-  } finally {
-    file.close();
-  }
+interface OpenFile {
+  decoder?: InstanceType<typeof TextDecoder>;
+  /** The start of a line. */
+  rest: string;
 }
 
-export function recordingFiles(writer: ServiceProcess, context: ServiceContext): HostSubscriber {
-  const { machine, incarnation, code } = writer;
-  const store = context.effects.writes.of('files');
-  const held = getOrCreate(
-    context.effects.writes.inFiles,
-    machine,
-    () => new Map<string, Write[]>(),
-  );
-  const isRecording = (): boolean => writer.end === null && !store.isFull;
-  const pathsAt = (path: string): string[] =>
-    [...held.keys()].filter((one) => one === path || one.startsWith(`${path}/`));
+/** The files of one process. A path has no leading slash. `handle` tells its descriptors apart. */
+export class FileRecorder {
+  readonly #writer: ServiceProcess;
+  readonly #context: ServiceContext;
+  readonly #store: Store;
+  readonly #held: Map<string, Write[]>;
+  readonly #open = new Map<unknown, OpenFile>();
+  readonly #cwd: string | undefined;
 
-  function add(path: string, value: string, renamedFrom?: Write): void {
-    const origin = { machine, incarnation, atUs: context.now(), ...causeOf(code.lastCause) };
-    const name = `/${path}`;
+  /** `cwd` is that of a real process. */
+  constructor(writer: ServiceProcess, context: ServiceContext, cwd?: string) {
+    const { writes } = context.effects;
+    this.#writer = writer;
+    this.#context = context;
+    this.#cwd = cwd;
+    this.#store = writes.of('files');
+    this.#held = getOrCreate(writes.inFiles, writer.machine, () => new Map<string, Write[]>());
+  }
+
+  get #isRecording(): boolean {
+    return this.#writer.end === null && !this.#store.isFull;
+  }
+
+  created(handle: unknown): void {
+    this.#open.set(handle, { rest: '' });
+  }
+
+  wrote(path: string, position: number, bytes: Uint8Array, handle: unknown = path): void {
+    if (!this.#isRecording) return;
+    const writes = getOrCreate(this.#held, path, () => []);
+    const end = ends.get(writes) ?? 0;
+    // Those before an overwritten write are marked already.
+    for (
+      let at = writes.length - 1;
+      position < end && at >= 0 && !overwritten.has(writes[at]!);
+      at--
+    )
+      overwritten.add(writes[at]!);
+    if (bytes.length === 0) return;
+    ends.set(writes, Math.max(end, position + bytes.length));
+    const file = getOrCreate(this.#open, handle, (): OpenFile => ({ rest: '' }));
+    file.decoder ??= new TextDecoder();
+    const text = file.decoder.decode(bytes, { stream: true });
+    const lines = isJson(text) && file.rest === '' ? [text.trim(), ''] : text.split(/\r?\n/);
+    lines[0] = file.rest + lines[0];
+    file.rest = lines.at(-1)!.length > mostLineLength ? '' : lines.pop()!;
+    for (const line of lines) this.#add(path, line);
+  }
+
+  closed(path: string, handle: unknown = path): void {
+    const file = this.#open.get(handle);
+    this.#open.delete(handle);
+    if (file === undefined || !this.#isRecording) return;
+    // A file that stays empty, such as a lock or a mark, says something by its name.
+    if (file.decoder) this.#add(path, file.rest);
+    else this.#store.add({ ...this.#placeOf(path), type: 'empty', record: { value: '' } });
+  }
+
+  /** For a real process, whose end closes its files. */
+  closeAll(): void {
+    for (const path of this.#open.keys()) this.closed(path as string);
+  }
+
+  emptied(path: string): void {
+    if (this.#open.get(path)?.decoder) this.closed(path);
+    if (this.#isRecording) this.#held.delete(path);
+  }
+
+  removed(path: string): void {
+    this.closed(path);
+    if (this.#isRecording) for (const one of this.#pathsAt(path)) this.#held.delete(one);
+  }
+
+  renamed(from: string, to: string): void {
+    if (from === to || !this.#isRecording) return;
+    this.closed(from);
+    this.#held.delete(to);
+    for (const path of this.#pathsAt(from)) {
+      const [writes, target] = [this.#held.get(path)!, to + path.slice(from.length)];
+      for (const one of writes) this.#add(target, one.record.value, one);
+      ends.set(this.#held.get(target) ?? [], ends.get(writes) ?? 0);
+      this.#held.delete(path);
+    }
+  }
+
+  #pathsAt(path: string): string[] {
+    return [...this.#held.keys()].filter((one) => one === path || one.startsWith(`${path}/`));
+  }
+
+  #placeOf(path: string): Pick<Write, 'origin' | 'name' | 'cwd'> {
+    const { machine, incarnation, code } = this.#writer;
+    const origin = { machine, incarnation, atUs: this.#context.now(), ...causeOf(code.lastCause) };
+    return { origin, name: `/${path}`, ...(this.#cwd && { cwd: this.#cwd }) };
+  }
+
+  #add(path: string, value: string, renamedFrom?: Write): void {
+    if (value.trim() === '') return;
+    const place = this.#placeOf(path);
     const write = {
-      origin,
-      name,
-      record: { key: name, value },
+      ...place,
+      record: { key: place.name, value },
       ...(renamedFrom && { renamedFrom }),
     };
-    store.add(write);
-    appendTo(held, path, write);
+    this.#store.add(write);
+    appendTo(this.#held, path, write);
   }
+}
 
-  /** A file that stays empty, such as a lock or a mark, says something by its name. */
-  function addEmpty(path: string): void {
-    const origin = { machine, incarnation, atUs: context.now(), ...causeOf(code.lastCause) };
-    store.add({ origin, name: `/${path}`, type: 'empty', record: { value: '' } });
-  }
-
-  function recorded(file: DiskFile, isNew: boolean): DiskFile {
-    const { path } = file;
-    let decoder: InstanceType<typeof TextDecoder> | undefined;
-    let rest = '';
-    const addAll = (values: readonly string[]): void => {
-      for (const value of values) if (value.trim() !== '') add(path, value);
-    };
-    return {
-      path,
-      size: () => file.size(),
-      read: (...values) => file.read(...values),
-      sync: () => file.sync(),
-      write(position, bytes, isCopy) {
-        if (isRecording() && position < file.size())
-          for (const one of held.get(path) ?? []) overwritten.add(one);
-        file.write(position, bytes);
-        if (isCopy || !isRecording()) return;
-        decoder ??= new TextDecoder();
-        const text = decoder.decode(bytes, { stream: true });
-        const lines = isJson(text) && rest === '' ? [text.trim(), ''] : text.split(/\r?\n/);
-        lines[0] = rest + lines[0];
-        rest = lines.pop()!;
-        addAll(lines);
-      },
-      truncate(size) {
-        file.truncate(size);
-        if (size === 0 && isRecording()) held.delete(path);
-      },
-      close() {
-        if (isRecording()) addAll([rest]);
-        if (isRecording() && isNew && !decoder) addEmpty(path);
-        rest = '';
-        file.close();
-      },
-    };
-  }
-
+/** For a simulated process. */
+export function recordingFiles(recorder: FileRecorder): HostSubscriber {
+  const recorded = (file: DiskFile): DiskFile => ({
+    path: file.path,
+    size: () => file.size(),
+    read: (...values) => file.read(...values),
+    sync: () => file.sync(),
+    write(position, bytes, isCopy) {
+      file.write(position, bytes);
+      recorder.wrote(file.path, position, isCopy ? new Uint8Array() : bytes, file);
+    },
+    truncate(size) {
+      file.truncate(size);
+      if (size === 0) recorder.emptied(file.path);
+    },
+    close() {
+      recorder.closed(file.path, file);
+      file.close();
+    },
+  });
   return {
     disk: (disk): Disk => ({
       open(path, create) {
         const isNew = create === true && !disk.exists(path);
-        return recorded(disk.open(path, create), isNew);
+        const file = disk.open(path, create);
+        if (isNew) recorder.created(file);
+        return recorded(file);
       },
       exists: (path) => disk.exists(path),
       makeDirectory: (path) => disk.makeDirectory(path),
@@ -129,17 +200,11 @@ export function recordingFiles(writer: ServiceProcess, context: ServiceContext):
       inode: (path) => disk.inode?.(path),
       remove(path) {
         disk.remove(path);
-        if (isRecording()) for (const one of pathsAt(path)) held.delete(one);
+        recorder.removed(path);
       },
       rename(from, to) {
         disk.rename(from, to);
-        if (from === to || !isRecording()) return;
-        held.delete(to);
-        for (const path of pathsAt(from)) {
-          for (const one of held.get(path)!)
-            add(to + path.slice(from.length), one.record.value, one);
-          held.delete(path);
-        }
+        recorder.renamed(from, to);
       },
     }),
   };

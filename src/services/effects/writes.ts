@@ -11,6 +11,8 @@ export interface Write extends Entry {
   readonly name: string;
   /** The HTTP method, or a dependency's type of data. */
   readonly type?: string | undefined;
+  /** The working directory of the real process that wrote the file. */
+  readonly cwd?: string;
   /** The same write under the earlier name of its file. */
   readonly renamedFrom?: Write;
   /** A crash or a power loss destroyed it while it was still stored. */

@@ -158,6 +158,12 @@ export const effectActions = {
     // librdkafka has the longest default, with 300 s.
     forMs: (_, effect) => (effect === 'file-write' ? 1 : 330_000),
   },
+  'power-loss': {
+    description:
+      'The machine loses power just before a file write, so unsynced writes can be lost.',
+    on: ['file-write'],
+    forMs: briefly,
+  },
   'late-request': {
     description: 'The request is held for 500 ms, so that those of other connections overtake it.',
     on: requests,

@@ -136,6 +136,15 @@ export class ProcessPoints {
 
   /** Runs a write or a sync. Throws a DiskError for `fatal-error` and `final-error`. */
   onFile<T>(effect: Effect, path: string, run: () => T): T {
+    const after = this.beforeFile(effect, path);
+    const result = run();
+    if (after && result instanceof Promise) return result.then(after) as T;
+    after?.();
+    return result;
+  }
+
+  /** The first half of `onFile`. Call its result when the call has taken effect. */
+  beforeFile(effect: Effect, path: string): (() => void) | undefined {
     const due = this.#visit(effect, currentSite(), this.#parts.machine.name);
     const isSync = effect.effect === 'file-sync';
     if (due?.action === 'fatal-error' || due?.action === 'final-error') {
@@ -143,11 +152,8 @@ export class ProcessPoints {
       throw new DiskError(isSync ? 'EIO' : 'ENOSPC', path, effect.operation);
     }
     if (due?.action === 'crash-before') this.#crash(due, isSync);
-    const result = run();
-    if (due?.action !== 'crash-after') return result;
-    if (result instanceof Promise) return result.then(() => this.#crash(due, isSync)) as T;
-    this.#crash(due, isSync);
-    return result;
+    if (due?.action === 'power-loss') this.#crash(due, true);
+    return due?.action === 'crash-after' ? () => this.#crash(due, isSync) : undefined;
   }
 
   #onRequest(due: Due, exchange: Exchange, reject: Reject): void {
@@ -252,7 +258,7 @@ export class ProcessPoints {
       points.act(armed, forMs, {
         kind,
         machines: [name],
-        ...(kind === action && { operation }),
+        ...(kind === action && kind !== 'power-loss' && { operation }),
         site: name === machine.name ? site : null,
       });
       this.#met.set(armed, points.disturbances.at(-1)!);
@@ -265,6 +271,8 @@ export class ProcessPoints {
     const { entry } = this.#parts;
     if (entry !== '')
       return site ? getOrCreate(this.#places, site, () => placeOf(site, entry)) : '';
+    // A line in a log file says nothing about the branch.
+    if (effect.effect.startsWith('file-')) return '';
     const before = this.#lastWrite;
     if (!onlyReads(effect)) this.#lastWrite = `after ${effect.operation}`;
     return before;

@@ -8,7 +8,15 @@ import type { RandomStream } from '../../host/random.ts';
 import type { HasMachines } from '../machines/schema.ts';
 import { dependenciesOf, ownMachinesOf } from '../machines/schema.ts';
 import type { MixPart, Pattern, PatternFault } from './patterns.ts';
-import { delaysOf, deploy, lateStart, outagesOf, scaleOut, serviceParts } from './patterns.ts';
+import {
+  delaysOf,
+  deploy,
+  isLeftOut,
+  lateStart,
+  outagesOf,
+  scaleOut,
+  serviceParts,
+} from './patterns.ts';
 
 export interface Mix extends HasMachines {
   readonly everyMs: number;
@@ -58,7 +66,7 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
     ...[...dependenciesOf(given)].map(([name, one]) => outagesOf(name, one)),
     ...given.parts,
     ...[...dependenciesOf(given)].flatMap(([name, one]) => delaysOf(name, one)),
-  ].filter(({ name }) => !without.includes(name));
+  ].filter(({ name }) => !isLeftOut(name, without));
   const chosen = parts
     .filter(({ name, share }) => (only.length > 0 ? only.includes(name) : random.next() < share))
     .flatMap((part) => Array<MixPart>(part.weight ?? 1).fill(part));

@@ -21,6 +21,7 @@ export type Pattern = (choices: Choices) => PatternFault[];
 /** What `faults.service.without` can name. */
 export const mixPartNames = [
   'crashes',
+  'power-losses',
   'errors',
   'delays',
   'pauses',
@@ -32,6 +33,10 @@ export const mixPartNames = [
   'broker-outages',
   'added-partitions',
 ] as const;
+
+/** A power loss is a crash too. */
+export const isLeftOut = (part: string, without: readonly string[]): boolean =>
+  without.includes(part) || (part === 'power-losses' && without.includes('crashes'));
 
 export interface MixPart {
   readonly name: (typeof mixPartNames)[number];
@@ -142,6 +147,18 @@ export const serviceParts: readonly MixPart[] = [
   },
 ];
 
+const powerLoss = onInstance('power-loss', 500, 5_000);
+
+/** For a scenario whose flows end in the files of its services. */
+export const powerLosses: MixPart = {
+  name: 'power-losses',
+  share: 0.6,
+  rest: 1.2,
+  most: 2,
+  patterns: [powerLoss],
+  first: powerLoss,
+};
+
 export const bursts = (target: string): MixPart => ({
   name: 'bursts',
   share: 0.4,
@@ -154,9 +171,10 @@ export const bursts = (target: string): MixPart => ({
 });
 
 export function outagesOf(target: string, dependency: Dependency): MixPart {
-  const { isDurable, protocol, faults = [] } = dependency;
+  const { isDurable, survivesPowerLoss = isDurable, protocol, faults = [] } = dependency;
   // If a dependency with its data in memory crashed, even a correct service would lose data.
-  const kinds = ['pause', 'isolate', ...(isDurable ? ['crash', 'power-loss', 'restart'] : [])];
+  const worst = survivesPowerLoss ? 'power-loss' : 'crash';
+  const kinds = ['pause', 'isolate', ...(isDurable ? ['crash', worst, 'restart'] : [])];
   const outages = kinds.map(
     (kind): Pattern =>
       ({ random, between }) => {
@@ -169,7 +187,7 @@ export function outagesOf(target: string, dependency: Dependency): MixPart {
   const others = [...unread, ...faults].map((fault) => () => [{ ...fault, target }]);
   const patterns = [...outages, ...others];
   // No other fault shows whether acknowledged writes were on disk.
-  const first = outages[kinds.indexOf('power-loss')];
+  const first = outages[kinds.indexOf(worst)];
   return { name: 'dependency-outages', share: 0.5, rest: 0.7, patterns, first };
 }
 

@@ -1,7 +1,7 @@
 /** The table that the first seeds cover: which faults apply to an effect, and in which seed. */
 
 import { appliesTo, type Effect, type EffectAction, onlyReads } from '../explore/point.ts';
-import type { MixPart } from './patterns.ts';
+import { isLeftOut, type MixPart } from './patterns.ts';
 
 type PartName = MixPart['name'];
 
@@ -9,6 +9,7 @@ type PartName = MixPart['name'];
 const parts = {
   'crash-after': 'crashes',
   'crash-before': 'crashes',
+  'power-loss': 'power-losses',
   'retriable-error': 'errors',
   'lost-response': 'errors',
   'repeated-error': 'errors',
@@ -25,7 +26,7 @@ const parts = {
 export type TableAction = keyof typeof parts;
 
 export const tableActions = (without: readonly string[] = []): TableAction[] =>
-  (Object.keys(parts) as TableAction[]).filter((action) => !without.includes(parts[action]));
+  (Object.keys(parts) as TableAction[]).filter((action) => !isLeftOut(parts[action], without));
 
 /** To stop a process at a read is to stop it before its next write. A read has no outcome. */
 export const isInTable = (action: EffectAction, effect: Effect): boolean =>
@@ -46,7 +47,7 @@ export type Round =
 export const rounds: readonly Round[] = [
   { actions: ['crash-after'], once: false },
   { actions: ['retriable-error', 'lost-response', 'retriable-error', 'error-after'], once: true },
-  { actions: ['crash-before', 'sigterm'], once: false },
+  { actions: ['crash-before', 'sigterm', 'power-loss'], once: false },
   { actions: ['repeated-error', 'cut', 'failed-retries'], once: true },
   { parts: ['broker-outages', 'bursts'] },
   { actions: ['late-request', 'delay', 'final-error'], once: true },
@@ -55,6 +56,7 @@ export const rounds: readonly Round[] = [
   {
     parts: [
       'dependency-outages',
+      'power-losses',
       'late-start',
       'scaling',
       'bursts',
@@ -63,6 +65,6 @@ export const rounds: readonly Round[] = [
       'added-partitions',
     ],
   },
-  { actions: ['crash-after', 'crash-before', 'sigterm'], once: true },
+  { actions: ['crash-after', 'crash-before', 'sigterm', 'power-loss'], once: true },
   { parts: [] },
 ];

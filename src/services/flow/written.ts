@@ -1,5 +1,6 @@
 /** The recorded writes to a dependency, a URL or files, as the end of a flow. */
 
+import { scratchPath } from '../commands/fields.ts';
 import type { ServiceContext } from '../context.ts';
 import { isRead, lacksValue, type Store, type Write } from '../effects/writes.ts';
 import { addressName } from '../machines/router.ts';
@@ -19,20 +20,22 @@ const tombstoneOf = oncePer(
 );
 
 export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEnd {
-  const isNamed = matcherOf(end);
+  const matches = matcherOf(end);
+  const isNamed = ({ name, cwd }: Write): boolean =>
+    matches(name) || (name.startsWith(`${cwd}/`) && matches(name.slice(cwd!.length)));
   const type = end.method?.toUpperCase() ?? end.type;
   // A file that is renamed within the end was not written again.
   const wasNamed = ({ renamedFrom: before }: Write): boolean =>
-    before !== undefined && (isNamed(before.name) || wasNamed(before));
+    before !== undefined && (isNamed(before) || wasNamed(before));
   const all = (): Write[] =>
     storesOf(context, end).flatMap(({ kind, writes }) =>
       writes.filter((write) => {
         // Any call is an output at an endpoint that exists only for the flow.
         const isOfType =
           type === undefined ? kind === 'stub' || !isRead(write) : write.type === type;
-        if (isDeletion(write) && end.hasDeletions) return isNamed(write.name);
+        if (isDeletion(write) && end.hasDeletions) return isNamed(write);
         if (lacksValue(write)) return false;
-        return isOfType && isNamed(write.name) && !wasNamed(write);
+        return isOfType && isNamed(write) && !wasNamed(write);
       }),
     );
   const entries = (): Write[] => all().filter(({ isLost }) => end.isInput || !isLost);
@@ -51,7 +54,8 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
             .disturbances(origin.atUs, context.now())
             .find(
               ({ kind, machines }) =>
-                machines.includes(store) && (end.at ? /crash|power|restart/ : /power/).test(kind),
+                machines.includes(store) &&
+                (end.at ? /crash|power|restart/ : /power|wipe|sync/).test(kind),
             );
           if (fault !== undefined) story.fault(fault, store);
           return story.add(origin, { did: 'emit', record: id, to });
@@ -61,9 +65,9 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
     entries: () =>
       entries().map((one) => (end.hasDeletions && isDeletion(one) ? tombstoneOf(one) : one)),
     get problem() {
-      const hasCommand = Object.values(context.machines).some((one) => one.command !== undefined);
-      if (end.kind === 'file' && hasCommand && entries().length === 0)
-        return 'no simulated service wrote it, and the files of real processes are not seen: use { read }';
+      const isUnseen = context.processes.all.some(({ isRealTime }) => isRealTime);
+      if (end.kind === 'file' && isUnseen && entries().length === 0)
+        return 'no simulated service wrote it, and in real time the files of real processes are not seen: use { read }';
       return storesOf(context, end).find(({ problem }) => problem !== null)?.problem ?? null;
     },
   };
@@ -72,7 +76,7 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
 function matcherOf({ kind, name, pattern = '*' }: DeclaredEnd): (name: string) => boolean {
   if (kind === 'http') return pathMatcher(name);
   const whole = new RegExp(
-    `^${wildcards(kind === 'file' ? name.replace(/^(\.*\/)*/, '/') : pattern)}$`,
+    `^${wildcards(kind === 'file' ? name.replace('{{scratch}}', scratchPath).replace(/^(\.*\/)*/, '/') : pattern)}$`,
     's',
   );
   return (one) => whole.test(one);

@@ -2,6 +2,7 @@
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
+import { noteDiskLimits } from '../commands/disks.ts';
 import { startServer } from '../commands/server.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import { intercepted } from '../effects/intercept.ts';
@@ -91,6 +92,7 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
   }
   if (trial.commands === null) return;
   for (const end of services.readEnds) await end.finish(trial);
+  noteDiskLimits(trial, services);
   const { files } = trial.commands;
   for (const [name, { written }] of files.size > 1 && !trial.scenario.sharedFiles ? files : [])
     if (written !== undefined)

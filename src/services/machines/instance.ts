@@ -10,10 +10,11 @@ import type { Program } from '../../host/host.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/assertions.ts';
 import { noteRefusal } from '../checks/works.ts';
+import { ServiceFiles } from '../commands/files.ts';
 import { refusingTls } from '../commands/tls.ts';
 import { probeOf } from '../effects/code-log.ts';
 import { type ProcessEvent, recorded } from '../effects/effects.ts';
-import { findLostWrites, recordingFiles } from '../effects/file-writes.ts';
+import { FileRecorder, findLostWrites, recordingFiles } from '../effects/file-writes.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
 import { intercepted } from '../effects/intercept.ts';
@@ -45,15 +46,20 @@ export class Instance {
   #current!: ServiceProcess;
   /** The service has seen `finished()` return true, so it may exit. */
   #knowsOfEnd = false;
+  readonly #files: ServiceFiles;
+  /** That of a real process. */
+  #cwd: string | undefined;
 
   constructor(parts: InstanceParts) {
     this.#parts = parts;
+    this.#files = new ServiceFiles(parts.services.fileEnds);
     this.#settings = parts.trial.scenario.machines[parts.service]!;
   }
 
   async start(instance: number): Promise<void> {
     const { trial, services, surroundings, machine } = this.#parts;
     const { arena } = trial;
+    machine.disk.onLoss = () => findLostWrites(machine.disk, services.context);
     machine.onEnd = () => {
       surroundings.onEnd(machine.name);
       if (this.#current?.end === null) this.#ends(null, 'killed');
@@ -89,7 +95,6 @@ export class Instance {
     const protocolOf = (name: string): Protocol =>
       context.declared.get(name)?.protocol?.() ?? surroundings.protocolOf(name);
     return (host) => {
-      findLostWrites(host.disk, machine.name, context);
       const watched = new surroundings.Process(
         service,
         machine.name,
@@ -101,16 +106,18 @@ export class Instance {
       this.#current = watched;
       context.processes.add(watched);
       this.#record('start');
+      this.#files.recorder = new FileRecorder(watched, context, this.#cwd);
       const subscribers: HostSubscriber[] = [
         watching(watched, context, () => surroundings.onResponse(machine.name)),
         surroundings.proxy(host),
         recordingRequests(context, watched),
-        recordingFiles(watched, context),
+        recordingFiles(this.#files.recorder),
         { onExit: (code, reason) => watched.end ?? this.#ends(code, reason) },
       ];
       const injects = trial.plan.faults.some(waitsForEffect);
       if (trial.findsPoints || injects) {
         const points = pointsOf(trial, services, watched);
+        this.#files.points = points;
         subscribers.unshift(tapping(host, points, protocolOf, !injects));
       }
       subscribers.unshift(recordingTraffic(watched, context));
@@ -180,7 +187,7 @@ export class Instance {
     const { trial, services, surroundings, service, machine } = this.#parts;
     const { processes, now } = services.context;
     const watcher = services.watcherOf?.(machine.name);
-    const { program, localOf } = await trial.commands!.add({
+    const { program, localOf, cwd } = await trial.commands!.add({
       machine,
       name: service,
       settings: this.#settings,
@@ -191,12 +198,14 @@ export class Instance {
         MACHINE: machine.name,
         INSTANCE: String(instance),
       },
+      fileWatcher: this.#files,
       onOutput(line, incarnation) {
         trial.history.processes.said(machine.name, line);
         processes.of({ machine: machine.name, incarnation })!.printed(line, now());
         watcher?.onOutput(line);
       },
     });
+    this.#cwd = cwd;
     if (localOf === null) return program;
     return (host) => program(intercepted(host, [surroundings.advertise(localOf)]));
   }

@@ -49,6 +49,11 @@ export const machineSchema = z.strictObject({
   hostFiles: z.boolean().optional(),
   /** By path, the file or folder that a `command` finds there. Both can be relative to `cwd`. */
   mounts: z.record(z.string().min(1), fileSchema).optional(),
+  /** Under root, the `command` runs as this user, such as `nobody`, who then owns `{{scratch}}`. */
+  user: z
+    .string()
+    .regex(/^[\w.-]{1,32}$/, 'expected the name of a user')
+    .optional(),
   /** If false, an isolated `command` gets no variables for its servers and its port. */
   defaultEnv: z.boolean().optional(),
   /**
@@ -181,13 +186,25 @@ export function machineProblems(given: HasMachines): string[] {
   return problems;
 }
 
+const fieldsOfServers = [
+  'command',
+  'server',
+  'realNetwork',
+  'realTime',
+  'args',
+  'cwd',
+  'env',
+  'envFiles',
+  'defaultEnv',
+  'mounts',
+  'user',
+];
+
 /** The fields of a service have no effect on a dependency. */
 function unusedFields({ machines }: HasMachines, name: string): string[] {
   const defaults: Record<string, unknown> = machineSchema.parse({});
   const { dependency, ...fields } = machines[name]!;
-  const used = dependency
-    ? []
-    : ['command', 'server', 'realNetwork', 'args', 'cwd', 'env', 'envFiles'];
+  const used = dependency ? [] : fieldsOfServers;
   const kind = dependency ? `${dependency.kind}()` : 'a server';
   return Object.entries(fields)
     .filter(([field]) => !used.includes(field))

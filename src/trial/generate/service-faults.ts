@@ -3,11 +3,11 @@
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { loadMachine } from '../../kafka-services/load/load.ts';
-import { isFlow, isHandled } from '../../kafka-services/results/declare.ts';
+import { endsOfExpected, isFlow, isHandled } from '../../kafka-services/results/declare.ts';
 import type { Cast } from '../../kafka-suite/faults/targets/target.ts';
 import { generateMix } from '../../services/faults/mix.ts';
 import type { MixPart, Pattern } from '../../services/faults/patterns.ts';
-import { bursts } from '../../services/faults/patterns.ts';
+import { bursts, powerLosses } from '../../services/faults/patterns.ts';
 import { dependenciesOf, ownMachinesOf } from '../../services/machines/schema.ts';
 import type { Fault } from '../faults/registry.ts';
 import { faultSchema } from '../faults/registry.ts';
@@ -67,6 +67,15 @@ function addedPartitions({ load, expect, topics }: Scenario, services: string[])
   return [{ name: 'added-partitions', share: 0.2, rest: 1, most: 1, patterns: [grow] }];
 }
 
+/** Without a server, a `read` function can only be reading files. */
+const endsInFiles = ({ expect, machines }: Scenario): boolean =>
+  expect
+    .flatMap(endsOfExpected)
+    .some(
+      ({ kind, read }) =>
+        kind === 'file' || (read && !Object.values(machines).some(({ server }) => server)),
+    );
+
 export function drawServiceFaults(
   scenario: Scenario,
   { partitions }: Cast,
@@ -82,6 +91,7 @@ export function drawServiceFaults(
     ...(hasCluster(scenario) ? [brokerOutages(partitions, mayCrash)] : []),
     ...(load.length > 0 ? [bursts(loadMachine)] : []),
     ...addedPartitions(scenario, services),
+    ...(services.length > 0 && endsInFiles(scenario) ? [powerLosses] : []),
   ];
   const needed = load.some(({ setUp }) => setUp)
     ? [...instances.values()].flat()

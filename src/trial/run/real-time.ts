@@ -27,14 +27,19 @@ export function wiringOf(experiment: Experiment, nodes: OwnMachines = {}): Wirin
   });
 }
 
-/** A clock fault on a process in real time is reported as without effect. */
-export const withHostClocks = (rules: FaultRules, { commands }: Experiment): FaultRules => ({
+const onDisk = /-disk$|-sync$|^(read-error|wipe|slow-start|failed-directory)$/;
+
+/** A fault of the clock or the disk of a process in real time is reported as without effect. */
+export const withHostDevices = (rules: FaultRules, { commands }: Experiment): FaultRules => ({
   ...rules,
-  place: (fault, machines) =>
-    currentName(fault.kind).startsWith('clock-') &&
-    machines.some((one) => one in commands!.machines)
-      ? { counted: [], injected: [], affected: [], reason: "in real time, it has the host's clock" }
-      : rules.place(fault, machines),
+  place(fault, machines) {
+    const kind = currentName(fault.kind);
+    const device = kind.startsWith('clock-') ? 'clock' : onDisk.test(kind) && 'disk';
+    if (!device || !machines.some((one) => one in commands!.machines))
+      return rules.place(fault, machines);
+    const reason = `in real time, it has the host's ${device}`;
+    return { counted: [], injected: [], affected: [], reason };
+  },
 });
 
 /** The warnings of a trial in real time, if it has a `startDate`. */

@@ -46,7 +46,7 @@ import { clusterParts } from './cluster-parts.ts';
 import { checksBrokers, checksOf } from './create-checks.ts';
 import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
 import { awaitedApis, overhear, subscribeObservers } from './overhear.ts';
-import { withHostClocks } from './real-time.ts';
+import { withHostDevices } from './real-time.ts';
 import { summarize } from './summary.ts';
 
 /** How long the administrator may take, from the first start of all machines. */
@@ -89,7 +89,7 @@ export class KafkaRunning implements Running {
       options.apache ? 'clients' : checksBrokers(scenario, options),
     );
     const rules = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
-    this.usualFaults = options.isRealTime ? withHostClocks(rules, experiment) : rules;
+    this.usualFaults = options.isRealTime ? withHostDevices(rules, experiment) : rules;
     this.faults = this.usualFaults;
     this.promises = promisesOf(experiment.guarantees, experiment.model, properties);
     this.areFaultsOver = chaosEndOf(experiment);

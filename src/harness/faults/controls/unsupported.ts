@@ -1,16 +1,11 @@
 /** Reasons, shared by several kinds, why a fault does not apply to a machine. Each has a remedy. */
 import { isNode, type MachineProfile } from '../topology.ts';
 
-export const onRealProcess = (_: unknown, { name, isReal }: MachineProfile): string | null =>
-  isReal
-    ? `${name} is a real process, and uses the disk of the host: use crash, pause or a network fault`
-    : null;
-
-export function withoutDisk(fault: unknown, machine: MachineProfile): string | null {
+export function withoutDisk(_: unknown, machine: MachineProfile): string | null {
   const { name, role } = machine;
   return role === 'client'
     ? `${name} is a built-in client and stores nothing on disk: target a broker or one of your machines`
-    : onRealProcess(fault, machine);
+    : null;
 }
 
 /** For kinds that partition the instances of a service from each other. */

@@ -1,5 +1,4 @@
 import { powerWords, replaceDisk } from '../controls/cut-power.ts';
-import { onRealProcess } from '../controls/unsupported.ts';
 import { baseKind } from '../kind.ts';
 
 export const wipe = baseKind({
@@ -9,7 +8,6 @@ export const wipe = baseKind({
   harm: 'destroys-disk',
   onClients: 'own',
   fields: {},
-  unsupported: onRealProcess,
   inject: ({ machine, context }) => replaceDisk(machine, context),
   messages: powerWords,
 });
