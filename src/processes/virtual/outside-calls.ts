@@ -1,6 +1,8 @@
 /**
  * Runs a scenario's `ready` and `read`, which use real files and sockets. They take turns with the
- * simulation: virtual time stands still while they work, and passes while they wait for a process.
+ * simulation. Virtual time stands still until a call has sent something, and then passes until the
+ * process has responded. So how long a call takes on the host changes nothing. A call that acts
+ * out of turn, as after a timer of its own, makes the trial inexact.
  */
 
 import type { Socket } from 'node:net';
@@ -9,26 +11,45 @@ import type { ConnectionHandler } from '../../host/network.ts';
 import type { Kernel } from '../../sim/kernel.ts';
 import type { Peer } from './connections.ts';
 
-/** A process gets this long to respond before the call has its next turn. */
-const turnUs = 5_000;
-/** After this long without a sign of the call, as much virtual time passes. */
-const quietMs = 100;
-/** A call that uses no process should need no virtual time, also on a busy host. */
-const patientMs = 5_000;
-/** Bytes that follow each other this closely arrive in one turn. */
-const gatherMs = 2;
+/** A response is complete when nothing has followed for this long. */
+const stepUs = 5_000;
+/** Without a response, the call gets its next turn after this long. */
+const turnUs = 1_000_000;
+/** The others count idle milliseconds of the event loop, which a busy host does not shorten. */
+const gatherTicks = 3;
+/** A call that is silent for this long waits for a process. */
+const quietTicks = 200;
+/** One without a connection may be starting a program or loading a module. */
+const patientTicks = 5_000;
+
+interface Line {
+  readonly socket: Socket;
+  /** Undefined once the process has been offered the connection. */
+  open: (() => ConnectionHandler | undefined) | undefined;
+  handler?: ConnectionHandler | undefined;
+  readonly sent: Buffer[];
+  isHttp?: boolean;
+  isClosed: boolean;
+}
 
 export class OutsideCalls {
   readonly #kernel: Kernel;
-  /** Calls to start, and what sockets have received. */
+  readonly #onInexact: (why: string) => void;
   readonly #starts: (() => void)[] = [];
-  readonly #inputs: (() => void)[] = [];
+  /** In the order in which they connected. */
+  readonly #lines = new Set<Line>();
+  /** What the processes have done to sockets since the last turn. */
+  readonly #outputs: (() => void)[] = [];
   #running = 0;
+  /** Requests, and ends of calls. */
+  #signs = 0;
   #isPatient = true;
-  #wake = (): void => {};
+  /** When the processes' turn is next looked at, and when it ends at the latest. */
+  #turn: { stepEndUs: Micros; readonly endUs: Micros; outputs: number } | null = null;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: Kernel, onInexact: (why: string) => void) {
     this.#kernel = kernel;
+    this.#onInexact = onInexact;
   }
 
   /** Starts `call` between two events. */
@@ -36,24 +57,28 @@ export class OutsideCalls {
     this.#running++;
     return new Promise<void>((start) => this.#starts.push(start)).then(call).finally(() => {
       this.#running--;
-      this.#wake();
+      this.#signs++;
     });
   }
 
   /** `accept` returns undefined if the process does not listen. */
   connect(socket: Socket, accept: (peer: Peer) => ConnectionHandler | undefined): void {
-    let handler: ConnectionHandler | undefined;
-    const post = (input: () => void): void => {
-      this.#inputs.push(input);
-      this.#wake();
+    const line: Line = {
+      socket,
+      sent: [],
+      isClosed: false,
+      open: () => accept(this.#peerOf(socket)),
     };
-    this.#isPatient = false;
-    post(() => {
-      handler = accept(peerOf(socket));
-      if (handler === undefined) socket.destroy();
+    this.#lines.add(line);
+    socket.setNoDelay(true);
+    socket.on('data', (bytes: Buffer) => {
+      line.isHttp ??= /^[A-Z]+ \S+ HTTP\/1/.test(bytes.toString('latin1', 0, 2_000));
+      line.sent.push(bytes);
+      this.#signs++;
     });
-    socket.on('data', (bytes: Uint8Array) => post(() => handler?.onData(bytes)));
-    socket.on('close', () => post(() => handler?.onClose('ended')));
+    socket.on('close', () => {
+      line.isClosed = true;
+    });
   }
 
   /** As the kernel's `run`. */
@@ -62,11 +87,11 @@ export class OutsideCalls {
     let goesOn = true;
     const isUndisturbed = (): boolean => {
       goesOn = condition();
-      return goesOn && this.#starts.length === 0;
+      return goesOn && (this.#turn !== null || this.#starts.length === 0);
     };
     do {
-      const forUs = this.#running > 0 ? await this.#giveTurn() : Infinity;
-      await kernel.run(Math.min(limit, kernel.now + forUs), isUndisturbed);
+      if (this.#running > 0 && this.#isDue()) await this.#giveTurn();
+      await kernel.run(Math.min(limit, this.#turn?.stepEndUs ?? Infinity), isUndisturbed);
     } while (
       goesOn &&
       kernel.failure === null &&
@@ -75,39 +100,81 @@ export class OutsideCalls {
     );
   }
 
-  /** Returns how much virtual time may pass before the next turn. */
-  async #giveTurn(): Promise<Micros> {
-    for (const start of this.#starts.splice(0)) start();
-    const isActive =
-      this.#inputs.length > 0 || (await this.#sign(this.#isPatient ? patientMs : quietMs));
-    this.#isPatient &&= isActive;
-    for (let left = 50; left > 0 && (await this.#sign(gatherMs)); ) left--;
-    for (const input of this.#inputs.splice(0)) input();
-    if (this.#running === 0) return Infinity;
-    return isActive ? turnUs : quietMs * 1000;
+  #isDue(): boolean {
+    const [turn, { now }, { length }] = [this.#turn, this.#kernel, this.#outputs];
+    if (turn === null || now < turn.stepEndUs) return turn === null;
+    const isComplete = length > 0 && length === turn.outputs;
+    [turn.outputs, turn.stepEndUs] = [length, now + stepUs];
+    return isComplete || now >= turn.endUs;
   }
 
-  /** Whether a call ended or sent something within that real time. */
-  #sign(withinMs: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      // Sockets are polled between a timer and an immediate.
-      const timer = setTimeout(() => setImmediate(resolve, false), withinMs);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve(true);
-      };
-    });
+  async #giveTurn(): Promise<void> {
+    if (this.#turn === null && this.#lines.size > 0)
+      this.#onInexact('keeps a connection open between its calls');
+    const outputs = this.#outputs.splice(0);
+    for (const output of outputs) output();
+    if (this.#turn !== null && (await this.#awaitSign()) && outputs.length === 0)
+      this.#onInexact('acts by a timer while it waits for a process');
+    while (this.#starts.length > 0) {
+      this.#starts.shift()!();
+      await this.#awaitSign();
+    }
+    for (const line of this.#lines) this.#deliver(line);
+    const { now } = this.#kernel;
+    this.#turn =
+      this.#running > 0 ? { stepEndUs: now + stepUs, endUs: now + turnUs, outputs: 0 } : null;
+    if (this.#turn === null) await this.#gather();
+  }
+
+  #deliver(line: Line): void {
+    if (line.open) {
+      line.handler = line.open();
+      if (line.handler === undefined) this.#peerOf(line.socket).reset();
+    }
+    line.open = undefined;
+    if (line.sent.length > 0) line.handler?.onData(Buffer.concat(line.sent.splice(0)));
+    // An HTTP client would close its idle connection by the host's clock.
+    if (!line.isClosed && !(line.isHttp && this.#running === 0)) return;
+    line.socket.destroy();
+    line.handler?.onClose('ended');
+    this.#lines.delete(line);
+  }
+
+  /** Whether a call has ended or sent something. */
+  async #awaitSign(): Promise<boolean> {
+    const before = this.#signs;
+    for (let [ticks, quiet] = [0, 0]; this.#signs === before; ticks++) {
+      const isConnected = [...this.#lines].some(({ isClosed }) => !isClosed);
+      this.#isPatient &&= ticks < patientTicks;
+      if ((isConnected || !this.#isPatient) && ++quiet > quietTicks) return false;
+      await tick();
+    }
+    await this.#gather();
+    return true;
+  }
+
+  /** What follows closely belongs to the same turn. */
+  async #gather(): Promise<void> {
+    for (let [idle, left] = [0, quietTicks]; idle < gatherTicks && left > 0; left--) {
+      const before = this.#signs;
+      await tick();
+      idle = this.#signs === before ? idle + 1 : 0;
+    }
+  }
+
+  #peerOf(socket: Socket): Peer {
+    const later = (act: () => unknown): boolean => socket.destroyed || this.#outputs.push(act) > 0;
+    return {
+      write: (bytes) => later(() => socket.writable && socket.write(bytes)),
+      endWriting: () => later(() => socket.end()),
+      close: () => later(() => socket.end()),
+      reset: () => later(() => socket.destroy()),
+      pauseReading() {},
+      resumeReading() {},
+    };
   }
 }
 
-const peerOf = (socket: Socket): Peer => ({
-  write(bytes) {
-    if (socket.writable) socket.write(bytes);
-    return true;
-  },
-  endWriting: () => socket.end(),
-  close: () => socket.end(),
-  reset: () => socket.destroy(),
-  pauseReading: () => socket.pause(),
-  resumeReading: () => socket.resume(),
-});
+/** Sockets are polled between a timer and an immediate. */
+const tick = (): Promise<void> =>
+  new Promise((resolve) => setTimeout(() => setImmediate(resolve), 1));
