@@ -3,6 +3,7 @@
 import type { PostgresOptions } from './dependencies/postgres/options.ts';
 import { postgres as declared } from './dependencies/postgres/postgres.ts';
 import type { DependencyMachine } from './kafka-services/context.ts';
+import type { RealOptions, RealServerMachine } from './services/servers/real-option.ts';
 
 export type {
   DatabaseOptions,
@@ -13,6 +14,9 @@ export type { DependencyMachine } from './kafka-services/context.ts';
 
 /**
  * A PostgreSQL server for the `machines` of a scenario. Services get its address in `DATABASE_URL`
- * and the `PG…` variables. Throws InvalidInputError.
+ * and the `PG…` variables. With `real`, the installed server runs. Throws InvalidInputError.
  */
-export const postgres: (options?: PostgresOptions) => DependencyMachine = declared;
+export const postgres: {
+  (options: PostgresOptions & { readonly real: true | RealOptions }): RealServerMachine;
+  (options?: PostgresOptions): DependencyMachine;
+} = declared;

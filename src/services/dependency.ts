@@ -19,6 +19,7 @@ import type { WatchedQuery } from './flow/watched-query.ts';
 import type { RecordCodec } from './load/record-codec.ts';
 import type { ServerProgram, ServerRunner } from './lock-step/real-server.ts';
 import type { Responses } from './lock-step/recording.ts';
+import type { ServerAccess, ServerReader } from './servers/reader.ts';
 
 /** What a scenario declares. It is shared between trials, so it holds no state of a trial. */
 export interface Dependency<Context extends ServiceContext = ServiceContext> {
@@ -61,6 +62,10 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   env(host: string): Readonly<Record<string, string>>;
   /** More variables for real processes, such as Spring's. */
   commandEnv?(host: string): Readonly<Record<string, string>>;
+  /** Set by Ordeal for a `command` with `server`. */
+  readonly isCommand?: boolean;
+  /** Called in place of `create` if it is the `protocol` of a real server. */
+  attach?(trial: DependencyTrial<Context>, access: ServerAccess): Promise<ServerReader>;
   /** Called once per trial, outside simulated time. It may load packages. */
   create(trial: DependencyTrial<Context>): Promise<RunningDependency>;
 }

@@ -38,6 +38,8 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   readonly stuck = new Set<string>();
   /** A service keeps exiting: the trial has its verdict and can end. */
   isHopeless = false;
+  /** Called when all dependencies are first ready. */
+  readonly onServersReady: (() => void)[] = [];
   /** The paths of the `file` ends. */
   readonly fileEnds: string[] = [];
   /** Only `init` sets it, to learn what the processes of a machine serve, read and print. */

@@ -2,11 +2,15 @@
 
 import type { ServiceContext } from '../../services/context.ts';
 import type { FailingOperation } from '../../services/dependency.ts';
+import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { Call } from '../../services/effects/table/call.ts';
 import { onlyReads } from '../../services/explore/point.ts';
 import type { StoreCommand } from '../sql/events.ts';
 import { tellCommand } from '../sql/sql-steps.ts';
 import { type Attempt, failingAmong } from '../sql/statements.ts';
+import { type Document, jsonOf, without } from './bson.ts';
+import { operationOf } from './protocol.ts';
+import { errorOf, nameOf } from './wire.ts';
 
 export interface Command extends StoreCommand, Attempt {
   error: string | null;
@@ -16,6 +20,37 @@ export interface Command extends StoreCommand, Attempt {
   isWrite: boolean;
   doneUs: number;
   transaction?: readonly Command[];
+}
+
+const unshown = [
+  'lsid',
+  'txnNumber',
+  'autocommit',
+  'startTransaction',
+  '$db',
+  'ordered',
+  '$clusterTime',
+  '$readPreference',
+  'readConcern',
+];
+
+export function commandOf(body: Document, origin: EventOrigin, server: string): Command {
+  const [operation, details] = [
+    operationOf(body),
+    jsonOf(without(body, [nameOf(body), ...unshown])),
+  ];
+  return {
+    is: 'command',
+    ...origin,
+    server,
+    operation,
+    text: details === '{}' ? operation : `${operation} ${details}`,
+    reply: null,
+    error: null,
+    isTransient: false,
+    isWrite: false,
+    doneUs: Infinity,
+  };
 }
 
 const commandsOn = (context: ServiceContext, server: string): readonly Command[] =>
@@ -65,4 +100,10 @@ export function failingCommands(context: ServiceContext, service: string): Faili
     service,
     all.filter(({ isTransient, doneUs }) => !isTransient && doneUs < Infinity),
   );
+}
+
+/** A response as stories show it. */
+export function replyOf(response: Document): string {
+  const batch: Document[] | undefined = response.cursor?.firstBatch ?? response.cursor?.nextBatch;
+  return errorOf(response) ?? (batch?.map(jsonOf).join('\n') || jsonOf(batch ?? response));
 }

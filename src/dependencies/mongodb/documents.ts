@@ -24,6 +24,22 @@ export class Documents {
 
   /** `changes` are those of one command. For a flow, a document that has expired has arrived. */
   apply(changes: readonly Change[], origin: EventOrigin, isExpiry = false): void {
+    this.#store(changes, origin, isExpiry, false);
+    if (changes.length > 0) this.#evaluate(origin);
+  }
+
+  /** For what one read of a real server has found. Invariants see only the state after all of it. */
+  applyAll(byOrigin: ReadonlyMap<EventOrigin, readonly Change[]>, isRecovery: boolean): void {
+    for (const [origin, changes] of byOrigin) this.#store(changes, origin, false, isRecovery);
+    if (byOrigin.size > 0) this.#evaluate([...byOrigin.keys()].at(-1)!);
+  }
+
+  #store(
+    changes: readonly Change[],
+    origin: EventOrigin,
+    isExpiry: boolean,
+    isRecovery: boolean,
+  ): void {
     const { name, queries, context } = this.#trial;
     for (const [namespace, id, text] of changes) {
       const [database, collection] = partsOf(namespace);
@@ -48,9 +64,8 @@ export class Documents {
           query.sql === collection &&
           [name, `${name}/${database}`].includes(query.database ?? name)
         )
-          query.replace(before, text === null ? [] : [text], origin, false);
+          query.replace(before, text === null ? [] : [text], origin, isRecovery);
     }
-    if (changes.length > 0) this.#evaluate(origin);
   }
 
   /** `found` comes from a final read. No document that it has is reported as lost. */

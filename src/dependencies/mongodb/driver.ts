@@ -3,6 +3,7 @@
 import type { RealServer } from '../../services/lock-step/real-server.ts';
 import { settle } from '../../services/lock-step/socket.ts';
 import { bytesOf, type Document, jsonOf } from './bson.ts';
+import { replyOf } from './calls.ts';
 import { outputOf, partsOf, streamOptionsOf } from './commands.ts';
 import { MongoConnection, parseResponse } from './connection.ts';
 import { expiryCommands } from './expiry.ts';
@@ -218,7 +219,7 @@ export class MongoDriver {
     return {
       id,
       response: bytesOf({ ...response, operationTime }).toString('latin1'),
-      reply: error ?? (batch?.map(jsonOf).join('\n') || jsonOf(batch ?? response)),
+      reply: replyOf(response),
       error,
       isTransient: response.errorLabels?.length > 0,
       changes,

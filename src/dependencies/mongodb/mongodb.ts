@@ -69,6 +69,8 @@ export function mongodb(options: MongodbOptions = {}): DependencyMachine {
     env: (host) => envOf(urlOf(host)),
     // A real process cannot resolve the name that the replica set advertises.
     commandEnv: (host) => envOf(`${urlOf(host)}?directConnection=true`),
+    attach: async (trial, access) =>
+      new (await import('./real/reader.ts')).MongoReader(trial, access, settingsAt(trial.startMs)),
     create: async (trial) =>
       new (await import('./server.ts')).MongoServer(trial, settingsAt(trial.startMs), server).open(
         standIn,

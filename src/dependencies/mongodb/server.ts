@@ -9,8 +9,8 @@ import type { FlowEnd } from '../../services/flow/flow.ts';
 import { ServerError, type ServerProgram } from '../../services/lock-step/real-server.ts';
 import { Recording } from '../../services/lock-step/recording.ts';
 import { type Client, type Conversation, LockStepServer } from '../../services/lock-step/server.ts';
-import { bytesOf, type Document, documentOf, jsonOf, without } from './bson.ts';
-import type { Command } from './calls.ts';
+import { bytesOf, type Document, documentOf, jsonOf } from './bson.ts';
+import { type Command, commandOf } from './calls.ts';
 import { startTime } from './cluster-time.ts';
 import { checkSupported, statistics, streamOptionsOf } from './commands.ts';
 import { Documents } from './documents.ts';
@@ -38,17 +38,6 @@ const abandonedUs = secondsToMicros(5);
 const expiryIntervalUs = secondsToMicros(60);
 /** After the faults, the wait for the monitor must not use up a service's time to catch up. */
 const finalExpiryIntervalUs = secondsToMicros(5);
-const unshown = [
-  'lsid',
-  'txnNumber',
-  'autocommit',
-  'startTransaction',
-  '$db',
-  'ordered',
-  '$clusterTime',
-  '$readPreference',
-  'readConcern',
-];
 
 export class MongoServer extends LockStepServer<MongoDriver> {
   readonly commands: Command[] = [];
@@ -191,19 +180,7 @@ export class MongoServer extends LockStepServer<MongoDriver> {
       this.#initialize(body.$db);
     }
     const [name, operation, session] = [nameOf(body), operationOf(body), jsonOf(body.lsid ?? null)];
-    const details = jsonOf(without(body, [name, ...unshown]));
-    const command: Command = {
-      is: 'command',
-      ...this.trial.originOf(client.peer),
-      server: this.trial.name,
-      operation,
-      text: details === '{}' ? operation : `${operation} ${details}`,
-      reply: null,
-      error: null,
-      isTransient: false,
-      isWrite: false,
-      doneUs: Infinity,
-    };
+    const command = commandOf(body, this.trial.originOf(client.peer), this.trial.name);
     if (reads.test(name) || writes.test(name)) this.commands.push(command);
     if (statistics.test(name) && !/^buildInfo$/i.test(name)) this.warnOfChance(name);
     if (reads.test(name) && this.#timeSeries.has(body[name]))

@@ -78,6 +78,8 @@ export function mysql(options: MysqlOptions = {}): DependencyMachine {
       SPRING_DATASOURCE_USERNAME: 'root',
       SPRING_DATASOURCE_PASSWORD: 'root',
     }),
+    attach: async (trial, access) =>
+      (await import('./real/reader.ts')).mysqlReader(trial, access, settings),
     create: async (trial) =>
       new (await import('./server.ts')).MysqlServer(trial, settings, server).open(standIn),
   };

@@ -25,9 +25,15 @@ export interface Running {
   onEnd(completion: Completion, releasers: readonly Session[]): void;
 }
 
-export class Session {
+/** What the history needs of a response. */
+type Result = Pick<Completion, 'error' | 'affected' | 'isInTransaction'> & {
+  readonly rows: readonly object[];
+  readonly hasSnapshot?: boolean | undefined;
+};
+
+export class Session<Peer extends Pick<Client, 'peer'> = Client> {
   readonly id: number;
-  readonly client: Client;
+  readonly client: Peer;
   database = '';
   timeouts: Timeouts = defaultTimeouts;
   /** It has written in a transaction that is still open. */
@@ -44,7 +50,7 @@ export class Session {
   }[] = [];
   #snapshotUs: number | undefined;
 
-  constructor(id: number, client: Client, trial: DependencyTrial, nextTransaction: () => number) {
+  constructor(id: number, client: Peer, trial: DependencyTrial, nextTransaction: () => number) {
     this.id = id;
     this.client = client;
     this.#trial = trial;
@@ -67,7 +73,7 @@ export class Session {
   }
 
   /** Records a statement, and the end of its transaction if that had written. */
-  record(statement: Statement, completion: Completion, more: Partial<SqlEvent>): SqlEvent[] {
+  record(statement: Statement, completion: Result, more: Partial<SqlEvent>): SqlEvent[] {
     const { error, rows, affected } = completion;
     const verb = verbOf(statement.text);
     if (!this.isInTransaction) this.transaction = this.#nextTransaction();

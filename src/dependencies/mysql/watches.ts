@@ -96,22 +96,8 @@ export class Watches {
       rows,
       onRows(_, __, origin) {
         if (invariant.isDone) return;
-        const results = [...rows.values()]
-          .flatMap((all) => [...all.keys()])
-          .map((row) => {
-            // The text is used, because an object lists a name such as "1" first.
-            const [, name, value] = /^\{("(?:[^"\\]|\\.)*"):(null|-?[\d.]+)?/.exec(row)!;
-            const { [JSON.parse(name!)]: _, ...others } = JSON.parse(row);
-            return {
-              holds:
-                value === undefined ? undefined : value === 'null' ? null : Number(value) !== 0,
-              others,
-            };
-          });
-        const worst = [false, null, true].flatMap(
-          (holds) => results.find((one) => one.holds === holds) ?? [],
-        )[0];
-        invariant.evaluated([origin], worst?.holds, worst?.others ?? {});
+        const results = [...rows.values()].flatMap((all) => [...all.keys()]);
+        invariant.evaluatedOn([origin], results);
       },
       onProblem: (problem) =>
         invariant.isDone || Object.assign(invariant, { problem: `its query failed: ${problem}` }),

@@ -1,14 +1,26 @@
 /** `postgres()`: PostgreSQL as a machine of a scenario. */
 
 import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
+import type { RealOptions, RealServerMachine } from '../../services/servers/real-option.ts';
 import { sqlCalls } from '../sql/sql-calls.ts';
 import { failingStatements } from '../sql/statements.ts';
 import { type PostgresOptions, settingsOf } from './options.ts';
 import { postgresProtocol } from './protocol.ts';
+import { realPostgres } from './real/command.ts';
 
 const port = 5432;
 
-export function postgres(options: PostgresOptions = {}): DependencyMachine {
+export function postgres(
+  options: PostgresOptions & { readonly real: true | RealOptions },
+): RealServerMachine;
+export function postgres(options?: PostgresOptions): DependencyMachine;
+export function postgres(
+  options: PostgresOptions & { readonly real?: unknown } = {},
+): DependencyMachine | RealServerMachine {
+  if (options?.real !== undefined) {
+    const { real, ...others } = options;
+    return real === false ? postgres(others) : realPostgres(real, postgres(others));
+  }
   const settings = settingsOf(options);
   const dependency: Dependency = {
     kind: 'postgres',
@@ -33,6 +45,8 @@ export function postgres(options: PostgresOptions = {}): DependencyMachine {
       SPRING_DATASOURCE_USERNAME: 'postgres',
       SPRING_DATASOURCE_PASSWORD: 'postgres',
     }),
+    attach: async (trial, access) =>
+      (await import('./real/reader.ts')).postgresReader(trial, access, settings),
     create: async (trial) => (await import('./database.ts')).Database.create(trial, settings, port),
   };
   return { dependency };

@@ -6,7 +6,7 @@ import { Redactor } from '../../services/redact.ts';
 import { brief } from '../../services/story/brief.ts';
 import { housekeeping, lengthOf } from './protocol.ts';
 
-const reads = new RegExp(
+export const reads = new RegExp(
   `^(${[
     '[HM]?GET|HMGET|HGETALL|GET(RANGE|BIT)|SUBSTR|BIT(COUNT|POS)|PFCOUNT|.*_RO',
     'H?EXISTS|H?P?TTL|P?EXPIRETIME|TYPE|TOUCH|DBSIZE|RANDOMKEY|H?KEYS|HVALS|[HSZ]?SCAN',

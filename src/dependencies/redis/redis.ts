@@ -11,6 +11,11 @@ import type {
 } from '../../services/dependency.ts';
 import { intercepted, type Stage } from '../../services/effects/intercept.ts';
 import type { Write } from '../../services/effects/writes.ts';
+import {
+  type RealOptions,
+  type RealServerMachine,
+  realOptionsOf,
+} from '../../services/servers/real-option.ts';
 import { redisCalls } from './calls.ts';
 import { correctNumbers } from './numbers.ts';
 import { redisProtocol } from './protocol.ts';
@@ -32,11 +37,33 @@ const dependency: Dependency = {
   calls: (name, connections) => connections.flatMap((one) => redisCalls(name, one)),
   reportsWrites: true,
   create,
+  attach: async (trial, access) =>
+    new (await import('./real/reader.ts')).RedisReader(trial, access),
 };
 
-export function redis(...options: readonly never[]): DependencyMachine {
-  if (options.length > 0) throw new InvalidInputError('redis() takes no options: remove them');
-  return { dependency };
+export function redis(options: { readonly real: true | RealOptions }): RealServerMachine;
+export function redis(...options: readonly never[]): DependencyMachine;
+export function redis(
+  ...options: readonly { real: unknown }[]
+): DependencyMachine | RealServerMachine {
+  if (options.length === 0) return { dependency };
+  if (String(Object.keys(options[0] ?? {})) !== 'real')
+    throw new InvalidInputError('redis() takes no options but real: remove them');
+  const { program = 'redis-server', settings } = realOptionsOf('redis', options[0]!.real);
+  const all = { bind: '127.0.0.1', appendonly: 'yes', appendfsync: 'always', ...settings };
+  const flags = Object.entries(all).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  const isDurable = all.appendonly === 'yes';
+  return {
+    command: [program, '--port', '{{port}}', '--dir', '{{scratch}}', ...flags],
+    cwd: '/',
+    defaultEnv: false,
+    server: {
+      port,
+      protocol: { dependency },
+      isDurable,
+      survivesPowerLoss: isDurable && all.appendfsync === 'always',
+    },
+  };
 }
 
 async function create(trial: DependencyTrial): Promise<RunningDependency> {

@@ -15,7 +15,8 @@ type Rule = (words: Words, ask: Ask) => (reply: string | null) => readonly Store
 
 const pairsOf = (words: Words): Stored[] =>
   words.flatMap((word, at) => (at % 2 === 1 ? [[words[at - 1]!, word] as const] : []));
-const fieldsOf = (words: Words): string => JSON.stringify(Object.fromEntries(pairsOf(words)));
+export const fieldsOf = (words: Words): string =>
+  JSON.stringify(Object.fromEntries(pairsOf(words)));
 
 /** For a command whose reply never means that it was refused. */
 const always =
@@ -111,6 +112,21 @@ const byCommand = new Map(
   ),
 );
 
+/** What a command has stored, if only its reply is known. A refused SET replies nil. */
+export function storedBy([name = '', ...words]: Words, reply: string | null): DependencyWrite[] {
+  const { type, rule } = byCommand.get(name.toLowerCase()) ?? {};
+  const has = (option: string): boolean =>
+    words.slice(2).some((one) => one.toLowerCase() === option);
+  const existed = (reply !== null) === (has('get') || has('xx'));
+  let isAfter = false;
+  const stored = rule?.(words, (read) => {
+    if (read === 'exists') return existed ? '1' : '0';
+    return isAfter && reply !== '0' ? '1' : null;
+  });
+  isAfter = true;
+  return (stored?.(reply) ?? []).map(([key, value]) => ({ key, value, type }));
+}
+
 const latin1 = (bytes: Buffer): string => bytes.toString('latin1');
 const bytesOf = (word: string): Buffer => Buffer.from(word, 'latin1');
 
@@ -150,10 +166,10 @@ export function reportWrites(
           const asked = plan(read, words.map(bytesOf));
           return textOf(asked.definition.execute(asked.args, context));
         };
-        const storedBy = rule(given.map(latin1), ask);
+        const storedWith = rule(given.map(latin1), ask);
         const report = (result: Core.RedisResult): void => {
           if (result.value.kind === 'error') return;
-          for (const stored of storedBy(textOf(result))) {
+          for (const stored of storedWith(textOf(result))) {
             const [key, value] = stored.map((word) => bytesOf(word).toString()) as [string, string];
             onWrite(context.session.clientAddress!, { key, value, type }, () =>
               isStored(ask, type!, stored),

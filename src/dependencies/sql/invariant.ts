@@ -77,6 +77,24 @@ export class Invariant {
     if (isBroken && this.#invariant.when === 'each-commit') this.#report();
   }
 
+  /** The same for the rows of its query, as JSON. A false row counts first, then a null one. */
+  evaluatedOn(commits: readonly EventOrigin[], rows: readonly string[]): void {
+    const results = rows.map((row) => {
+      // The text is used, because an object lists a name such as "1" first.
+      const [, name = '""', value] =
+        /^\{("(?:[^"\\]|\\.)*"):(null|true|false|-?[\d.]+)?/.exec(row) ?? [];
+      const { [JSON.parse(name)]: first, ...others } = JSON.parse(row);
+      return {
+        holds: value === undefined ? undefined : first === null ? null : Boolean(first),
+        others,
+      };
+    });
+    const [worst] = [false, null, true].flatMap(
+      (holds) => results.find((one) => one.holds === holds) ?? [],
+    );
+    this.evaluated(commits, worst?.holds, worst?.others ?? {});
+  }
+
   conclude(): void {
     const { context } = this.#trial;
     if (!this.#hasHeld && this.#broken === null)

@@ -38,6 +38,9 @@ export function tellTransaction(
   record: string | null,
 ): StoryStep {
   if (isStored(commit)) return tellCommand(story, commit);
+  // A real server is also read between its commits.
+  if (record !== null && context.declared.get(commit.machine)?.isCommand)
+    return story.add(commit, { did: 'has', record });
   if (!isSql(commit)) return story.add(commit, { did: 'start' });
   const writes = context.effects
     .of<SqlEvent>('sql')

@@ -37,7 +37,7 @@ export function noteMissedWrites(context: ServiceContext): void {
     const isKnown = declared.get(server)?.protocol || requestLine.test(exchanges[0]?.sent ?? '');
     if (!isUsed || isKnown) continue; // no case
     const { service } = processes.of(exchanges[0]!.origin)!;
-    const message = `${service} talks to ${server} in a protocol that Ordeal does not know, so its requests are no fault points`;
-    findings.warnings.add('no-fault-point', service, message, 1, `requests to ${server}`);
+    const message = `${service} talks to ${server} in a protocol that Ordeal does not read. Faults aim at the bytes of its requests, but inject no error responses, and what the requests store is unknown`;
+    findings.warnings.add('protocol-not-read', service, message, 1, server);
   }
 }

@@ -1,6 +1,7 @@
 /** The fields of a machine that runs as a real process. */
 
 import * as z from 'zod';
+import type { DependencyMachine } from '../dependency.ts';
 
 /** Where a scenario's own code finds a real process. No fault affects this address. */
 export interface RealMachine {
@@ -30,6 +31,22 @@ export const serverSchema = z.strictObject({
     .optional(),
   /** What it has acknowledged survives SIGKILL, so the default faults also crash and restart it. */
   isDurable: z.boolean().optional(),
+  /** It also syncs before it acknowledges, so the default faults cut its power too. */
+  survivesPowerLoss: z.boolean().optional(),
+  /** The built-in dependency whose protocol it speaks, such as `postgres({ init })`. */
+  protocol: z
+    .custom<DependencyMachine>(
+      (given) => typeof (given as DependencyMachine | null)?.dependency?.attach === 'function',
+      'expected postgres(), mysql(), mongodb() or redis(). A server with HTTP needs none',
+    )
+    .optional(),
+  /** With `protocol`, Ordeal's account, which must need no password, and its default database. */
+  login: z
+    .strictObject({
+      user: z.string().min(1).max(63).optional(),
+      database: z.string().min(1).max(63).optional(),
+    })
+    .optional(),
 });
 
 export const placeholder = /\{\{([a-z][\w:-]*)\}\}/g;

@@ -33,6 +33,8 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
     for (const field of ['nodeVersion', 'runtime', 'modules', 'previousEntry'] as const)
       if (machine[field] !== undefined)
         yield `machines.${name}.${field}: it applies to an entry, not to a command: remove it`;
+    if (server?.login && !server.protocol?.dependency.watches)
+      yield `machines.${name}.server.login: it needs the protocol of a database: remove it`;
     const paths = Object.keys(machine.mounts ?? {});
     if (
       machine.realNetwork &&

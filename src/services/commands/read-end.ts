@@ -7,9 +7,16 @@ import { groupBy } from '../../base/collections.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../context.ts';
 import type { EventOrigin } from '../effects/effects.ts';
-import { byMention } from '../effects/table/words.ts';
-import { type EndSource, type Entry, type Item, keyOfFields } from '../flow/end.ts';
+import { byMention, hasWord } from '../effects/table/words.ts';
+import {
+  type EndSource,
+  type Entry,
+  type FailedWrite,
+  type Item,
+  keyOfFields,
+} from '../flow/end.ts';
 import type { DeclaredEnd } from '../flow/ends.ts';
+import { lostWrite } from '../flow/written.ts';
 import { pollWhile } from '../machines/poll.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
 import type { StoryStep } from '../story/steps.ts';
@@ -69,6 +76,18 @@ export class ReadEnd implements EndSource {
     else if (isFinal || ++this.#failures >= mostFailures) this.problem ??= result;
   }
 
+  /** Without a server, the function reads files. */
+  failedWrites(id: string): FailedWrite[] {
+    const { effects, declared } = this.#context;
+    if ([...declared.values()].some(({ isCommand }) => isCommand)) return [];
+    const writes = effects.writes
+      .of('files')
+      .writes.filter(({ record }) => hasWord(record.value, id));
+    return writes.every(({ isLost }) => isLost)
+      ? writes.map((one) => lostWrite(this.#context, one, id))
+      : [];
+  }
+
   tell(story: Story, { origin }: Item, record: string): StoryStep {
     const { server }: Request = origin;
     return story.add(origin, server ? { did: 'mention', record, server } : { did: 'has', record });
@@ -89,7 +108,7 @@ export class ReadEnd implements EndSource {
   #located(itemOf: (entry: Entry) => Item): Entry[] {
     const { effects, declared } = this.#context;
     const requests = effects.traffic.connections
-      .filter(({ server }) => declared.get(server)?.kind === 'command')
+      .filter(({ server }) => declared.get(server)?.isCommand)
       .flatMap(({ server, exchanges }) =>
         exchanges.map(({ origin, sent }) => ({ origin: { ...origin, server }, sent })),
       )

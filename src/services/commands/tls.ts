@@ -5,7 +5,7 @@ import type { HostSubscriber } from '../effects/intercept.ts';
 import type { Services } from '../services.ts';
 
 export const isReal = ({ processes, declared }: ServiceContext, machine: string): boolean =>
-  Boolean(processes.on(machine)[0]?.log) || declared.get(machine)?.kind === 'command';
+  Boolean(processes.on(machine)[0]?.log) || declared.get(machine)?.isCommand === true;
 
 const isHandshake = (bytes: Uint8Array): boolean =>
   bytes[0] === 0x16 && bytes[1] === 3 && bytes[5] === 1;

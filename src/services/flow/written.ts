@@ -41,27 +41,13 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
   const entries = (): Write[] => all().filter(({ isLost }) => end.isInput || !isLost);
   return {
     failedWrites: (id) =>
-      all().flatMap((write, at): FailedWrite[] => {
-        const { origin, name: to, isLost } = write;
-        if (
-          !isLost ||
-          !idsIfReadable(end.id, withDefaults(end as End, write, at).record).includes(id)
+      all()
+        .filter(
+          (write, at) =>
+            write.isLost &&
+            idsIfReadable(end.id, withDefaults(end as End, write, at).record).includes(id),
         )
-          return [];
-        const tell: FailedWrite['tell'] = (story) => {
-          const store = end.at ?? origin.machine;
-          const fault = context
-            .disturbances(origin.atUs, context.now())
-            .find(
-              ({ kind, machines }) =>
-                machines.includes(store) &&
-                (end.at ? /crash|power|restart/ : /power|wipe|sync/).test(kind),
-            );
-          if (fault !== undefined) story.fault(fault, store);
-          return story.add(origin, { did: 'emit', record: id, to });
-        };
-        return [{ origin, fate: 'lost', isInStore: true, untilUs: origin.atUs, tell }];
-      }),
+        .map((write) => lostWrite(context, write, id, end.at)),
     entries: () =>
       entries().map((one) => (end.hasDeletions && isDeletion(one) ? tombstoneOf(one) : one)),
     get problem() {
@@ -71,6 +57,25 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
       return storesOf(context, end).find(({ problem }) => problem !== null)?.problem ?? null;
     },
   };
+}
+
+/** `dependency` is undefined for a write to a file. */
+export function lostWrite(
+  context: ServiceContext,
+  { origin, name: to }: Write,
+  id: string,
+  dependency?: string,
+): FailedWrite {
+  const tell: FailedWrite['tell'] = (story) => {
+    const store = dependency ?? origin.machine;
+    const destroys = dependency ? /crash|power|restart|wipe/ : /power|wipe|failed-sync/;
+    const fault = context
+      .disturbances(origin.atUs, context.now())
+      .find(({ kind, machines }) => machines.includes(store) && destroys.test(kind));
+    if (fault !== undefined) story.fault(fault, store);
+    return story.add(origin, { did: 'emit', record: id, to });
+  };
+  return { origin, fate: 'lost', isInStore: true, untilUs: origin.atUs, tell };
 }
 
 function matcherOf({ kind, name, pattern = '*' }: DeclaredEnd): (name: string) => boolean {

@@ -3,9 +3,10 @@
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { noteDiskLimits } from '../commands/disks.ts';
-import { startServer } from '../commands/server.ts';
+import type { DependencyTrial } from '../dependency.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import { intercepted } from '../effects/intercept.ts';
+import { startServer } from '../servers/start.ts';
 import type { Services } from '../services.ts';
 import { dependenciesOf, instancesOf } from './schema.ts';
 import type { ServiceTrial } from './trial.ts';
@@ -23,16 +24,7 @@ export async function startDependencies(
   const { context } = services;
   const { findings, dependencies } = context;
   for (const [name, dependency] of dependenciesOf(scenario)) {
-    if (scenario.machines[name]!.server !== undefined) {
-      dependencies.set(
-        name,
-        await startServer(trial, services, world.addMachine(name), commandEnv),
-      );
-      continue;
-    }
-    // The notice of a real server also names its version.
-    if (dependency.server === undefined) findings.standIn(name, dependency.standIn);
-    const running = await dependency.create({
+    const own: DependencyTrial = {
       name,
       context,
       servers: trial.servers,
@@ -63,7 +55,14 @@ export async function startDependencies(
         findings.inconclusive.push(reason);
         services.isHopeless = true;
       },
-    });
+    };
+    if (dependency.isCommand) {
+      dependencies.set(name, await startServer(trial, services, own, commandEnv));
+      continue;
+    }
+    // The notice of a real server also names its version.
+    if (dependency.server === undefined) findings.standIn(name, dependency.standIn);
+    const running = await dependency.create(own);
     dependencies.set(name, running);
     const { program } = running;
     const isHttp = !dependency.reportsWrites && dependency.protocol === undefined;

@@ -129,15 +129,24 @@ export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, D
     }),
   );
 
-const dependencyOf = ({ port, isDurable = false }: z.output<typeof serverSchema>): Dependency => ({
-  kind: 'command',
-  standIn: '',
-  packages: [],
-  port,
-  isDurable,
-  env: () => ({}),
-  create: () => Promise.reject(new AssertionError('`startServer` starts a real server')),
-});
+function dependencyOf(given: z.output<typeof serverSchema>): Dependency {
+  const { port, isDurable = false, survivesPowerLoss = false, protocol } = given;
+  const { server: _, env, commandEnv, ...known }: Partial<Dependency> = protocol?.dependency ?? {};
+  return {
+    kind: 'command',
+    packages: [],
+    ...known,
+    standIn: '',
+    isCommand: true,
+    port,
+    isDurable: isDurable || survivesPowerLoss,
+    survivesPowerLoss,
+    // Those variables have the usual port.
+    env: (host) => (port === known.port && env?.(host)) || {},
+    commandEnv: (host) => (port === known.port && commandEnv?.(host)) || {},
+    create: () => Promise.reject(new AssertionError('`startServer` starts a real server')),
+  };
+}
 
 /** The instances of each service, in the order in which they were written. */
 export const ownMachinesOf = (given: HasMachines): ReadonlyMap<string, readonly string[]> =>

@@ -101,8 +101,6 @@ function databaseProblem(
   if (read && !hasCommands(scenario))
     return [`${field}: { read } needs a machine with a command: use { sql } or { report }`];
   if (read) return [];
-  if (kind === 'dependency' && scenario.machines[database!]?.server)
-    return [`${field}: "${database}" is a real server: use { read }`];
   if (kind === 'dependency' && !dependenciesOf(scenario).has(database!))
     return [`${field}: "${database}" is not a dependency: add it to machines`];
   if (kind === 'dependency' && databasesOf(scenario).includes(database!))

@@ -56,6 +56,7 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
   await startDependencies(experiment, services, surroundings.commandEnv);
   services.openFlows(experiment.commands);
   await awaitDependencies(experiment, services);
+  for (const act of services.onServersReady) act();
   const codec = [...services.context.dependencies.values()].find((one) => one.codec)?.codec;
   services.context.observer.codec = codec;
   if (scenario.schemas)

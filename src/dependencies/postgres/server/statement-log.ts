@@ -72,6 +72,16 @@ export class StatementLog {
     return this.#pending.slice(0, end + 1).filter(({ type }) => 'EQ'.includes(type)).length === 1;
   }
 
+  get isPending(): boolean {
+    return this.#pending.length > 0;
+  }
+
+  /** Whether the message prepares, binds or runs a COMMIT. */
+  isCommit(message: Message): boolean {
+    const type = typeOf(message);
+    return 'PBQ'.includes(type) && /^\s*commit\b/i.test(this.#statementOf({ type, message }).text);
+  }
+
   waitsFor(blockers: readonly number[]): void {
     if (String(blockers) !== String(this.#wait?.blockers))
       this.#wait = { fromUs: this.#context.now(), blockers };
@@ -157,7 +167,7 @@ export class StatementLog {
   }
 
   /** An error at a Sync belongs to the statement that it commits. */
-  #statementOf({ type, message }: Request): Statement {
+  #statementOf({ type, message }: Omit<Request, 'origin'>): Statement {
     const [first = '', second = ''] = stringsOf(message, 2);
     if (type === 'E') return this.#portals.get(first) ?? noStatement;
     if (type === 'P') return { text: second, parameters: [] };

@@ -1,0 +1,167 @@
+/**
+ * Observes a real server that speaks the protocol of Redis. Replies show what a command has stored.
+ * MONITOR shows the commands of scripts, and a keyspace event before one shows that it took effect.
+ * After a restart, each write that the server still held is looked up.
+ */
+
+import { appendTo } from '../../../base/collections.ts';
+import { noteExpiry } from '../../../services/checks/expired-writes.ts';
+import type { DependencyTrial } from '../../../services/dependency.ts';
+import type { Write } from '../../../services/effects/writes.ts';
+import {
+  type Commit,
+  type OwnLine,
+  type ServerAccess,
+  type ServerClient,
+  type ServerReader,
+  type WireSession,
+  writerOf,
+} from '../../../services/servers/reader.ts';
+import { fieldsOf, storedBy } from '../writes.ts';
+import { encode, monitored, oneValue, type Value } from './resp.ts';
+import { type Executed, redisSession } from './session.ts';
+
+const utf8 = (text: unknown): string => Buffer.from(String(text), 'latin1').toString();
+
+/** By type, the command that reads a whole key. */
+const wholeReads: Readonly<Record<string, readonly string[]>> = {
+  string: ['get'],
+  hash: ['hgetall'],
+  list: ['lrange', '0', '-1'],
+  set: ['smembers'],
+  zset: ['zrange', '0', '-1'],
+  stream: ['xrange', '-', '+'],
+};
+const removes = /del|pop|rem|trim|expired|evicted|_from|lset|store/;
+
+async function ask(line: OwnLine, ...words: string[]): Promise<Value> {
+  const reply = await line.exchange(encode(...words), oneValue);
+  if (reply instanceof Error) throw new Error(`${words[0]}: ${reply.message}`);
+  return reply;
+}
+
+async function monitor(line: OwnLine): Promise<void> {
+  const [, events] = (await ask(line, 'config', 'get', 'notify-keyspace-events')) as string[];
+  await ask(line, 'config', 'set', 'notify-keyspace-events', `${events}EA`);
+  await ask(line, 'hello', '3');
+  await ask(line, 'psubscribe', '__keyevent@*');
+  await ask(line, 'monitor');
+}
+
+export class RedisReader implements ServerReader {
+  readonly #trial: DependencyTrial;
+  readonly #access: ServerAccess;
+  /** By `<database> <key>`, the writes that the server holds. */
+  readonly #held = new Map<string, Write[]>();
+  /** By the same, when a key expires. */
+  readonly #expiries = new Map<string, number>();
+
+  constructor(trial: DependencyTrial, access: ServerAccess) {
+    this.#trial = trial;
+    this.#access = access;
+  }
+
+  async probe(): Promise<void> {
+    await ask(await this.#access.line('read'), 'dbsize');
+  }
+
+  async initialize(): Promise<void> {}
+
+  conclude(): void {}
+
+  session(client: ServerClient): WireSession {
+    return redisSession(client, this.#trial.originOf, (one) => this.#add(one));
+  }
+
+  async read(commits: readonly Commit[], isRecovery: boolean): Promise<void> {
+    const changed = await this.#readEvents(commits);
+    for (const place of isRecovery ? [...this.#held.keys()] : changed) {
+      const writes = this.#held.get(place) ?? [];
+      if (writes.length === 0) continue;
+      const [, database, key] = /^(\d+) (.*)/s.exec(place)! as string[];
+      const line = await this.#access.line(`read ${database}`, (own) =>
+        ask(own, 'select', database!),
+      );
+      const hasExpired = (this.#expiries.get(place) ?? Infinity) <= this.#trial.context.now();
+      const leftMs = Number(await ask(line, 'pttl', key!));
+      this.#expiries.set(place, leftMs < 0 ? Infinity : this.#trial.context.now() + 1_000 * leftMs);
+      const type = String(await ask(line, 'type', key!));
+      const [name, ...rest] = wholeReads[type] ?? [];
+      const kept = name ? keptOf(writes, type, await ask(line, name, key!, ...rest)) : [];
+      this.#held.set(place, kept);
+      if (isRecovery && !hasExpired) for (const one of writes) one.isLost = !kept.includes(one);
+    }
+  }
+
+  /** Returns the keys from which something was removed, or whose expiry has changed. */
+  async #readEvents(commits: readonly Commit[]): Promise<Set<string>> {
+    const line = await this.#access.line('events', monitor);
+    const changed = new Set<string>();
+    let hasEffect = false;
+    const next = (): Promise<Value> => line.exchange(new Uint8Array(), oneValue);
+    for (let one = await ask(line, 'ping'); one !== 'PONG'; one = await next()) {
+      if (one instanceof Error) throw one;
+      if (Array.isArray(one)) {
+        const [, database, event = ''] = /@(\d+)__:(.*)/.exec(String(one[2])) ?? [];
+        if (removes.test(event) || /expire|persist/.test(event))
+          changed.add(`${database} ${one[3]}`);
+        if (event === 'expired') noteExpiry(this.#trial.context, this.#trial.name, utf8(one[3]));
+        else hasEffect = true;
+        continue;
+      }
+      const [, database] = /^\S+ \[(\d+) lua\]/.exec(one!) ?? [];
+      const words = monitored(one!);
+      if (/^flush/i.test(words[0]!)) for (const place of this.#held.keys()) changed.add(place);
+      const origin =
+        database &&
+        writerOf(
+          words.join(' '),
+          commits.filter(({ text }) => /^(eval|fcall)/i.test(text)),
+        );
+      if (origin && (hasEffect || /publish$/i.test(words[0]!)))
+        this.#add({ origin, database, words, reply: /move|poplpush/i.test(words[0]!) ? null : '' });
+      hasEffect = false;
+    }
+    return changed;
+  }
+
+  #add({ origin, database, words, reply }: Executed): void {
+    if (reply instanceof Error) return;
+    const store = this.#trial.context.effects.writes.of('dependency', this.#trial.name);
+    for (const { key, value, type } of storedBy(words, reply && String(reply))) {
+      const write = {
+        origin,
+        name: utf8(key),
+        type,
+        record: { key: utf8(key), value: utf8(value) },
+      };
+      store.add(write);
+      if (type! in wholeReads && !store.isFull) appendTo(this.#held, `${database} ${key}`, write);
+    }
+  }
+}
+
+/** The writes that a key with this content still holds. A newer value stands for the older. */
+function keptOf(all: readonly Write[], type: string, content: Value): Write[] {
+  const writes = all.filter((one) => one.type === type);
+  if (type !== 'string' && type !== 'hash') {
+    const members = (content as Value[]).map((one) =>
+      type === 'stream' ? fieldsOf((one as string[][])[1]!) : one,
+    );
+    const present = new Set(members.map(utf8));
+    return writes.filter(({ record }) => present.has(record.value));
+  }
+  const fieldsIn = (text: string): Record<string, string> =>
+    type === 'hash' ? JSON.parse(text) : { value: text };
+  const now = fieldsIn(utf8(type === 'hash' ? fieldsOf(content as string[]) : content));
+  const written = writes.map(({ record }) => Object.entries(fieldsIn(record.value)));
+  /** By field, the last write of its present value. A value of unknown origin counts as the newest. */
+  const sources = new Map(
+    written.flatMap((fields, at) =>
+      fields.filter(([name, value]) => now[name] === value).map(([name]) => [name, at]),
+    ),
+  );
+  return writes.filter((_, at) =>
+    written[at]!.every(([name]) => name in now && at <= (sources.get(name) ?? at)),
+  );
+}

@@ -1,0 +1,52 @@
+/** A `command` with `server` as a dependency. */
+
+import type { DependencyTrial, RunningDependency } from '../dependency.ts';
+import { recordingRequests } from '../effects/http-writes.ts';
+import { intercepted } from '../effects/intercept.ts';
+import type { ServiceTrial } from '../machines/trial.ts';
+import type { Services } from '../services.ts';
+import { observed } from './observed.ts';
+
+const mostFailures = 3;
+
+export async function startServer(
+  trial: ServiceTrial,
+  services: Services,
+  own: DependencyTrial,
+  defaultEnv: Readonly<Record<string, string>>,
+): Promise<RunningDependency> {
+  const { name, context } = own;
+  const [machine, settings] = [trial.world.addMachine(name), trial.scenario.machines[name]!];
+  const { processes } = trial.history;
+  const { program, whyNotReady, settle } = await trial.commands!.add({
+    machine,
+    name,
+    settings,
+    defaultEnv,
+    onOutput: (line) => processes.said(name, line),
+  });
+  const output = (): string =>
+    `Its last output: ${processes.output.get(name)?.slice(-10).join(' | ') ?? 'none'}`;
+  const bare: RunningDependency = {
+    program,
+    isReady: () => whyNotReady() === null,
+    whyNotReady: () => `${whyNotReady()}. ${output()}`,
+  };
+  const requests = recordingRequests(context, name);
+  const running: RunningDependency = settings.server!.protocol
+    ? await observed(bare, own, settings.server!)
+    : { ...bare, program: (host) => program(intercepted(host, [requests])) };
+  if (settle) services.onServersReady.push(settle);
+  const { effects } = machine.disk;
+  let [failures, diskErrors] = [0, 0];
+  trial.arena.supervisor.run(machine, running.program, (_, reason) => {
+    // A server may exit when its disk fails.
+    const before = diskErrors;
+    diskErrors = effects.writesRefused + effects.syncsRefused + effects.readsFailed;
+    if (reason === 'SIGTERM' || diskErrors > before || ++failures < mostFailures) return;
+    const hint =
+      effects.powerLosses > 0 ? 'It has lost power before' : 'It must stay in the foreground';
+    own.giveUp(`the server ${name} keeps exiting (${reason}). ${hint}. ${output()}`);
+  });
+  return running;
+}
