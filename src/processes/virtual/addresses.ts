@@ -61,8 +61,8 @@ export class Addresses {
   wired(launch: Launch): Launch {
     const usesPort = JSON.stringify(launch).includes('{{port}}');
     const isOwn = (one: Address): boolean => isLoopback(one) && this.#served.includes(one.port);
-    return this.#wiring.replace(
-      withAddresses(launch, (name = this.#machine) => addressOf(name, name)),
+    const replaced = this.#wiring.replace(
+      launch,
       (address) => (usesPort && isOwn(address) ? { host: loopback, port: ownPort } : address),
       (address) => {
         const port = firstAliasPort + this.#aliases.size;
@@ -70,6 +70,7 @@ export class Addresses {
         return port;
       },
     );
+    return withAddresses(replaced, (name = this.#machine) => addressOf(name, name));
   }
 
   /** Undefined if the peer is to appear on loopback. */

@@ -8,18 +8,17 @@ import { appendTo } from '../../../base/collections.ts';
 import { noteExpiry } from '../../../services/checks/expired-writes.ts';
 import type { DependencyTrial } from '../../../services/dependency.ts';
 import type { Write } from '../../../services/effects/writes.ts';
-import {
-  type Commit,
-  type OwnLine,
-  type ServerAccess,
-  type ServerClient,
-  type ServerReader,
-  type WireSession,
-  writerOf,
+import type {
+  Commit,
+  OwnLine,
+  ServerAccess,
+  ServerClient,
+  ServerReader,
+  WireSession,
 } from '../../../services/servers/reader.ts';
 import { fieldsOf, storedBy } from '../writes.ts';
 import { encode, monitored, oneValue, type Value } from './resp.ts';
-import { type Executed, redisSession } from './session.ts';
+import { redisSession, type Sent } from './session.ts';
 
 const utf8 = (text: unknown): string => Buffer.from(String(text), 'latin1').toString();
 
@@ -32,6 +31,7 @@ const wholeReads: Readonly<Record<string, readonly string[]>> = {
   zset: ['zrange', '0', '-1'],
   stream: ['xrange', '-', '+'],
 };
+const runsScript = /^(eval|fcall)/i;
 const removes = /del|pop|rem|trim|expired|evicted|_from|lset|store/;
 
 async function ask(line: OwnLine, ...words: string[]): Promise<Value> {
@@ -55,6 +55,9 @@ export class RedisReader implements ServerReader {
   readonly #held = new Map<string, Write[]>();
   /** By the same, when a key expires. */
   readonly #expiries = new Map<string, number>();
+  readonly #unanswered = new Set<Sent>();
+  /** The scripts that MONITOR has not shown yet. */
+  readonly #scripts: Sent[] = [];
 
   constructor(trial: DependencyTrial, access: ServerAccess) {
     this.#trial = trial;
@@ -70,11 +73,27 @@ export class RedisReader implements ServerReader {
   conclude(): void {}
 
   session(client: ServerClient): WireSession {
-    return redisSession(client, this.#trial.originOf, (one) => this.#add(one));
+    return redisSession(client, {
+      originOf: this.#trial.originOf,
+      onSent: (one) => {
+        this.#unanswered.add(one);
+        if (runsScript.test(one.words[0]!)) this.#scripts.push(one);
+      },
+      onReply: (one, reply) => {
+        this.#unanswered.delete(one);
+        this.#add(one, reply);
+      },
+    });
   }
 
-  async read(commits: readonly Commit[], isRecovery: boolean): Promise<void> {
-    const changed = await this.#readEvents(commits);
+  async read(_: readonly Commit[], isRecovery: boolean): Promise<void> {
+    const changed = await this.#readEvents();
+    // The server may have stored these just before it ended.
+    for (const one of isRecovery ? this.#unanswered : []) {
+      this.#unanswered.delete(one);
+      if (!/publish$|incr|decr|move|poplpush/i.test(one.words[0]!)) this.#add(one, '');
+    }
+    if (isRecovery) this.#scripts.length = 0;
     for (const place of isRecovery ? [...this.#held.keys()] : changed) {
       const writes = this.#held.get(place) ?? [];
       if (writes.length === 0) continue;
@@ -94,10 +113,11 @@ export class RedisReader implements ServerReader {
   }
 
   /** Returns the keys from which something was removed, or whose expiry has changed. */
-  async #readEvents(commits: readonly Commit[]): Promise<Set<string>> {
+  async #readEvents(): Promise<Set<string>> {
     const line = await this.#access.line('events', monitor);
     const changed = new Set<string>();
     let hasEffect = false;
+    let script: Sent | undefined;
     const next = (): Promise<Value> => line.exchange(new Uint8Array(), oneValue);
     for (let one = await ask(line, 'ping'); one !== 'PONG'; one = await next()) {
       if (one instanceof Error) throw one;
@@ -112,20 +132,17 @@ export class RedisReader implements ServerReader {
       const [, database] = /^\S+ \[(\d+) lua\]/.exec(one!) ?? [];
       const words = monitored(one!);
       if (/^flush/i.test(words[0]!)) for (const place of this.#held.keys()) changed.add(place);
-      const origin =
-        database &&
-        writerOf(
-          words.join(' '),
-          commits.filter(({ text }) => /^(eval|fcall)/i.test(text)),
-        );
-      if (origin && (hasEffect || /publish$/i.test(words[0]!)))
-        this.#add({ origin, database, words, reply: /move|poplpush/i.test(words[0]!) ? null : '' });
+      if (runsScript.test(words[0]!)) {
+        const at = this.#scripts.findIndex((sent) => String(sent.words) === String(words));
+        [script] = at < 0 ? [] : this.#scripts.splice(at, 1);
+      } else if (script && database && (hasEffect || /publish$/i.test(words[0]!)))
+        this.#add({ ...script, database, words }, /move|poplpush/i.test(words[0]!) ? null : '');
       hasEffect = false;
     }
     return changed;
   }
 
-  #add({ origin, database, words, reply }: Executed): void {
+  #add({ origin, database, words }: Sent, reply: Value): void {
     if (reply instanceof Error) return;
     const store = this.#trial.context.effects.writes.of('dependency', this.#trial.name);
     for (const { key, value, type } of storedBy(words, reply && String(reply))) {

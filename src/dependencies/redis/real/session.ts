@@ -6,32 +6,33 @@ import { reads } from '../calls.ts';
 import { housekeeping, lengthOf } from '../protocol.ts';
 import { decode, type Value } from './resp.ts';
 
-export interface Executed {
+export interface Sent {
   readonly origin: EventOrigin;
   readonly database: string;
   readonly words: readonly string[];
-  readonly reply: Value;
 }
 
-export function redisSession(
-  client: ServerClient,
-  originOf: (peer: string) => EventOrigin,
-  onExecuted: (command: Executed) => void,
-): WireSession {
+export interface CommandWatcher {
+  originOf(peer: string): EventOrigin;
+  onSent(command: Sent): void;
+  onReply(command: Sent, reply: Value): void;
+}
+
+export function redisSession(client: ServerClient, watcher: CommandWatcher): WireSession {
   const [requests, responses] = [new Frames(), new Frames()];
-  const awaited: Pick<Executed, 'origin' | 'words'>[] = [];
+  const awaited: Sent[] = [];
   /** The commands of a MULTI. */
-  let queued: typeof awaited = [];
+  const queued: Sent[] = [];
   let [database, isSubscriber] = ['0', false];
-  function complete({ origin, words }: (typeof awaited)[number], reply: Value): void {
+  function complete(sent: Sent, reply: Value): void {
+    const { origin, words } = sent;
     const name = String(words[0]).toUpperCase();
-    if (name === 'MULTI') queued = [];
-    if (name === 'SELECT' && reply === 'OK') database = words[1]!;
-    if (reply === 'QUEUED') queued.push({ origin, words });
-    else if (name === 'EXEC' && Array.isArray(reply))
-      for (const [at, one] of queued.splice(0).entries()) complete(one, reply[at] ?? null);
+    if (reply !== 'QUEUED') watcher.onReply(sent, reply);
+    if (reply === 'QUEUED') queued.push(sent);
+    else if (name === 'EXEC' || name === 'DISCARD')
+      for (const [at, one] of queued.splice(0).entries())
+        complete(one, Array.isArray(reply) ? (reply[at] ?? null) : new Error('discarded'));
     else if (!reads.test(name) && !housekeeping.test(name)) {
-      onExecuted({ origin, database, words, reply });
       client.committed({ origin, text: words.join(' ') });
     }
   }
@@ -41,9 +42,12 @@ export function redisSession(
     },
     request(bytes) {
       for (const frame of requests.add(bytes, lengthOf)) {
-        const words = [decode(frame)].flat() as string[];
+        const words = [decode(frame)].flat().map(String);
         isSubscriber ||= /SUBSCRIBE$|^MONITOR$/i.test(words[0]!);
-        if (!isSubscriber) awaited.push({ origin: originOf(client.peer), words });
+        if (isSubscriber) continue;
+        if (/^select$/i.test(words[0]!)) database = String(Number(words[1]) >>> 0);
+        awaited.push({ origin: watcher.originOf(client.peer), database, words });
+        watcher.onSent(awaited.at(-1)!);
       }
       return [bytes];
     },
