@@ -71,7 +71,7 @@ export function checkProgram(repository: Repository, program: Program): void {
     )
       repository.report(
         `${system} cannot be simulated.`,
-        `Run the service as a real process, and then add its server (ordeal docs real-processes): ${asCommand}`,
+        `Run the service as a real process, and then add its server (ordeal docs servers): ${asCommand}`,
         name,
         true,
       );

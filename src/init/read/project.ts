@@ -1,3 +1,5 @@
+import type { UnknownServer } from './unknown-servers.ts';
+
 /**
  * What the files of a repository say about how it runs. All of it is plain data, and every path is
  * absolute. It holds no secret: each is replaced when it is read.
@@ -12,6 +14,8 @@ export interface Project {
   readonly services: readonly ProjectService[];
   /** Brokers, databases and caches that Ordeal can simulate. */
   readonly servers: readonly ProjectServer[];
+  /** The containers that listen, and that Ordeal does not know. */
+  readonly unknownServers?: readonly UnknownServer[];
   readonly obstacles: readonly Obstacle[];
   /** The env files that git ignores. No service refers to them. */
   readonly ignored: readonly string[];

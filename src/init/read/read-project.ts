@@ -13,6 +13,7 @@ import { findRealPrograms, programFor } from './real/programs.ts';
 import { attempt, isInside, Repository, string, unique } from './repository.ts';
 import { serversIn } from './servers.ts';
 import { serviceOf } from './service.ts';
+import { unknownServersOf } from './unknown-servers.ts';
 import { environmentOf } from './variables/environment.ts';
 import { type Reading, sqlLink, type Wired, wire } from './wiring.ts';
 
@@ -62,6 +63,11 @@ export function readProject(root: string, entry?: string, command?: string[]): P
     root: repository.root,
     name: uniqueNames()(
       basename(string(repository.manifest(repository.root).name) || repository.root),
+    ),
+    unknownServers: unknownServersOf(
+      repository,
+      others.filter((one) => !found.some(({ container }) => container === one)),
+      found,
     ),
     services: services.map((service, at) => ({
       ...service,

@@ -11,8 +11,10 @@ import {
   type DraftService,
   databaseOptions,
   isLeftOut,
+  usableName,
 } from '../draft.ts';
 import { namedTopics } from '../read/topics.ts';
+import type { UnknownServer } from '../read/unknown-servers.ts';
 import { realNetworkWarning } from '../real-services.ts';
 import { keyOf, quoted, Slot, written } from '../template.ts';
 import { leftOutOf } from './inventory.ts';
@@ -65,6 +67,7 @@ export function scenarioText(name: string, draft: Draft, calmMs?: number): strin
     );
   const machines = [
     ...servers.flatMap((server) => serverLines(server, file)),
+    ...(draft.project.unknownServers ?? []).flatMap(unknownServerLines),
     ...services.flatMap((service) => serviceLines(draft, service, file)),
   ];
   const stubs = draft.stubs
@@ -117,6 +120,24 @@ function serverLines(server: DraftServer, file: FileOf): string[] {
   return [
     ...(advice ? [todo(advice)] : []),
     `${keyOf(server.name)}: ${server.kind}(${options === '{}' ? '' : options}),`,
+  ];
+}
+
+/** Commented out, because `init` starts no program that it has only guessed. */
+function unknownServerLines(server: UnknownServer): string[] {
+  const { name, image, command, isInstalled, variables, port } = server;
+  const env =
+    variables.length > 0 ? Object.fromEntries(variables.map((one) => [one, ''])) : undefined;
+  return [
+    todo(
+      `To run the container ${quoted(image)}, correct this draft and remove its stubs (ordeal docs servers).`,
+    ),
+    ...(isInstalled
+      ? []
+      : [todo(`The program ${quoted(command[0]!)} is in no folder of the PATH: install it.`)]),
+    ...commented(
+      block(`${keyOf(usableName(name))}: {`, fields({ command, env, server: { port } }), '},'),
+    ),
   ];
 }
 
