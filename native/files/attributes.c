@@ -30,7 +30,8 @@ static void normalize(struct stat *file, const Path *path) {
   Inode *inode = inode_for(file);
   inode->is_library |= has_fixed_time(path->text);
   show_times(file, inode);
-  file->st_dev = 1;
+  /* MariaDB does not sync a log that is on the same device as this folder. */
+  file->st_dev = strcmp(path->text, "/dev/shm") == 0 ? 2 : 1;
   file->st_ino = visible_number(inode);
   if (S_ISDIR(file->st_mode)) {
     file->st_size = BLOCK_BYTES;

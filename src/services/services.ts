@@ -40,6 +40,8 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   isHopeless = false;
   /** Called when all dependencies are first ready. */
   readonly onServersReady: (() => void)[] = [];
+  /** The real servers that have opened a connection, and their peers. */
+  readonly connectedServers = new Set<string>();
   /** The paths of the `file` ends. */
   readonly fileEnds: string[] = [];
   /** Only `init` sets it, to learn what the processes of a machine serve, read and print. */

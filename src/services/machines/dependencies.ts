@@ -79,7 +79,7 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
   const { dependencies, processes, findings } = services.context;
   await awaitDependencies(trial, services);
   for (const [name, running] of dependencies) {
-    if (!processes.all.some(({ peers }) => peers.has(name)))
+    if (!services.connectedServers.has(name) && !processes.all.some(({ peers }) => peers.has(name)))
       findings.warnings.add('unused-dependency', name, `no service ever connected to ${name}`);
     if (running.finish === undefined) continue;
     let isDone = false;

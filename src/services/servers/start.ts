@@ -1,5 +1,6 @@
 /** A `command` with `server` as a dependency. */
 
+import type { Address } from '../../host/network.ts';
 import type { DependencyTrial, RunningDependency } from '../dependency.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import { intercepted } from '../effects/intercept.ts';
@@ -27,15 +28,17 @@ export async function startServer(
   });
   const output = (): string =>
     `Its last output: ${processes.output.get(name)?.slice(-10).join(' | ') ?? 'none'}`;
+  const connect = ({ host }: Address): undefined =>
+    void services.connectedServers.add(name).add(host);
   const bare: RunningDependency = {
-    program,
+    program: (host) => program(intercepted(host, [{ connect }])),
     isReady: () => whyNotReady() === null,
     whyNotReady: () => `${whyNotReady()}. ${output()}`,
   };
   const requests = recordingRequests(context, name);
   const running: RunningDependency = settings.server!.protocol
     ? await observed(bare, own, settings.server!)
-    : { ...bare, program: (host) => program(intercepted(host, [requests])) };
+    : { ...bare, program: (host) => bare.program(intercepted(host, [requests])) };
   if (settle) services.onServersReady.push(settle);
   const { effects } = machine.disk;
   let [failures, diskErrors] = [0, 0];
