@@ -51,6 +51,7 @@ typedef enum {
   M_EDIT,    /* to the supervisor. bytes: a FileCall */
   M_FLUSH,   /* to the supervisor, which responds with M_IDLE and runs no thread */
   M_PATH,    /* bytes: a path that a call has named */
+  M_STALL,   /* to the supervisor, bytes: Stalls. From it, id: a thread that it has stalled */
 } MessageType;
 
 /* If a mount with MAY_BIND fails, its source is bound instead. */

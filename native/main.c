@@ -88,6 +88,7 @@ int main(int count, char **words) {
     case M_MAPPING: report_mappings(); break;
     case M_EXECUTE: execute_in(m.id, bytes, m.length); break;
     case M_HOLD: hold_writes(); break;
+    case M_STALL: set_stalls(bytes); break;
     case M_DISK: set_disk_mode((int)m.value); break;
     case M_PERMIT: permit(m.id, (int)m.value); break;
     case M_EDIT: edit_file(bytes); break;

@@ -76,6 +76,7 @@ static void run_slice(Thread *t) {
   page->read_cost = READ_COST << doublings;
   page->slice_end = from + 1 + (Nanos)(random_next(&choices) % (LONGEST_SLICE << doublings));
   release_awaited(t);
+  if (begins_stall(t)) return;
   do {
     if (t->call.is_held) t->state = BLOCKED;
     else if (t->call.is_open) handle_call(t);
@@ -107,12 +108,15 @@ static void poll_descriptors(void) {
   }
 }
 
+static bool can_run(const Thread *t) { return t->state == READY && t->stalled_until <= page->now; }
+
 /* Returns how many threads are ready, and lowers `next` to the first deadline of the others. */
 static int count_ready(Nanos *next) {
   int ready = 0;
   for (Thread *t = threads; t; t = t->next) {
     if (t->state == BLOCKED && t->deadline <= page->now) t->state = READY;
-    if (t->state == READY) ready++;
+    if (can_run(t)) ready++;
+    else if (t->state == READY) *next = LEAST(*next, t->stalled_until);
     else if (t->state == BLOCKED) *next = LEAST(*next, t->deadline);
   }
   return ready;
@@ -123,10 +127,10 @@ static Thread *choose(int ready) {
   static int streak;
   Thread *t = preferred;
   preferred = NULL;
-  if (t && t->state == READY && (++streak < MOST_PREFERRED || t->is_signalled)) return t;
+  if (t && can_run(t) && (++streak < MOST_PREFERRED || t->is_signalled)) return t;
   streak = 0;
   u64 skipped = random_next(&choices) % ready;
-  for (t = threads; t->state != READY || skipped-- > 0;) t = t->next;
+  for (t = threads; !can_run(t) || skipped-- > 0;) t = t->next;
   return t;
 }
 

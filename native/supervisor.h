@@ -88,6 +88,8 @@ struct Thread {
   /* Its consecutive waits that were next to nothing. */
   int short_waits;
   Nanos cpu_time;
+  /* It does not run before then, although it is READY. */
+  Nanos stalled_until;
   /* The host's core to which it is pinned, or -1. */
   int core;
 };
@@ -127,6 +129,16 @@ void seed_scheduler(u64 seed);
 void prefer(Thread *t);
 void yield_to_simulation(void);
 Nanos run_until(Nanos limit);
+
+/* stalls.c */
+typedef struct {
+  Nanos until, longest;
+  uint32_t one_in, seed;
+  /* The start of the threads' names. */
+  char name[16];
+} Stalls;
+void set_stalls(const void *bytes);
+bool begins_stall(Thread *t);
 
 /* stacks.c */
 Thread *thread_of_process(pid_t pid);

@@ -76,8 +76,8 @@ const strict = (more = ''): Option =>
 
 const onApacheKafka = (): Option =>
   single(
-    '--kafka <folder>',
-    'run on real Apache Kafka brokers, from this distribution or folder of jars',
+    '--kafka <release>',
+    'run on real Apache Kafka brokers: a version, a distribution or a folder of jars, or FROM:TO for an upgrade',
   );
 
 function addTrials(ordeal: Command, done: Done): void {

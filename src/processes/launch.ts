@@ -7,10 +7,9 @@ import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { CommandMachine } from '../services/commands/runner.ts';
 import { type Launch, launchOf } from '../services/commands/wiring.ts';
 import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
-import { isRoot } from './files/host-protection.ts';
 import { isWithin, upFrom } from './files/root.ts';
 import { loopback } from './ports.ts';
-import { otherUserOf } from './user.ts';
+import { isRoot, otherUserOf } from './user.ts';
 
 /** What finds a toolchain. Any other variable of the shell could lead to production. */
 const inherited = [

@@ -131,8 +131,6 @@ export class RealProcesses implements CommandRunner {
       onConnect: (address, socket) => hand(socket, current(), address),
     });
     const fill = await this.#placeholders(launches, real);
-    for (const [name, text] of Object.entries(given.files ?? {}))
-      writeFileSync(join(scratch, name), fill(text));
     const cwd = cwdOf(settings);
     const base = {
       ...inheritedEnv(),
@@ -162,6 +160,8 @@ export class RealProcesses implements CommandRunner {
       whyNotReady: () => (current() ? current()!.whyNotReady : 'it has not started'),
       program: (host) => {
         const { incarnation } = machine;
+        for (const [name, text] of Object.entries(given.files ?? {}))
+          writeFileSync(join(scratch, name), fill(text));
         const onLine = batched(post, (line) => {
           host.log('info', line);
           onOutput(line, incarnation);

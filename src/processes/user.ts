@@ -2,12 +2,13 @@
 
 import { chownSync, readFileSync } from 'node:fs';
 import type { OwnMachine } from '../services/machines/schema.ts';
-import { isRoot } from './files/host-protection.ts';
 
 export interface User {
   readonly uid: number;
   readonly gid: number;
 }
+
+export const isRoot = (): boolean => process.getuid?.() === 0;
 
 /** Undefined if the command stays the present user, or if the host lacks that one. */
 export function otherUserOf({ user }: Pick<OwnMachine, 'user'>): User | undefined {

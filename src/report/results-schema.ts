@@ -126,6 +126,7 @@ const run = z.looseObject({
       version: z.string(),
       notChecked: z.array(z.string()),
       notInjected: z.array(z.string()),
+      upgrade: z.looseObject({ version: z.string(), steps: z.array(z.string()) }).optional(),
     })
     .optional()
     .describe('set by --kafka, with the properties, faults and triggers that need the simulation'),

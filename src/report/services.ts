@@ -134,10 +134,14 @@ export function standInLines(records: readonly TrialResult[]): string {
     if (realTime || inexact)
       lines.push(printable(`${scenario} ${how}${inexact ? `: ${inexact}` : ''}`));
     if (apacheKafka === undefined) continue;
-    const { version, notChecked, notInjected } = apacheKafka;
+    const { version, notChecked, notInjected, upgrade } = apacheKafka;
     lines.push(
       `Apache Kafka ${version} ran ${realTime ? 'in real time' : 'on the virtual clock'}. ${notChecked.length} properties need the simulation: results.json lists them`,
     );
+    if (upgrade)
+      lines.push(
+        printable(`upgrade to ${upgrade.version}: ${upgrade.steps.join(', ') || 'no step'}`),
+      );
     if (notInjected.length > 0) lines.push(`${scenario} left out: ${notInjected.join(', ')}`);
   }
   return [...new Set(lines)].map((line) => `${line}\n`).join('');

@@ -29,6 +29,8 @@ export interface DiskOptions {
 
 /** The files of a real process, whose bytes the disk does not hold. */
 export interface RealFiles {
+  /** The directory of the tree that stands for the root of a simulated process's disk. */
+  readonly root: string;
   /** Calls `lose`, and makes the files what the tree then says. */
   follow(lose: () => void): void;
   wipe(): void;

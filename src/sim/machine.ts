@@ -38,6 +38,15 @@ export interface MachineEffects {
   eventsDeferred: number;
 }
 
+/** A fault on the threads of a real process. */
+export interface ThreadStalls {
+  readonly thread: string;
+  readonly oneIn: number;
+  readonly longestUs: number;
+  readonly untilUs: number;
+  count: number;
+}
+
 /** What a machine needs of its world. */
 export interface Surroundings {
   readonly kernel: Kernel;
@@ -59,6 +68,8 @@ export class Machine {
     connectionsSilenced: 0,
     eventsDeferred: 0,
   };
+  /** The last of them is in effect. */
+  readonly threadStalls: ThreadStalls[] = [];
   /** Called in a separate event after the process exits through `host.exit`. */
   onExit: ((code: number, reason: string) => void) | null = null;
   /** Called synchronously when the process ends for any reason. */

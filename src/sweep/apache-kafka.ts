@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import {
   closeSync,
+  existsSync,
   fstatSync,
   openSync,
   readdirSync,
@@ -18,6 +19,8 @@ import { whyRealTime } from '../processes/virtual/availability.ts';
 import { cachedOutput } from '../processes/virtual/cached-output.ts';
 import { printable } from '../report/printable.ts';
 import type { ApacheKafka, LogFiles } from '../trial/apache/distribution.ts';
+import { isBefore } from '../trial/apache/versions.ts';
+import { fetchedRelease, isVersion } from './apache-releases.ts';
 import { UsageError } from './exit.ts';
 import type { KeptTrial } from './results/result-folder.ts';
 import type { TrialRunner } from './trial/request.ts';
@@ -48,8 +51,29 @@ function unlessGone<T>(act: () => T): T | undefined {
   }
 }
 
-/** `folder` is a distribution, or has its jars. Throws a UsageError. */
-export function apacheKafkaIn(folder: string): ApacheKafka {
+/** `given` is a release, or `FROM:TO` for an upgrade. Throws a UsageError. */
+export function apacheKafkaIn(given: string): ApacheKafka {
+  const parts = existsSync(given) ? [given] : given.split(':');
+  if (parts.length > 2) throw new UsageError('--kafka: an upgrade has two releases, as in 3.9:4.4');
+  const [from, upgrade] = parts.map(releaseIn) as [ApacheKafka, ApacheKafka?];
+  if (upgrade && !isBefore(from.version, upgrade.version))
+    throw new UsageError(
+      `--kafka: ${upgrade.version} is not newer than ${from.version}: to test a downgrade, set apache.upgrade to 'roll-back'`,
+    );
+  return upgrade ? { ...from, upgrade } : from;
+}
+
+function checkVersion(version: string): string {
+  if (!isBefore(version, '3.7')) return version;
+  throw new UsageError(
+    `--kafka: Apache Kafka ${version} is too old: use a version from 3.7 to 4.4`,
+  );
+}
+
+/** `given` is a version, a distribution, or a folder with its jars. */
+function releaseIn(given: string): ApacheKafka {
+  const folder =
+    isVersion(given) && !existsSync(given) ? fetchedRelease(checkVersion(given)) : given;
   const [found] = [join(folder, 'libs'), folder].flatMap((jars) =>
     files.list(jars).flatMap((name) => {
       const version = /^kafka_[\d.]+-(\d[\w.]*(?:-SNAPSHOT)?)\.jar$/.exec(name)?.[1];
@@ -58,10 +82,9 @@ export function apacheKafkaIn(folder: string): ApacheKafka {
   );
   if (found === undefined)
     throw new UsageError(
-      `--kafka: ${resolve(folder)} has no kafka_2.13-<version>.jar, and neither has its folder libs: give the folder of a Kafka distribution`,
+      `--kafka: ${resolve(folder)} has no kafka_2.13-<version>.jar, and neither has its folder libs: give the folder of a Kafka distribution, or a version such as 4.4.0`,
     );
-  if (Number.parseInt(found.version, 10) < 4)
-    throw new UsageError(`--kafka: Apache Kafka ${found.version} is too old: use version 4.3`);
+  checkVersion(found.version);
   const { JAVA_HOME: home } = process.env;
   const java = findProgram(home ? join(home, 'bin/java') : 'java', '.');
   if (java === undefined)
@@ -112,7 +135,7 @@ export async function onApacheKafka(
 ): Promise<TrialRunner> {
   if (folder === undefined && kept?.apacheVersion)
     throw new UsageError(
-      `--kafka: that trial ran on Apache Kafka ${kept.apacheVersion}: give its folder`,
+      `--kafka: that trial ran on Apache Kafka ${kept.apacheVersion}: give its folder or its version`,
     );
   if (folder === undefined) return runner;
   await checkApacheKafka(folder);

@@ -19,6 +19,7 @@ import { whyRealTime } from '../processes/virtual/availability.ts';
 import type { Survey } from '../services/explore/experiments.ts';
 import type { ServerRunner } from '../services/lock-step/real-server.ts';
 import { hasCommands } from '../services/machines/schema.ts';
+import { expectedOn } from '../trial/apache/versions.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
 import type { TrialResult } from '../trial/run/result.ts';
 import { hasCluster, type ServiceScenarioInput } from '../trial/scenario/no-cluster.ts';
@@ -105,8 +106,8 @@ export function runAnyTrial(
   const own = { servers: realServers, ...options, strict } as KafkaOptions;
   if (!isKafka(given))
     return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
-  const breaks = options.apache && given.breaksOnApache;
-  const chosen = breaks ? { ...given, breaks } : given;
+  const breaks = options.apache && expectedOn(options.apache.version, given.breaksOnApache);
+  const chosen = breaks ? ({ ...given, breaks } as Scenario) : given;
   const run = (all: KafkaOptions): Promise<AnyOutcome> =>
     (locates ? runLocated : runTrial)(chosen, seed, all);
   return hasProcesses(given, options) ? runWithProcesses(given, own, run) : run(own);

@@ -28,7 +28,9 @@ export class Documents {
     if (changes.length > 0) this.#evaluate(origin);
   }
 
-  /** For what one read of a real server has found. Invariants see only the state after all of it. */
+  /**
+   * For what one read of a real server has found. Invariants see only the state after all of it.
+   */
   applyAll(byOrigin: ReadonlyMap<EventOrigin, readonly Change[]>, isRecovery: boolean): void {
     for (const [origin, changes] of byOrigin) this.#store(changes, origin, false, isRecovery);
     if (byOrigin.size > 0) this.#evaluate([...byOrigin.keys()].at(-1)!);

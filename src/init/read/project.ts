@@ -1,5 +1,3 @@
-import type { UnknownServer } from './unknown-servers.ts';
-
 /**
  * What the files of a repository say about how it runs. All of it is plain data, and every path is
  * absolute. It holds no secret: each is replaced when it is read.
@@ -95,4 +93,15 @@ export interface Obstacle {
   readonly remedy: string;
   /** Only the code suggests it, so it is left out if the service works. */
   readonly isSuspected?: boolean;
+}
+
+export interface UnknownServer {
+  readonly name: string;
+  readonly image: string;
+  /** An image's entry point is unknown, so the program may be a guess. */
+  readonly command: readonly string[];
+  readonly isInstalled: boolean;
+  /** The names of its variables. Their values may be credentials. */
+  readonly variables: readonly string[];
+  readonly port: number;
 }

@@ -5,22 +5,11 @@ import { commandsIn } from '../../formats/shell.ts';
 import { findProgram } from '../../processes/launch.ts';
 import type { Container } from './containers/container.ts';
 import type { Program } from './programs/programs.ts';
+import type { UnknownServer } from './project.ts';
 import type { Repository } from './repository.ts';
 
-export interface UnknownServer {
-  readonly name: string;
-  readonly image: string;
-  /** An image's entry point is unknown, so the program may be a guess. */
-  readonly command: readonly string[];
-  readonly isInstalled: boolean;
-  /** The names of its variables. Their values may be credentials. */
-  readonly variables: readonly string[];
-  readonly port: number;
-}
-
 /** Tools for people, and what only the brokers need. */
-const tools =
-  /zookeeper|[-_]ui$|console|kafdrop|akhq|admin|express$|commander|grafana|prometheus|kibana|control-center/;
+const tools = /zookeeper|[-_]ui$|console|kafdrop|akhq|admin|express$|grafana|prometheus|kibana/;
 
 /** `containers` are those that are neither a program nor a known server. */
 export function unknownServersOf(

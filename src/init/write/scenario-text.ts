@@ -13,8 +13,8 @@ import {
   isLeftOut,
   usableName,
 } from '../draft.ts';
+import type { UnknownServer } from '../read/project.ts';
 import { namedTopics } from '../read/topics.ts';
-import type { UnknownServer } from '../read/unknown-servers.ts';
 import { realNetworkWarning } from '../real-services.ts';
 import { keyOf, quoted, Slot, written } from '../template.ts';
 import { leftOutOf } from './inventory.ts';

@@ -24,6 +24,8 @@ export const clusterSchema = z.strictObject({
   controllers: z.union([z.literal('combined'), z.int().min(1).max(7)]).default('combined'),
   /** Further dedicated controllers. They start as observers, and `change-voters` can add them. */
   spareControllers: z.int().min(0).max(4).optional(),
+  /** If true, partition i of each topic, also an internal one, is on the brokers from i + 1 on. */
+  fixedPlacement: z.boolean().optional(),
   /** Log directories per broker. Each acts as a separate disk (JBOD). */
   logDirectories: z.int().min(1).max(8).default(1),
   /** Rack names, assigned to the brokers in turn. */
@@ -39,6 +41,11 @@ export const topicSchema = z.strictObject({
   partitions: partitionCount.default(6),
   /** At most `cluster.brokers`. */
   replicationFactor: z.int().min(1).max(9).default(3),
+  /** For each partition, the numbers of its brokers. The first is its preferred leader. */
+  replicas: z
+    .array(z.array(z.int().min(1)).max(9))
+    .max(10_000)
+    .optional(),
   /** Kafka topic settings, such as `{ 'min.insync.replicas': '2' }`. */
   configs: z.record(z.string(), z.string()).overwrite(withSmallSegments).default({}),
   /** If true, Ordeal does not create it. The other fields must say what the service asks for. */

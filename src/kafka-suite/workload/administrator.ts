@@ -7,18 +7,18 @@ import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Program } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
+import type { NewTopic } from '../../kafka/client/admin/admin.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import { ClientError } from '../../kafka/client/errors.ts';
 import { errorCode } from '../../kafka/protocol/errors.ts';
 import type { AdministratorActor } from '../activities/actors.ts';
 import { type Activity, activityKindOf, isBrokerChange } from '../activities/registry.ts';
 import type { TopicDirectory } from '../activities/topic-directory.ts';
-import type { ClusterScenario } from '../config/scenario.ts';
 import type { History } from '../history/history.ts';
 import { type ActivityShare, Performer } from './performer.ts';
 
 export interface AdministratorRole {
-  readonly topics: ClusterScenario['topics'];
+  readonly topics: readonly NewTopic[];
   readonly bootstrap: readonly Address[];
   /** The topics are there (null), or why they never will be. */
   readonly onCreated: (problem: string | null) => void;

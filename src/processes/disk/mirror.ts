@@ -1,6 +1,7 @@
 /**
- * Repeats the changes of a real process in the tree of its simulated disk. The tree has only what the
- * process has touched. Whatever is first seen without being created was there before, and is durable.
+ * Repeats the changes of a real process in the tree of its simulated disk. The tree has only what
+ * the process has touched. Whatever is first seen without being created was there before, and is
+ * durable.
  */
 
 import type { Micros } from '../../base/ids.ts';

@@ -1,6 +1,7 @@
 /**
- * The disk of one supervised instance, through all of its processes. It responds to each question of
- * the supervisor as the machine's simulated disk decides, and has the real files follow its losses.
+ * The disk of one supervised instance, through all of its processes. It responds to each question
+ * of the supervisor as the machine's simulated disk decides, and has the real files follow its
+ * losses.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -58,6 +59,7 @@ export class RealDisk {
     this.#parts = parts;
     this.#mirror = new Mirror(disk);
     disk.realFiles = {
+      root: scratchPath.slice(1),
       follow: (lose) => {
         const before = entriesOf(disk.tree.root);
         lose();
@@ -79,7 +81,9 @@ export class RealDisk {
     this.#mirror.settleBefore(Infinity);
   }
 
-  /** Call it at once with what a run has returned: those changes are made, even if a kill follows. */
+  /**
+   * Call it at once with what a run has returned: those changes are made, even if a kill follows.
+   */
   record(messages: readonly Message[]): void {
     const nowUs = this.#parts.machine.localNow;
     for (const { type, id, value, bytes } of messages) {

@@ -1,4 +1,6 @@
-/** Root owns the host's files, devices and kernel settings, and needs no capability to change them. */
+/**
+ * Root owns the host's files, devices and kernel settings, and needs no capability to change them.
+ */
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -16,8 +18,6 @@ const deviceLinks = {
 const kernelSettings = ['sys', 'sysrq-trigger', 'irq', 'bus', 'fs', 'acpi', 'scsi'];
 const ofSystem = /^\/(usr|etc|opt|boot|lib\w*|s?bin|dev|proc|sys|tmp|run|$)(\/|$)/;
 
-export const isRoot = (): boolean => process.getuid?.() === 0;
-
 /** Gives it a container's /dev, and read-only settings. With `ownsSys`, /sys is not the host's. */
 export function protectKernel(root: Root, ownsSys: boolean): void {
   for (const path of devices.map((name) => `/dev/${name}`)) if (existsSync(path)) root.bind(path);
@@ -28,7 +28,9 @@ export function protectKernel(root: Root, ownsSys: boolean): void {
     if (existsSync(path)) root.makeReadOnly(path);
 }
 
-/** Covers the host's folders with overlays. Data that a launch names stays the host's, as a volume. */
+/**
+ * Covers the host's folders with overlays. Data that a launch names stays the host's, as a volume.
+ */
 export function protectFiles(
   root: Root,
   below: readonly Root[],

@@ -10,8 +10,9 @@ import { addressOf } from '../../node-runtime/modules/addresses.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
 import { cwdOf, mapTexts, pathsOf } from '../launch.ts';
+import { isRoot } from '../user.ts';
 import type { Workspace } from '../workspace.ts';
-import { isRoot, protectFiles, protectKernel } from './host-protection.ts';
+import { protectFiles, protectKernel } from './host-protection.ts';
 import { isFolder, isReadable, isWithin, Root, resolved, upFrom } from './root.ts';
 import type { SharedFiles } from './shared-files.ts';
 
@@ -89,7 +90,9 @@ export class InstanceFiles {
     return this.#project ?? this.hostCwd;
   }
 
-  /** With the whole environment, which begins with `base`, and with the paths that the process sees. */
+  /**
+   * With the whole environment, which begins with `base`, and with the paths that the process sees.
+   */
   placed({ words, env }: Launch, base: Launch['env']): Launch {
     const home = this.#parts.usesHostFiles ? {} : { HOME: fixedHome };
     const whole = { words, env: { ...base, ...home, TMPDIR: '/ordeal/tmp', ...env } };
@@ -228,7 +231,9 @@ const canBeCovered = (folder: string): boolean =>
 
 const homeOf = (): string | undefined => [resolved(process.env.HOME || '/')].find(canBeCovered);
 
-/** The repository around `cwd`, or else its outermost package. It has each `../` of the settings. */
+/**
+ * The repository around `cwd`, or else its outermost package. It has each `../` of the settings.
+ */
 function projectOf(cwd: string, launches: readonly Launch[]): string | undefined {
   const folders = upFrom(cwd).filter(canBeCovered);
   const has = (name: string) => (folder: string) => existsSync(join(folder, name));

@@ -24,7 +24,9 @@ export interface Layers {
   readonly upper: string;
 }
 
-/** Each mount needs a new `work` folder. `volatile` saves the sync of the host's disk at its end. */
+/**
+ * Each mount needs a new `work` folder. `volatile` saves the sync of the host's disk at its end.
+ */
 export function overlayOptions({ lower, upper }: Layers, work: string): string {
   const escaped = (path: string): string => path.replace(/[,:\\]/g, '\\$&');
   const folders = `lowerdir=${lower.map(escaped).join(':')},upperdir=${escaped(upper)}`;
@@ -99,7 +101,9 @@ export class Root {
     this.mounts.push({ source: target, target, isFile: !isFolder(path), isReadOnly: true });
   }
 
-  /** Shows `source` so that writes stay in this root, with what was written in the roots `below`. */
+  /**
+   * Shows `source` so that writes stay in this root, with what was written in the roots `below`.
+   */
   overlay(source: string, below: readonly Root[], at: string = source): void {
     const upper = this.#newFolder();
     const { mode, size } = fs.statSync(source);

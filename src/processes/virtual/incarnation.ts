@@ -2,16 +2,19 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import type { Host, RunningProgram } from '../../host/host.ts';
+import type { Machine } from '../../sim/machine.ts';
 import type { RealDisk } from '../disk/real-disk.ts';
 import { exitReason, LineReader } from '../output.ts';
 import type { Addresses } from './addresses.ts';
 import { Connections } from './connections.ts';
 import type { Link, Message } from './link.ts';
 import { Listeners, type Readiness } from './listeners.ts';
+import { MachineState } from './machine-state.ts';
 import { Stepper } from './stepper.ts';
 
 export interface IncarnationParts {
   readonly addresses: Addresses;
+  readonly machine: Machine;
   readonly disk: RealDisk;
   readonly server: Readiness | undefined;
   /** The commands that are still to run, in order. The last one is the machine's own. */
@@ -84,7 +87,7 @@ export class VirtualIncarnation implements RunningProgram {
       link,
       (message) => this.#apply(message),
       this.#parts.isFrozen,
-      this.#parts.disk,
+      new MachineState(this.#host, this.#parts.machine, this.#parts.disk),
     );
   }
 

@@ -14,7 +14,7 @@ export const messageTypes = [
   ...(['unlisten', 'timeouts', 'refused', 'exit', 'preempted'] as const),
   ...(['unsupported', 'failure', 'idle', 'mapping', 'execute', 'hold'] as const),
   ...(['disk', 'ask', 'permit', 'begin', 'old', 'new', 'changed'] as const),
-  ...(['edit', 'flush', 'path'] as const),
+  ...(['edit', 'flush', 'path', 'stall'] as const),
 ];
 
 export interface Message {

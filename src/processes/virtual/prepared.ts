@@ -1,7 +1,7 @@
 /**
- * Caches what `server.prepare` leaves in `{{scratch}}`. The command runs alone and with a fixed seed,
- * so a warm and a cold cache give the same trial. An entry is valid while each file that the command
- * named is unchanged. A command that does more than fill that folder must run in the trial.
+ * Caches what `server.prepare` leaves in `{{scratch}}`. The command runs alone and with a fixed
+ * seed, so a warm and a cold cache give the same trial. An entry is valid while each file that the
+ * command named is unchanged. A command that does more than fill that folder must run in the trial.
  */
 
 import { spawnSync } from 'node:child_process';

@@ -50,7 +50,9 @@ export class Sandbox {
     addUser(this.files.root, user);
   }
 
-  /** The path of a file without its aliases. Null if the host or another instance shares the file. */
+  /**
+   * The path of a file without its aliases. Null if the host or another instance shares the file.
+   */
   ownPathOf(path: string): string | null {
     if (path.startsWith(`${scratchPath}/`) || path === scratchPath) return path;
     const { root } = this.files;

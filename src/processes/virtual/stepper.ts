@@ -3,8 +3,8 @@
 import type { Micros } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import type { Timer } from '../../host/timers.ts';
-import type { RealDisk } from '../disk/real-disk.ts';
 import type { Link, Message, Send } from './link.ts';
+import type { MachineState } from './machine-state.ts';
 
 /** The wall clock has whole milliseconds, so a smaller change is no jump. */
 const leastJumpUs = 2_000;
@@ -15,8 +15,7 @@ export class Stepper {
   readonly #onMessage: (message: Message) => void;
   readonly #isFrozen: () => boolean;
   readonly #startUs: Micros;
-  readonly #disk: RealDisk | undefined;
-  #diskMode = 0;
+  readonly #machine: MachineState | undefined;
   #wallOffsetUs = 0;
   #timer: Timer | undefined;
   /** While the program is `ahead`, what it did waits for the simulation to reach its time. */
@@ -28,9 +27,9 @@ export class Stepper {
     link: Link,
     onMessage: (message: Message) => void,
     isFrozen = (): boolean => false,
-    disk?: RealDisk,
+    machine?: MachineState,
   ) {
-    this.#disk = disk;
+    this.#machine = machine;
     this.#isFrozen = isFrozen;
     this.#host = host;
     this.#link = link;
@@ -51,7 +50,7 @@ export class Stepper {
 
   close(): void {
     const last = this.link?.close();
-    if (last) this.#disk?.record(last);
+    if (last) this.#machine?.afterRun(last);
     this.#state = 'closed';
     this.#timer?.cancel();
   }
@@ -75,12 +74,9 @@ export class Stepper {
       this.#wallOffsetUs = offsetUs;
       this.#link.send('wall', 0, offsetUs);
     }
-    if (this.#disk && this.#disk.mode !== this.#diskMode) {
-      this.#diskMode = this.#disk.mode;
-      this.#link.send('disk', 0, this.#diskMode);
-    }
+    this.#machine?.beforeRun(this.#link.send, this.#nowUs);
     const messages = this.#link.run(this.#nowUs);
-    this.#disk?.record(messages);
+    this.#machine?.afterRun(messages);
     const { id: aheadUs, value: nextUs } = messages.at(-1)!;
     if (messages.at(-1)!.type === 'idle') messages.pop();
     const apply = (): void => {

@@ -98,6 +98,8 @@ export class VirtualProcesses implements CommandRunner {
           : 'it is not running',
       program: (host) => {
         const { incarnation } = machine;
+        for (const [file, text] of Object.entries(given.files ?? {}))
+          writeFileSync(join(this.machines[name]!.scratch, file), fill(text));
         const started = new VirtualIncarnation(host, parts, starts++ === 0, (line) => {
           host.log('info', line);
           onOutput(line, incarnation);
@@ -170,8 +172,6 @@ export class VirtualProcesses implements CommandRunner {
       .map((launch) => mapTexts(addresses.wired(launch), fill));
     const steps: IncarnationParts['steps'] = [];
     const setUp = (isPrepared: boolean): void => {
-      for (const [file, text] of Object.entries(given.files ?? {}))
-        writeFileSync(join(scratch, file), fill(text));
       steps.length = 0;
       for (const launch of wired.slice(Number(isPrepared)))
         steps.push((seed) => sandbox.start(launch, seed));
@@ -195,6 +195,7 @@ export class VirtualProcesses implements CommandRunner {
     });
     return {
       addresses,
+      machine: given.machine,
       disk,
       server: server && { port: server.port, check: server.ready && check },
       steps,

@@ -1,7 +1,6 @@
 /** The fields of a machine that runs as a real process. */
 
 import * as z from 'zod';
-import type { DependencyMachine } from '../dependency.ts';
 
 /** Where a scenario's own code finds a real process. No fault affects this address. */
 export interface RealMachine {
@@ -20,7 +19,7 @@ const asList = "expected the program and its arguments as a list, such as ['pyth
 
 export const commandSchema = z.array(z.string().max(100_000), asList).min(1, asList).max(200);
 
-export const serverSchema = z.strictObject({
+export const serverFields = z.strictObject({
   /** Services reach it at `<machine>:<port>`. The process itself must listen on `{{port}}`. */
   port: z.int().min(1).max(65_535),
   /** A command that runs once before the first start, such as `mariadb-install-db`. */
@@ -33,13 +32,6 @@ export const serverSchema = z.strictObject({
   isDurable: z.boolean().optional(),
   /** It also syncs before it acknowledges, so the default faults cut its power too. */
   survivesPowerLoss: z.boolean().optional(),
-  /** The built-in dependency whose protocol it speaks, such as `postgres({ init })`. */
-  protocol: z
-    .custom<DependencyMachine>(
-      (given) => typeof (given as DependencyMachine | null)?.dependency?.attach === 'function',
-      'expected postgres(), mysql(), mongodb() or redis(). A server with HTTP needs none',
-    )
-    .optional(),
   /** With `protocol`, Ordeal's account, which must need no password, and its default database. */
   login: z
     .strictObject({

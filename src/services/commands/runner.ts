@@ -27,7 +27,7 @@ export interface CommandMachine {
   readonly settings: OwnMachine;
   /** With the addresses of the simulated network. */
   readonly defaultEnv: Readonly<Record<string, string>>;
-  /** By name, the text of files in its `{{scratch}}`. They may contain placeholders. */
+  /** By name, the text of files that each start finds in `{{scratch}}`, with placeholders. */
   readonly files?: Readonly<Record<string, string>>;
   /** On the virtual clock, it inherits no variable and no folder of the PATH. */
   readonly ignoresShell?: boolean;

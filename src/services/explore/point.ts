@@ -19,7 +19,9 @@ export type EffectKind = (typeof effects)[number] | 'fetch';
 
 export interface Effect {
   readonly effect: EffectKind;
-  /** Tells the effects of one line apart: `Produce payments`, `INSERT outbox`, `POST bank/charges`. */
+  /**
+   * Tells the effects of one line apart: `Produce payments`, `INSERT outbox`, `POST bank/charges`.
+   */
   readonly operation: string;
 }
 

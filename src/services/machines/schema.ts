@@ -7,8 +7,8 @@ import * as z from 'zod';
 import { AssertionError } from '../../base/assert.ts';
 import type { Host, RunningProgram } from '../../host/host.ts';
 import { nodeVersionAdvice, nodeVersionPattern } from '../../node-runtime/process/node-version.ts';
-import { commandSchema, serverSchema } from '../commands/fields.ts';
-import { type Dependency, dependencySchema } from '../dependency.ts';
+import { commandSchema, serverFields } from '../commands/fields.ts';
+import { type Dependency, type DependencyMachine, dependencySchema } from '../dependency.ts';
 import type { ProcessTrial } from './process-trial.ts';
 import { addressSchema } from './router.ts';
 
@@ -30,6 +30,16 @@ const fileSchema = z.union([
   z.custom<FileAddress>((given) => given instanceof URL),
   z.string().min(1),
 ]);
+
+export const serverSchema = serverFields.extend({
+  /** The built-in dependency whose protocol it speaks, such as `postgres({ init })`. */
+  protocol: z
+    .custom<DependencyMachine>(
+      (given) => typeof (given as DependencyMachine | null)?.dependency?.attach === 'function',
+      'expected postgres(), mysql(), mongodb() or redis(). A server with HTTP needs none',
+    )
+    .optional(),
+});
 
 /** One of `entry`, `command`, `program` and `dependency` says what runs. */
 export const machineSchema = z.strictObject({

@@ -1,6 +1,5 @@
 /** What a dependency supplies so that a real server with its protocol is observed as it is. */
 
-import type { RunningDependency } from '../dependency.ts';
 import type { EventOrigin } from '../effects/effects.ts';
 import type { NodeBuffer } from '../effects/protocol.ts';
 
@@ -46,7 +45,7 @@ export interface WireSession {
   readonly isBusy: boolean;
 }
 
-export interface ServerReader extends Pick<RunningDependency, 'endFor'> {
+export interface ServerReader {
   /** After each start. It rejects while the server is not ready. */
   probe(): Promise<unknown>;
   /** Runs the init scripts, once. */

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';
-import type { serverSchema } from '../commands/fields.ts';
+import type { serverSchema } from '../machines/schema.ts';
 
 export interface RealOptions {
   /** The path of the server's program. */

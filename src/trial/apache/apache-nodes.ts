@@ -1,5 +1,6 @@
 /** Starts the nodes of a trial as processes of Apache Kafka, on their simulated machines. */
 
+import { getOrCreate } from '../../base/collections.ts';
 import type { NodeId } from '../../base/ids.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { Program } from '../../host/host.ts';
@@ -10,7 +11,7 @@ import type { Experiment } from '../run/experiment.ts';
 import { wiringOf } from '../run/real-time.ts';
 import { ClusterWatcher } from './cluster-watcher.ts';
 import type { ApacheKafka } from './distribution.ts';
-import { logDirectoriesOf, nodeMachine, nodeProperties, propertiesFile } from './node-command.ts';
+import { logDirectoriesOf, nodeFiles, nodeMachine } from './node-command.ts';
 import { relayingRequests } from './request-relay.ts';
 
 const pollUs = 100_000;
@@ -25,6 +26,7 @@ export class ApacheNodes {
   problem: string | null = null;
   readonly #experiment: Experiment;
   readonly #apache: ApacheKafka;
+  readonly #files = new Map<string, Record<string, string>>();
 
   constructor(experiment: Experiment, apache: ApacheKafka) {
     this.#experiment = experiment;
@@ -33,27 +35,33 @@ export class ApacheNodes {
 
   /** Returns when all brokers have joined. Throws Inconclusive. */
   async start(): Promise<void> {
-    const { world, cluster, commands, nodes, model, arena, view } = this.#experiment;
+    const { world, cluster, commands, nodes, model, arena, view, scenario } = this.#experiment;
     const machines: OwnMachines = Object.fromEntries(
-      cluster.nodes.map((one) => [one.machine, nodeMachine(this.#apache, one.config)]),
+      cluster.nodes.map((one) => [
+        one.machine,
+        nodeMachine(this.#apache, one.config, scenario.apache),
+      ]),
     );
     await commands!.open(wiringOf(this.#experiment, machines));
     const programs = new Map<string, Program>();
+    const settles: (() => void)[] = [];
     const directories = new Map<NodeId, string[]>();
     for (const { machine: name, config } of cluster.nodes) {
       const [machine, log] = [world.addMachine(name), [] as string[]];
       this.logs.set(name, log);
-      const { program } = await commands!.add({
+      const { program, settle } = await commands!.add({
         machine,
         name,
         settings: machines[name]!,
         defaultEnv: {},
         ignoresShell: true,
-        files: { [propertiesFile]: nodeProperties(config) },
+        files: this.use(name, this.#apache),
         onOutput(line) {
           if (log.push(line) > 2 * mostLogLines) log.splice(0, mostLogLines);
         },
       });
+      if (settle) settles.push(settle);
+      machine.disk.onLoss = () => this.#read(() => watcher.afterLoss(config.nodeId));
       const { scratch } = commands!.machines[name]!;
       directories.set(
         config.nodeId,
@@ -90,6 +98,15 @@ export class ApacheNodes {
     await this.#experiment.runWhile(isStarting, world.now + startsWithinUs);
     if (isStarting())
       throw new Inconclusive(`Apache Kafka did not start within 180 s: ${arena.health.obstacle()}`);
+    for (const settle of settles) settle();
+  }
+
+  /** From its next start on, the node runs this release. Returns the files that say so. */
+  use(machine: string, release: ApacheKafka): Record<string, string> {
+    const { cluster, scenario } = this.#experiment;
+    const { config } = cluster.nodes.find((one) => one.machine === machine)!;
+    const files = getOrCreate(this.#files, machine, () => ({}));
+    return Object.assign(files, nodeFiles(release, config, scenario.apache ?? {}));
   }
 
   #read(act: () => void): void {
@@ -97,7 +114,7 @@ export class ApacheNodes {
       act();
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      this.problem ??= `a log of Apache Kafka ${this.#apache.version} has a newer format: ${error.message}. Use version 4.3`;
+      this.problem ??= `a log of Apache Kafka ${this.#apache.version} has an unknown format: ${error.message}. Use a version from 3.7 to 4.4`;
     }
   }
 

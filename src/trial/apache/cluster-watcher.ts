@@ -46,6 +46,7 @@ const frequent = /^(Fetch|Heartbeat|BrokerHeartbeat|ApiVersions)$/;
 
 export class ClusterWatcher {
   readonly #parts: WatcherParts;
+  readonly #voters: ReadonlyMap<NodeId, LogTail>;
   readonly #metadata: MetadataLog;
   readonly #coordinators: CoordinatorLogs;
   readonly #partitions = new Map<string, Partition>();
@@ -62,6 +63,7 @@ export class ClusterWatcher {
         () => {},
       );
     });
+    this.#voters = new Map(tails.map((tail, at) => [voters[at]!, tail]));
     this.#metadata = new MetadataLog(tails, [...directories.keys()], (one) => this.#committed(one));
     const topicName = (id: string): string => this.#metadata.image.topicsById.get(id)?.name ?? id;
     this.#coordinators = new CoordinatorLogs({ topicName, assignor: 'uniform' }, observe);
@@ -70,6 +72,12 @@ export class ClusterWatcher {
   poll(): void {
     this.#metadata.poll();
     for (const partition of this.#partitions.values()) this.#pollPartition(partition);
+  }
+
+  /** Call it when a node's disk has lost unsynced writes. */
+  afterLoss(node: NodeId): void {
+    this.#voters.get(node)?.reopen();
+    for (const { tails } of this.#partitions.values()) tails.get(node)?.reopen();
   }
 
   /** Call it before the response is passed on, so that the model knows what the client will. */
@@ -220,7 +228,9 @@ export class ClusterWatcher {
         this.#coordinators.replicated(one, { node: leader, coordinator: partition, leaderEpoch });
   }
 
-  /** Undefined until the node has made the replica's folder. An earlier topic may still have one. */
+  /**
+   * Undefined until the node has made the replica's folder. An earlier topic may still have one.
+   */
   #tailOf({ state: { partition, topicId }, tails }: Partition, node: NodeId): LogTail | undefined {
     if (tails.has(node)) return tails.get(node);
     const { files, directories, observe } = this.#parts;

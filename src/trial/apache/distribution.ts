@@ -9,6 +9,8 @@ export interface ApacheKafka {
   /** The folder of the jars, and their names in order. */
   readonly jars: string;
   readonly names: readonly string[];
+  /** The release to which the trial upgrades. */
+  readonly upgrade?: ApacheKafka;
   readonly files: LogFiles;
   /** The folder with the job's cached result; null if there can be none. */
   outputOf(job: Job): string | null;
@@ -25,8 +27,12 @@ export interface LogFiles {
 /** What a result says about a trial on Apache Kafka. */
 export interface ApacheReport {
   readonly version: string;
-  /** The properties that only the simulation can check, because they need a node's internal state. */
+  /**
+   * The properties that only the simulation can check, because they need a node's internal state.
+   */
   readonly notChecked: readonly string[];
   /** The faults and triggers of the plan that need the simulation. */
   readonly notInjected: readonly string[];
+  /** For an upgrade, its release and the steps that it has completed. */
+  readonly upgrade?: { readonly version: string; readonly steps: readonly string[] };
 }

@@ -3,11 +3,13 @@
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 
-/** These act on a node's disk or code. */
+/** These damage synced bytes, or replace a node's identity or settings. */
 const simulatedKinds: ReadonlySet<string> = new Set([
-  ...['full-disk', 'slow-disk', 'stalled-disk', 'failed-sync', 'ignored-sync', 'read-error'],
-  ...['wipe', 'replaced-disk', 'failed-directory', 'bit-rot', 'misdirected-write'],
-  ...['unreadable-sector', 'reconfigure', 'slow-start'],
+  'replaced-disk',
+  'bit-rot',
+  'misdirected-write',
+  'unreadable-sector',
+  'reconfigure',
 ]);
 
 /** No file and no response shows these. */
@@ -31,14 +33,12 @@ const mostNodes = 9;
 /** Why the scenario cannot run on Apache Kafka; null if it can. */
 export function whySimulatedOnly(scenario: Scenario): string | null {
   const { faults, cluster, topics, requires = [], judge } = scenario;
-  // The first kind of a list is the scenario's subject. A real disk loses nothing at power loss.
+  // The first kind of a list is the scenario's subject.
   const main = [
     ...faults.script,
     ...(faults.random?.kinds?.slice(0, 1) ?? []).map((kind) => ({ kind })),
   ];
-  const part = main
-    .map((one) => (one.kind === 'power-loss' ? one.kind : simulatedPartOf(one)))
-    .find(Boolean);
+  const part = main.map(simulatedPartOf).find(Boolean);
   const nodes = cluster.brokers + (cluster.spareBrokers ?? 0) + (Number(cluster.controllers) || 0);
   const isCompacted = topics.some(({ configs }) => configs['cleanup.policy']?.includes('compact'));
   const reasons: [unknown, string][] = [

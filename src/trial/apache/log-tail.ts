@@ -1,5 +1,6 @@
 /** Follows one replica of a real node through its segment files, and reports what changes. */
 
+import { getOrCreate } from '../../base/collections.ts';
 import type { NodeId, Offset, Uuid } from '../../base/ids.ts';
 import type { Observe } from '../../kafka/observation.ts';
 import * as batch from '../../kafka/records/batch.ts';
@@ -90,6 +91,20 @@ export class LogTail {
     }
   }
 
+  /**
+   * After a loss, it keeps what the node's recovery will keep: all before the first damaged batch.
+   */
+  reopen(): void {
+    const segments = new Map<Offset, Uint8Array>();
+    const damaged = this.batches.findIndex(({ segment, position, bytes, lastOffset }) => {
+      const stored = getOrCreate(segments, segment, () => this.#read(segment, 0));
+      return lastOffset >= this.#start && bytes.some((byte, at) => byte !== stored[position + at]);
+    });
+    if (damaged >= 0) this.batches.length = damaged;
+    const opened = { start: this.#start, end: this.end, clean: false, knowledge: noKnowledge };
+    this.#observe({ kind: 'log-opened', ...this.#replica, ...opened });
+  }
+
   moveStart(start: Offset): void {
     if (start <= this.#start) return;
     this.#start = start;
@@ -102,6 +117,7 @@ export class LogTail {
       const bytes = all.subarray(at, at + batch.sizeInBytes(all, at));
       const fact = factOf(bytes);
       if (fact.baseOffset <= (this.batches.at(-1)?.lastOffset ?? -1)) continue;
+      if (!batch.hasValidCrc(bytes, 0)) return;
       this.batches.push({ ...fact, bytes, segment, position: position + at });
       const inTransaction = partInTransaction(bytes, 0);
       const producer = {

@@ -7,8 +7,10 @@ import { brokerConfigs } from '../../kafka/metadata/broker-configs.ts';
 import type { Job } from '../../services/commands/runner.ts';
 import { machineSchema, type OwnMachine } from '../../services/machines/schema.ts';
 import type { ApacheKafka } from './distribution.ts';
+import type { ApacheFields } from './fields.ts';
+import { isBefore } from './versions.ts';
 
-export const propertiesFile = 'server.properties';
+const [propertiesFile, argumentsFile] = ['server.properties', 'java.args'];
 
 /** Relative to the node's scratch directory. The first also has the metadata log. */
 export const logDirectoriesOf = ({ moreLogDirectories = [] }: NodeConfig): string[] => [
@@ -24,13 +26,15 @@ const javaOptions = [
 ];
 
 const file = `{{scratch}}/${propertiesFile}`;
-const [libs, classes, formatted] = ['/kafka/libs', '/kafka/classes', '/kafka/formatted'] as const;
+const formatted = '/kafka/formatted';
+const libsOf = ({ version }: ApacheKafka): string => `/kafka/${version}/libs`;
+const classesOf = ({ version }: ApacheKafka): string => `/kafka/${version}/classes`;
 
 /** A node's digest does not depend on the place of the jars. */
-const jvmOf = ({ java, names }: ApacheKafka): string[] => [
-  java,
+const jvmOf = (apache: ApacheKafka): string[] => [
+  apache.java,
   ...javaOptions,
-  ...['-cp', names.map((name) => `${libs}/${name}`).join(':')],
+  ...['-cp', apache.names.map((name) => `${libsOf(apache)}/${name}`).join(':')],
 ];
 
 const formatting = (apache: ApacheKafka, clusterId: string): string[] => [
@@ -63,41 +67,69 @@ function archiving(apache: ApacheKafka): Job {
     command: ['/bin/sh', '-c', `${script}; test -s {{scratch}}/all.jsa`],
     env: { PATH: `${apache.java.replace(/\/java$/, '')}:/usr/bin:/bin` },
     files: { [propertiesFile]: singleNode },
-    mounts: { [libs]: apache.jars },
+    mounts: { [libsOf(apache)]: apache.jars },
     seed: 0,
   };
 }
 
-/** Throws InvalidInputError for a setting that this version lacks. */
-export function nodeMachine(apache: ApacheKafka, config: NodeConfig): OwnMachine {
-  const { nodeId, roles, clusterId, settings } = config;
-  const properties = nodeProperties(config);
-  if (apache.version.startsWith('4.0.') && properties.includes('internal.log.segment.bytes'))
-    throw new InvalidInputError(
-      `--kafka: Apache Kafka ${apache.version} cannot be given this segment size: use version 4.3`,
-    );
-  const format = [
-    ...formatting(apache, clusterId),
-    '--feature',
-    `transaction.version=${settings.transactionVersion}`,
+/** The arguments of the formatting that set the metadata version and the features. */
+function levelsOf(
+  { version }: ApacheKafka,
+  { settings }: NodeConfig,
+  fields: ApacheFields,
+): string[] {
+  const { metadataVersion, features } = fields;
+  if (features && isBefore(version, '3.8'))
+    throw new InvalidInputError(`apache.features: Apache Kafka ${version} has none: remove it`);
+  const hasFeature = !isBefore(metadataVersion ?? version, '4.0');
+  const all = {
+    ...(hasFeature && { 'transaction.version': settings.transactionVersion }),
+    ...features,
+  };
+  return [
+    ...(metadataVersion ? ['--release-version', metadataVersion] : []),
+    ...Object.entries(all).flatMap(([name, level]) => ['--feature', `${name}=${level}`]),
   ];
-  const archive = apache.outputOf(archiving(apache));
+}
+
+/** The files in `{{scratch}}` from which a node starts with this release. */
+export function nodeFiles(
+  release: ApacheKafka,
+  config: NodeConfig,
+  fields: ApacheFields,
+): Record<string, string> {
+  // The JVM starts without an archive if there is none.
+  const words = [...jvmOf(release).slice(1), `-XX:SharedArchiveFile=${classesOf(release)}/all.jsa`];
+  return {
+    [propertiesFile]: nodeProperties(config, release.version, fields.settings),
+    [argumentsFile]: words.map((word) => JSON.stringify(word)).join('\n'),
+  };
+}
+
+/** Throws InvalidInputError for a field that this version lacks. */
+export function nodeMachine(
+  apache: ApacheKafka,
+  config: NodeConfig,
+  fields: ApacheFields = {},
+): OwnMachine {
+  const { nodeId, roles, clusterId } = config;
+  const properties = nodeProperties(config, apache.version, fields.settings);
+  const format = [...formatting(apache, clusterId), ...levelsOf(apache, config, fields)];
+  const releases = [apache, apache.upgrade ?? apache].map((release) => {
+    const archive = release.outputOf(archiving(release));
+    return { [libsOf(release)]: release.jars, ...(archive && { [classesOf(release)]: archive }) };
+  });
   const storage = apache.outputOf({
     description: `Formatting ${logDirectoriesOf(config).join(', ')} of node ${nodeId} as ${/\.roles=(.*)/.exec(properties)![1]}`,
     command: format,
     files: { [propertiesFile]: properties },
-    mounts: { [libs]: apache.jars },
+    mounts: { [libsOf(apache)]: apache.jars },
     seed: nodeId,
   });
-  const shares = archive ? [`-XX:SharedArchiveFile=${classes}/all.jsa`] : [];
   return machineSchema.parse({
-    command: [...jvmOf(apache), ...shares, 'kafka.Kafka', file],
+    command: [apache.java, `@{{scratch}}/${argumentsFile}`, 'kafka.Kafka', file],
     cwd: '/',
-    mounts: {
-      [libs]: apache.jars,
-      ...(archive && { [classes]: archive }),
-      ...(storage && { [formatted]: storage }),
-    },
+    mounts: Object.assign(storage ? { [formatted]: storage } : {}, ...releases),
     defaultEnv: false,
     hostFiles: false,
     server: {
@@ -108,7 +140,11 @@ export function nodeMachine(apache: ApacheKafka, config: NodeConfig): OwnMachine
 }
 
 /** A setting that the scenario leaves alone keeps Apache Kafka's default. */
-export function nodeProperties(config: NodeConfig): string {
+export function nodeProperties(
+  config: NodeConfig,
+  version = '4.4',
+  more: ApacheFields['settings'] = {},
+): string {
   const changed = brokerConfigs.flatMap(({ name, started, fallback }) => {
     const value = started(config);
     const isOwn = /^(broker\.id|log\.dirs?|transaction\.version)$/.test(name);
@@ -117,11 +153,19 @@ export function nodeProperties(config: NodeConfig): string {
   const { groupConsumerSessionTimeoutMs, groupConsumerMinSessionTimeoutMs } = config.settings;
   const { groupConsumerHeartbeatIntervalMs, groupConsumerMinHeartbeatIntervalMs } = config.settings;
   const { 'log.segment.bytes': segmentBytes, ...settings } = Object.fromEntries(changed);
+  // Before 3.9, a controller must not advertise its listener.
+  if (isBefore(version, '3.9')) {
+    const [own] = settings['advertised.listeners']?.match(/PLAINTEXT:[^,]*/) ?? [];
+    if (own) settings['advertised.listeners'] = own;
+    else delete settings['advertised.listeners'];
+  }
   const all = {
     'log.cleaner.dedupe.buffer.size': 4_194_304,
     ...settings,
-    // The public setting allows no segment below 1 MiB.
-    ...(segmentBytes && { 'internal.log.segment.bytes': segmentBytes }),
+    // Since 4.1, the public setting allows no segment below 1 MiB.
+    ...(segmentBytes && {
+      [`${isBefore(version, '4.1') ? '' : 'internal.'}log.segment.bytes`]: segmentBytes,
+    }),
     'log.dirs': logDirectoriesOf(config)
       .map((name) => `{{scratch}}/${name}`)
       .join(),
@@ -137,6 +181,7 @@ export function nodeProperties(config: NodeConfig): string {
     ),
     // Otherwise retention begins only 30 s after each start.
     'log.initial.task.delay.ms': 0,
+    ...more,
   };
   return Object.entries(all)
     .map(([name, value]) => `${name}=${value}\n`)

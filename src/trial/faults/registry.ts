@@ -12,6 +12,7 @@ import {
   slowCommit,
 } from '../../dependencies/registry.ts';
 import * as general from '../../harness/faults/general-kinds.ts';
+import { stallThreads } from '../../harness/faults/kinds/stall-threads.ts';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { badRecord } from '../../kafka-services/faults/bad-record.ts';
 import { burst } from '../../kafka-services/faults/burst.ts';
@@ -94,6 +95,7 @@ const forServices = [
   onKafka(lateStart),
   burst,
   growTopic,
+  onKafka(stallThreads),
 ] as const;
 
 const aliases = [onKafka(general.cutLink), lostAnswer] as const;

@@ -2,6 +2,7 @@
 
 import type { RandomStream } from '../../host/random.ts';
 import { loadMachine } from '../../kafka-services/load/load.ts';
+import { hasPlacement } from '../../kafka-suite/config/placement.ts';
 import { clusterSchema } from '../../kafka-suite/config/scenario.ts';
 import type { MixedFault } from '../../services/faults/disturbance.ts';
 import { type Round, rounds, tableActions } from '../../services/faults/table.ts';
@@ -99,6 +100,7 @@ export function smallOf(scenario: Scenario): Scenario {
   };
   const isDefault =
     hasCluster(scenario) &&
+    !hasPlacement(scenario) &&
     JSON.stringify(cluster) === JSON.stringify(clusterSchema.parse({})) &&
     topics.every(
       ({ replicationFactor, configs, createdByService }) =>

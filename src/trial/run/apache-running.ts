@@ -2,6 +2,7 @@
 
 import { msToMicros } from '../../base/time.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { Inconclusive, type Summary, type TrialContext } from '../../harness/system.ts';
 import { readFinally } from '../../kafka-suite/checks/delivery/read-finally.ts';
 import { sendsFinish } from '../../kafka-suite/checks/liveness/answers.ts';
@@ -10,6 +11,7 @@ import { closeMembers } from '../../kafka-suite/run/clients.ts';
 import { ApacheNodes } from '../apache/apache-nodes.ts';
 import type { ApacheReport } from '../apache/distribution.ts';
 import { simulatedPartOf, whySimulatedOnly } from '../apache/limits.ts';
+import { Upgrade } from '../apache/upgrade.ts';
 import { type PropertyName, properties } from '../checks/registry.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -29,6 +31,7 @@ export class ApacheRunning extends KafkaRunning {
   override readonly faults: FaultRules;
   override readonly isHopeless: () => boolean;
   readonly #whySkipped: string | null;
+  readonly #upgrade: Upgrade | undefined;
 
   constructor(trial: TrialContext<Scenario, Plan>, options: KafkaOptions) {
     super(trial, options);
@@ -37,6 +40,7 @@ export class ApacheRunning extends KafkaRunning {
     // No node starts, so there is nothing to check.
     if (this.#whySkipped !== null) this.checks.length = 0;
     this.nodes = new ApacheNodes(experiment, options.apache!);
+    this.#upgrade = options.apache!.upgrade && new Upgrade(experiment, this.nodes);
     this.isHopeless = () => this.nodes.problem !== null || experiment.services?.isHopeless === true;
     const usual = this.usualFaults;
     this.faults = {
@@ -54,6 +58,8 @@ export class ApacheRunning extends KafkaRunning {
     const { experiment, nodes } = this;
     const why = this.#whySkipped;
     if (why !== null) throw new Inconclusive(`skipped on Apache Kafka, because ${why}`);
+    if (experiment.scenario.apache?.upgrade && !this.#upgrade)
+      throw new InvalidInputError('apache.upgrade: it needs two releases, as in --kafka 3.9:4.4');
     await nodes.start();
     await this.createTopics();
     await experiment.awaitHealth('the topics were created');
@@ -65,6 +71,12 @@ export class ApacheRunning extends KafkaRunning {
     const warmUs = world.now + msToMicros(scenario.phases.warmUpMs);
     await super.startLoad();
     await this.experiment.runUntil(Math.max(world.now, warmUs));
+    this.#upgrade?.start(this.options.apache!);
+  }
+
+  override async settle(): Promise<void> {
+    await this.#upgrade?.complete();
+    await super.settle();
   }
 
   override async finish(): Promise<void> {
@@ -94,6 +106,9 @@ export class ApacheRunning extends KafkaRunning {
       notInjected: [
         ...new Set(this.experiment.plan.faults.flatMap((one) => simulatedPartOf(one) ?? [])),
       ],
+      ...(this.#upgrade && {
+        upgrade: { version: this.options.apache!.upgrade!.version, steps: this.#upgrade.steps },
+      }),
     };
     const whyUnchecked = this.nodes.problem ?? summary.whyUnchecked;
     return { ...summary, whyUnchecked, extra: { ...summary.extra, apacheKafka } };

@@ -26,6 +26,7 @@ import { limp } from '../../kafka-suite/checks/liveness/limp.ts';
 import { watchFailOver, whyUnhealthy } from '../../kafka-suite/checks/liveness/recovery.ts';
 import { staysQuiet } from '../../kafka-suite/checks/liveness/stays-quiet.ts';
 import { transactionsFinish } from '../../kafka-suite/checks/transactions/progress.ts';
+import { hasPlacement, topicsToCreate } from '../../kafka-suite/config/placement.ts';
 import { resolveTarget } from '../../kafka-suite/faults/targets/registry.ts';
 import type { KafkaEvents } from '../../kafka-suite/model/events.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
@@ -132,9 +133,12 @@ export class KafkaRunning implements Running {
       created = problem;
     };
     const foreign = await ForeignClients.of(experiment);
-    const topics = scenario.topics.filter(({ createdByService }) => !createdByService);
+    const topics = topicsToCreate(scenario);
+    // A placement names brokers, which must have registered.
+    if (hasPlacement(scenario))
+      await experiment.runWhile(() => this.whyUnhealthy() !== null, world.now + setUpWithinUs);
     const administrator =
-      foreign?.administrator(onCreated) ??
+      (hasPlacement(scenario) ? null : foreign)?.administrator(onCreated) ??
       administratorProgram({ topics, bootstrap: cluster.bootstrap, onCreated });
     world.addMachine('admin').start(administrator);
     await experiment.runWhile(() => created === undefined, world.now + setUpWithinUs);

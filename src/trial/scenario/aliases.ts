@@ -1,6 +1,8 @@
 /** Maps the names that a scenario may use to the ones that a checked scenario stores. */
+
 import * as z from 'zod';
 import { propertyId } from '../../kafka-suite/checks/names.ts';
+import { expectationOf } from '../apache/versions.ts';
 import type { OwnJudging } from '../checks/contract.ts';
 
 /** `'random'` or `'none'`. `'drawn'` is an alias of `'random'`, and the value that is stored. */
@@ -35,7 +37,11 @@ export function resolveAliases<Given extends Aliased>({ checks, ...given }: Give
     ...given,
     judge,
     ...(given.breaks === undefined ? {} : { breaks: idOf(given.breaks) }),
-    ...(given.breaksOnApache && { breaksOnApache: idOf(given.breaksOnApache) }),
+    ...(given.breaksOnApache && {
+      breaksOnApache:
+        idOf(expectationOf(given.breaksOnApache).property) +
+        expectationOf(given.breaksOnApache).range,
+    }),
     mayBreak: given.mayBreak.map(idOf),
   } as unknown as Given;
 }

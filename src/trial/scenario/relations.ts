@@ -8,6 +8,7 @@ import { topicConfigsProblem } from '../../kafka/metadata/topic-configs.ts';
 import type { Activity } from '../../kafka-suite/activities/registry.ts';
 import { propertyLabel } from '../../kafka-suite/checks/names.ts';
 import { groupsOf } from '../../kafka-suite/config/group.ts';
+import { placementProblems } from '../../kafka-suite/config/placement.ts';
 import {
   activityProblems,
   drawnActivityProblems,
@@ -27,6 +28,7 @@ import {
 } from '../../kafka-suite/config/workload.ts';
 import { securityProblems } from '../../kafka-suite/security/schema.ts';
 import { machineProblems } from '../../services/machines/schema.ts';
+import { expectationOf, isRange } from '../apache/versions.ts';
 import { propertyNames } from '../checks/registry.ts';
 import {
   acceptedKindNames,
@@ -71,6 +73,7 @@ export function relationProblems(
     ...serviceProblems(scenario),
     ...securityProblems(scenario),
     ...judgeProblems(scenario),
+    ...placementProblems(scenario),
     ...groupProblems(
       scenario.workload,
       topicNames(scenario),
@@ -284,9 +287,10 @@ function judgeProblems({ judge, breaks, breaksOnApache, mayBreak }: Scenario): s
       ? []
       : [`checks.properties.${index}: "${name}" is already defined: choose another name`],
   );
+  const { property, range } = expectationOf(breaksOnApache ?? '');
   const named = [
     ...(breaks === undefined ? [] : [['breaks', breaks] as const]),
-    ...(breaksOnApache === undefined ? [] : [['breaksOnApache', breaksOnApache] as const]),
+    ...(breaksOnApache === undefined ? [] : [['breaksOnApache', property] as const]),
     ...mayBreak.map((name, index) => [`mayBreak.${index}`, name] as const),
   ];
   const unknown = named.flatMap(([field, name]) =>
@@ -294,6 +298,8 @@ function judgeProblems({ judge, breaks, breaksOnApache, mayBreak }: Scenario): s
       ? []
       : [`${field}: "${name}" is not one of ${known.map(propertyLabel).join(', ')}`],
   );
+  if (!isRange(range))
+    unknown.push('breaksOnApache: write its versions as in >=4.0 <4.0.2 || >=4.1 <4.1.1');
   return [...twice, ...unknown];
 }
 

@@ -34,6 +34,7 @@ import { mixPartNames } from '../../services/faults/patterns.ts';
 import { urlSchema } from '../../services/flow/calls.ts';
 import { addressSchema } from '../../services/machines/router.ts';
 import { machineName, machineSchema } from '../../services/machines/schema.ts';
+import { apacheSchema } from '../apache/fields.ts';
 import type { Checker, OwnJudging } from '../checks/contract.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
@@ -56,7 +57,9 @@ const faultsSchema = z.strictObject({
   script: z.array(faultSchema).max(1_000).default([]),
   /** Faults that each seed generates, with its own mix of the listed kinds. */
   random: randomFaultsSchema(kindNameSchema).optional(),
-  /** [The service mix](faults.md#the-service-mix). It is the default with `load` and no `faults`. */
+  /**
+   * [The service mix](faults.md#the-service-mix). It is the default with `load` and no `faults`.
+   */
   service: z
     .strictObject({
       /** The usual time between two faults. */
@@ -132,7 +135,9 @@ export const scenarioSchema = z.strictObject({
   security: securitySchema.optional(),
   /** Records or HTTP requests at a steady rate. It turns the built-in workload off by default. */
   load: z.array(loadSchema).max(20).default([]),
-  /** What the services must do with their inputs: `handled()`, `flow()`, `aggregate()`, `join()`. */
+  /**
+   * What the services must do with their inputs: `handled()`, `flow()`, `aggregate()`, `join()`.
+   */
   expect: z.array(expectationSchema).max(100).default([]),
   /** The routes, topics and programs that are not checked, with why. Verdicts count them. */
   leftOut: z.record(z.string().min(1), z.string()).optional(),
@@ -180,8 +185,10 @@ export const scenarioSchema = z.strictObject({
   promises: z.array(promiseSchema).max(100).default([]),
   /** A property that must be violated. The trial passes only if it is. */
   breaks: propertyNameSchema.optional(),
-  /** Takes the place of `breaks` with `--kafka`. */
+  /** Replaces `breaks` with `--kafka`. Versions can follow: `'lost-write >=4.0 <4.1.2'`. */
   breaksOnApache: propertyNameSchema.optional(),
+  /** What applies only with `--kafka`. */
+  apache: apacheSchema.optional(),
   /** Properties whose violations are reported but fail no trial. */
   mayBreak: z.array(propertyNameSchema).default([]),
 });

@@ -37,7 +37,8 @@ import shutil, sqlite3, sys, tempfile
 with tempfile.TemporaryDirectory() as copy:
     shutil.copytree(sys.argv[1], copy, dirs_exist_ok=True)
     try:
-        print(sqlite3.connect(copy + "/notes.db").execute("select cast(id as blob) from notes").fetchall())
+        db = sqlite3.connect(copy + "/notes.db")
+        print(db.execute("select cast(id as blob) from notes").fetchall())
     except sqlite3.DatabaseError as error:
         print(error)`;
 

@@ -214,7 +214,8 @@ os.link("first", "second"); os.symlink("new", "next"); os.rename("next", "link")
     const code = `
 fd = write("log", "")
 for n in range(6):
-    say([outcome(lambda: os.write(fd, b"%d" % n)), outcome(lambda: os.fsync(fd)), outcome(lambda: os.pread(fd, 1, 0))])
+    calls = [lambda: os.write(fd, b"%d" % n), lambda: os.fsync(fd), lambda: os.pread(fd, 1, 0)]
+    say([outcome(call) for call in calls])
     time.sleep(2)
 say(files())`;
     const [, calm, full, failed, unread, slow, stalled, files] = (await python(() => code, script))

@@ -1,6 +1,6 @@
 /**
- * One connection of a service to a real MySQL. The client meets what it meets at `mysql()`: the same
- * capabilities, statement ids that count from 1, and the errors that faults inject.
+ * One connection of a service to a real MySQL. The client meets what it meets at `mysql()`: the
+ * same capabilities, statement ids that count from 1, and the errors that faults inject.
  */
 
 import type { DependencyTrial } from '../../../services/dependency.ts';

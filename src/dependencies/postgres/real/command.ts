@@ -1,6 +1,6 @@
 /** The machine of `postgres({ real })`. */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { isDirectory, isFile, namesIn } from '../../../node-runtime/loader/package-files.ts';
 import type { DependencyMachine } from '../../../services/dependency.ts';
 import { type RealServerMachine, realOptionsOf } from '../../../services/servers/real-option.ts';
 
@@ -23,10 +23,10 @@ const usualSettings = {
 const fastShutdown = '"$@" & trap "kill -INT $!; wait; exit 143" TERM; wait $!';
 
 const installed = (): string =>
-  (existsSync(versions) ? readdirSync(versions) : [])
-    .sort((a, b) => Number(b) - Number(a))
+  (isDirectory(versions) ? namesIn(versions) : [])
+    .toSorted((a, b) => Number(b) - Number(a))
     .map((version) => `${versions}/${version}/bin/postgres`)
-    .find((path) => existsSync(path)) ?? 'postgres';
+    .find(isFile) ?? 'postgres';
 
 export function realPostgres(real: unknown, protocol: DependencyMachine): RealServerMachine {
   const { program = installed(), settings } = realOptionsOf('postgres', real);

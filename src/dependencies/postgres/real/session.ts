@@ -6,13 +6,15 @@ import type { SqlEvent } from '../../sql/events.ts';
 import { StatementLog } from '../server/statement-log.ts';
 import { stringsOf, typeOf } from '../wire.ts';
 
-const withoutWrite =
-  /^(SELECT|SHOW|SET|RESET|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|FETCH|DECLARE|CLOSE|DEALLOCATE|DISCARD|LISTEN)| 0$/;
+const controls = /^(BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|RESET|DEALLOCATE|DISCARD)/;
+const reads = /^(SELECT|SHOW|FETCH|DECLARE|CLOSE|LISTEN)/;
+/** The tag of several statements, or of one with WITH, is only that of the last. */
+const innerWrite = /(^|[(;])\s*(insert|update|delete)\s/i;
 
 const hasWritten = ({ result, text }: SqlEvent): boolean =>
   result !== null &&
-  (!withoutWrite.test(result) ||
-    (/(^\s*|[(;]\s*)(insert|update|delete)\s/i.test(text) && !result.endsWith(' 0')));
+  !result.endsWith(' 0') &&
+  (innerWrite.test(text) || !(controls.test(result) || reads.test(result)));
 
 export class RealSession implements WireSession {
   readonly #trial: DependencyTrial;

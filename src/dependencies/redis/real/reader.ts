@@ -172,7 +172,9 @@ function keptOf(all: readonly Write[], type: string, content: Value): Write[] {
     type === 'hash' ? JSON.parse(text) : { value: text };
   const now = fieldsIn(utf8(type === 'hash' ? fieldsOf(content as string[]) : content));
   const written = writes.map(({ record }) => Object.entries(fieldsIn(record.value)));
-  /** By field, the last write of its present value. A value of unknown origin counts as the newest. */
+  /**
+   * By field, the last write of its present value. A value of unknown origin counts as the newest.
+   */
   const sources = new Map(
     written.flatMap((fields, at) =>
       fields.filter(([name, value]) => now[name] === value).map(([name]) => [name, at]),

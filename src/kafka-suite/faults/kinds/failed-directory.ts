@@ -41,7 +41,7 @@ export const failedDirectory = kafkaKind({
 
 /** `disk2`, `disk3`, …, as far as its processes have made them. */
 const spareDirectories = ({ disk }: Machine): string[] =>
-  [...disk.tree.root.entries]
+  [...((disk.tree.get(disk.realFiles?.root ?? '') as Directory | null)?.entries ?? [])]
     .filter(([name, node]) => node instanceof Directory && /^disk\d+$/.test(name))
     .map(([name]) => name)
     .sort();

@@ -27,7 +27,7 @@ import type { PartitionInfo } from '../metadata/metadata-cache.ts';
 import { AdminCall } from './admin-call.ts';
 import { listConfigResources } from './config-resources.ts';
 import { eachNamed } from './each-named.ts';
-import { type FeatureChange, updateFeature } from './features.ts';
+import { describeFeatures, type Feature, type FeatureChange, updateFeature } from './features.ts';
 import {
   describeLogDirectories,
   type LogDirectoryDescription,
@@ -363,6 +363,10 @@ export class Admin {
     options: AdminOptions = {},
   ): Promise<void> {
     return updateFeature(this.#call('updating a feature', options), feature, level, change);
+  }
+
+  describeFeatures(options: AdminOptions = {}): Promise<Feature[]> {
+    return describeFeatures(this.#call('describing the features', options));
   }
 
   /** Elects the preferred replicas of a topic's partitions where possible (KIP-460). */

@@ -1,4 +1,5 @@
 /** Levels of what the whole cluster follows, as an admin changes them (KIP-584). */
+import { apiVersionsApi } from '../../protocol/apis/18-api-versions.ts';
 import { updateFeaturesApi, upgradeType } from '../../protocol/apis/57-update-features.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { AdminCall } from './admin-call.ts';
@@ -21,4 +22,28 @@ export function updateFeature(
     const { errorCode: code, errorMessage } = response;
     return [{ name: feature, errorCode: code, errorMessage }];
   });
+}
+
+export interface Feature {
+  readonly name: string;
+  /** The finalized level; 0 if it has none. */
+  readonly level: number;
+  /** The highest level that the responding broker supports. */
+  readonly highest: number;
+}
+
+export async function describeFeatures(call: AdminCall): Promise<Feature[]> {
+  let features: Feature[] = [];
+  await eachNamed(call, [{ name: 'all' }], 'features', errorCode.none, async () => {
+    const body = { clientSoftwareName: 'ordeal', clientSoftwareVersion: '1' };
+    const { response } = await call.ask(apiVersionsApi, body);
+    if (response === null) return null;
+    features = response.supportedFeatures.map(({ name, maxVersion: highest }) => {
+      const level =
+        response.finalizedFeatures.find((one) => one.name === name)?.maxVersionLevel ?? 0;
+      return { name, level, highest };
+    });
+    return [{ name: 'all', errorCode: response.errorCode, errorMessage: null }];
+  });
+  return features;
 }

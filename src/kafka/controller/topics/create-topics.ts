@@ -40,10 +40,12 @@ export function createTopics(
   request: CreateTopicsRequest,
   asker: 'client' | 'coordinator' = 'client',
 ): Decision<CreateTopicsResponse> {
-  const isRefused = (name: string): boolean =>
-    isReservedTopic(name) && !(asker === 'coordinator' && isCoordinatorsOwn(name));
+  // An operator may choose the brokers of a coordinator's topic.
+  const isRefused = ({ name, assignments }: Topic): boolean =>
+    isReservedTopic(name) &&
+    !((asker === 'coordinator' || assignments.length > 0) && isCoordinatorsOwn(name));
   const twice = namedTwice(request.topics.map(({ name }) => name));
-  const wanted = request.topics.filter(({ name }) => !twice.has(name) && !isRefused(name));
+  const wanted = request.topics.filter((one) => !twice.has(one.name) && !isRefused(one));
   const whole = requestProblem(context, request.timeoutMs, wanted);
   const names = new TopicNames(context.image.topicsByName);
   const records: MetadataRecord[] = [];
@@ -53,7 +55,7 @@ export function createTopics(
   for (const topic of request.topics) {
     const { name } = topic;
     if (twice.has(name)) continue;
-    const outcome = isRefused(name)
+    const outcome = isRefused(topic)
       ? refusal(errorCode.invalidRequest, `Creation of internal topic ${name} is prohibited.`)
       : (whole ?? createTopic(context, topic, names));
     if (isRefusal(outcome)) {

@@ -15,6 +15,9 @@ static void attributes(void) {
   int fd = (int)syscall(SYS_open, "a", O_CREAT | O_RDWR, 0600);
   SHOW(write(fd, "abc", 3));
   SHOW(fsync(fd));
+  SHOW(syscall(SYS_syncfs, fd));
+  SHOW(syscall(SYS_sync));
+  SHOW(syscall(SYS_preadv, fd, NULL, 0, 0, 0));
   SHOW(syscall(SYS_fstat, fd, &a) == 0 && labs(a.st_mtime - time(NULL)) < 600);
   SHOW(rename("a", "b") || renameat(AT_FDCWD, "b", AT_FDCWD, "c"));
   SHOW(renameat2(AT_FDCWD, "c", AT_FDCWD, "d", RENAME_NOREPLACE));

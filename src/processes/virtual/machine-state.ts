@@ -1,0 +1,45 @@
+/** Keeps one supervisor in step with the faults of its machine's disk and threads. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { Host } from '../../host/host.ts';
+import type { Machine, ThreadStalls } from '../../sim/machine.ts';
+import type { RealDisk } from '../disk/real-disk.ts';
+import type { Message, Send } from './link.ts';
+
+export class MachineState {
+  readonly #host: Host;
+  readonly #machine: Machine;
+  readonly #disk: RealDisk;
+  #diskMode = 0;
+  #stalls: ThreadStalls | undefined;
+
+  constructor(host: Host, machine: Machine, disk: RealDisk) {
+    this.#host = host;
+    this.#machine = machine;
+    this.#disk = disk;
+  }
+
+  /** `nowUs` is by the supervisor's clock. */
+  beforeRun(send: Send, nowUs: Micros): void {
+    if (this.#disk.mode !== this.#diskMode) send('disk', 0, this.#disk.mode);
+    this.#diskMode = this.#disk.mode;
+    const stalls = this.#machine.threadStalls.at(-1);
+    if (stalls === this.#stalls) return;
+    this.#stalls = stalls;
+    // The layout is that of `Stalls` in native/supervisor.h. Zeros end the fault.
+    const bytes = Buffer.alloc(40);
+    if (stalls !== undefined) {
+      bytes.writeBigInt64LE(1000n * BigInt(nowUs + stalls.untilUs - this.#machine.localNow), 0);
+      bytes.writeBigInt64LE(1000n * BigInt(stalls.longestUs), 8);
+      bytes.writeUInt32LE(stalls.oneIn, 16);
+      bytes.writeUInt32LE(this.#host.random.stream('stalls').int(2 ** 31), 20);
+      bytes.write(stalls.thread, 24, 15);
+    }
+    send('stall', 0, 0, bytes);
+  }
+
+  afterRun(messages: readonly Message[]): void {
+    this.#disk.record(messages);
+    if (this.#stalls) this.#stalls.count += messages.filter(({ type }) => type === 'stall').length;
+  }
+}
