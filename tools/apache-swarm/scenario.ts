@@ -14,7 +14,10 @@ const roles = [
   ['leader of results-0', 'm2', 'Produce'],
 ] as const;
 
-export function scenarioOf(seed: number): Scenario {
+const stalls: Fault = { kind: 'stall-threads', target: 'all brokers', durationMs: 7_000 };
+
+/** With `losesPower`, the node loses power instead, and threads of all brokers stall. */
+export function scenarioOf(seed: number, losesPower = false): Scenario {
   const random = new SimRandom(String(seed), 'apache-swarm/').stream('scenario');
   const oneOf = <const T>(all: readonly T[]): T => all[random.int(all.length)]!;
   const [target, client, api] = oneOf(roles);
@@ -89,8 +92,14 @@ export function scenarioOf(seed: number): Scenario {
     phases: { warmUpMs: 7_000, chaosMs: 7_000, calmMs: 1_000 },
     faults: {
       script: [
-        { kind: oneOf(['crash', 'crash', 'restart']), target, atMs: downAtMs, durationMs: 100 },
+        {
+          kind: losesPower ? 'power-loss' : oneOf(['crash', 'crash', 'restart']),
+          target,
+          atMs: downAtMs,
+          durationMs: 100,
+        },
         ...optional.filter(() => random.int(4) > 0),
+        ...(losesPower ? [stalls] : []),
       ],
     },
   });

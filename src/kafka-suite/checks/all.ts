@@ -68,6 +68,7 @@ const invariants: readonly CheckDefinition[] = [
   controller.lifecycle,
   quorum.responses,
   admin.forwarding,
+  transactions.outcomes,
 ];
 
 /** The invariants that run even without `brokerChecks`. */
@@ -136,21 +137,6 @@ export function createChecks(
     define(context).map((one) => ({ ...one, isNeeded: essential.includes(define) })),
   );
 }
-
-/** For real nodes, of which only responses and log files are known. */
-export const createClientChecks = (
-  context: CheckContext,
-  { checkers: custom, properties }: OwnJudging,
-  promises: CheckDefinition,
-): Check<KafkaEvents>[] =>
-  [
-    groups.assignments,
-    delivery.producers,
-    ...checkers.filter((one) => one !== controller.atRest && one !== quorum.bounded),
-    ...custom.map((check, at) => checker(`checks.checkers.${at}`, properties, check)),
-    promises,
-    delivery.survival,
-  ].flatMap((define) => define(context));
 
 /** What a checker gets when a trial ends. */
 export function caseOf(

@@ -44,7 +44,7 @@ export class ClusterModel {
     storage: Storage,
     nodes: NodeFacts,
     defaults: TopicSettings = defaultTopicSettings,
-    /** False for real nodes, whose sessions and timers cannot be followed. */
+    /** False for nodes in real time, whose sessions and timers cannot be followed. */
     followsCoordinators = true,
   ) {
     this.settings = new CommittedSettings(defaults);

@@ -64,7 +64,16 @@ export class Nodes {
   startReal(world: World, programs: ReadonlyMap<string, Program>): void {
     for (const { machine, config } of this.#cluster.nodes) {
       this.#running.set(machine, config);
-      this.#supervise(world.machine(machine), config, programs.get(machine)!);
+      this.#supervise(world.machine(machine), config, (host) => {
+        this.#watch.started(config.nodeId, world.machine(machine).lastEnd);
+        const node = programs.get(machine)!(host);
+        return {
+          stop: () => {
+            this.#watch.stopping(config.nodeId);
+            node.stop();
+          },
+        };
+      });
     }
   }
 

@@ -38,18 +38,20 @@ export class Addresses {
   /** By loopback port, where it leads. With several addresses, connections go to them in turn. */
   readonly #aliases: Map<number, Address[]>;
   readonly #machine: string;
+  readonly #showsOwnTraffic: boolean;
   /** A program that is told its own address forms a cluster, and needs those of its peers. */
   readonly #seesPeers: boolean;
 
   constructor(
     wiring: Wiring,
-    { name, machine }: CommandMachine,
+    { name, machine, showsOwnTraffic = false }: CommandMachine,
     launches: readonly Launch[],
     names: NameServer,
   ) {
     // A simulated service gets the same address for each name.
     for (const one of [...instancesOf(wiring.layout).values()].flat())
       names.add(one, addressOf(one, one));
+    this.#showsOwnTraffic = showsOwnTraffic;
     this.#machine = machine.name;
     this.#seesPeers = JSON.stringify(launches).includes('{{address}}');
     this.names = names;
@@ -81,7 +83,10 @@ export class Addresses {
   /** Null for a port on which the program itself may be about to listen. */
   targetOf(ip: string, port: number, isListening: boolean): Address | null {
     const host = this.names.nameOf(ip);
-    const address = { host: host === this.#machine ? loopback : host, port };
+    const address = {
+      host: host === this.#machine && !this.#showsOwnTraffic ? loopback : host,
+      port,
+    };
     if (!isLoopback(address)) return address;
     if (port === ownPort || (this.#served.includes(port) && !isListening)) return null;
     const targets = this.#aliases.get(port) ?? [address];

@@ -29,6 +29,7 @@ export interface SandboxParts extends Omit<FileParts, 'nameServer' | 'isSupervis
   /** Whether the shell's PATH and toolchain variables apply. */
   readonly inherits: boolean;
   readonly hasOwnServer?: boolean;
+  readonly showsOwnTraffic?: boolean;
   readonly user?: User | undefined;
 }
 
@@ -75,7 +76,9 @@ export class Sandbox {
       const flags = (mount.isFile ? 1 : 0) | (mount.isReadOnly ? 2 : 0) | (mount.mayFail ? 4 : 0);
       link.send('mount', flags, 0, texts(mount.source, mount.target, ...root.argumentsOf(mount)));
     }
-    link.send('address', 0, bytesOfIp(addressOf(machine, machine)).readUInt32BE());
+    // The supervisor keeps only the connections to this address within the machine.
+    const own = this.#parts.showsOwnTraffic ? `${machine}.inner` : machine;
+    link.send('address', 0, bytesOfIp(addressOf(own, machine)).readUInt32BE());
     if (user) link.send('user', user.uid, user.gid);
     for (const word of words) link.send('word', 0, 0, texts(word));
     for (const name of Object.keys(env).sort())

@@ -146,6 +146,7 @@ export class VirtualProcesses implements CommandRunner {
       below: this.#setUps,
       shared: this.#sharedFiles,
       startDateMs: this.#world.network.kernel.wallStartMs,
+      showsOwnTraffic: given.showsOwnTraffic === true,
       inherits: !given.ignoresShell,
       hasOwnServer: Object.values(this.#wiring.layout.machines).some((one) => one.server),
     };

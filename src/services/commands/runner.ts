@@ -31,6 +31,8 @@ export interface CommandMachine {
   readonly files?: Readonly<Record<string, string>>;
   /** On the virtual clock, it inherits no variable and no folder of the PATH. */
   readonly ignoresShell?: boolean;
+  /** On the virtual clock, its connections to its own name cross the simulated network too. */
+  readonly showsOwnTraffic?: boolean;
   readonly fileWatcher?: FileWatcher;
   onOutput(line: string, incarnation: number): void;
 }

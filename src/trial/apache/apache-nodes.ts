@@ -5,6 +5,7 @@ import type { NodeId } from '../../base/ids.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { Program } from '../../host/host.ts';
 import { MalformedError } from '../../kafka/protocol/malformed.ts';
+import { showSent, tapOf } from '../../kafka/rpc/tap.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import type { OwnMachines } from '../../services/machines/schema.ts';
 import type { Experiment } from '../run/experiment.ts';
@@ -17,6 +18,7 @@ import { relayingRequests } from './request-relay.ts';
 const pollUs = 100_000;
 const startsWithinUs = 180_000_000;
 const mostLogLines = 20_000;
+const segmentPath = /\/([^/]+)\/\d+\.log(\.deleted)?$/;
 const mostExits = 3;
 
 export class ApacheNodes {
@@ -55,7 +57,18 @@ export class ApacheNodes {
         settings: machines[name]!,
         defaultEnv: {},
         ignoresShell: true,
+        showsOwnTraffic: true,
         files: this.use(name, this.#apache),
+        fileWatcher: {
+          before: (call, path) => {
+            const partition = call !== 'sync' && segmentPath.exec(path)?.[1];
+            return partition
+              ? () => this.#read(() => watcher.onWrite(config.nodeId, partition))
+              : undefined;
+          },
+          recorderOf: () => undefined,
+          onEnd() {},
+        },
         onOutput(line) {
           if (log.push(line) > 2 * mostLogLines) log.splice(0, mostLogLines);
         },
@@ -68,9 +81,23 @@ export class ApacheNodes {
         logDirectoriesOf(config).map((one) => `${scratch}/${one}`),
       );
       programs.set(name, (host) => {
+        this.#read(() => watcher.onStart(config.nodeId));
         const accept = relayingRequests({
           host,
           intercept: nodes.requests.interceptOf(host),
+          onArrival: (request) => {
+            const sender = cluster.nodes.find((one) =>
+              request.session.peer.startsWith(`${one.machine}:`),
+            );
+            if (sender === undefined) return;
+            this.#read(() => watcher.onSent(sender.config.nodeId, request));
+            showSent(
+              { machine: sender.machine, peer: name, tap: tapOf(host) },
+              request.api,
+              request.body,
+            );
+          },
+          onRequest: (request) => this.#read(() => watcher.onRequest(config.nodeId, request)),
           onResponse: (request, response) =>
             this.#read(() => watcher.onResponse(config.nodeId, request, response)),
         });
@@ -82,11 +109,12 @@ export class ApacheNodes {
       files,
       directories,
       voters: cluster.voters,
+      seesWrites: !commands!.isRealTime,
       model,
       observe: (observation) => nodes.report(world, observation),
     });
     const poll = (): void => {
-      this.#read(() => watcher.poll());
+      if (commands!.isRealTime) this.#read(() => watcher.poll());
       this.#apache.onProgress(
         `${world.seed} on Apache Kafka: at ${Math.floor(world.now / 1e6)} s of virtual time`,
       );
@@ -95,7 +123,11 @@ export class ApacheNodes {
     poll();
     nodes.startReal(world, programs);
     const isStarting = (): boolean => view.controller < 0 || arena.health.obstacle() !== null;
-    await this.#experiment.runWhile(isStarting, world.now + startsWithinUs);
+    await this.#experiment.runWhile(
+      () => isStarting() && this.problem === null,
+      world.now + startsWithinUs,
+    );
+    if (this.problem !== null) throw new Inconclusive(this.problem);
     if (isStarting())
       throw new Inconclusive(`Apache Kafka did not start within 180 s: ${arena.health.obstacle()}`);
     for (const settle of settles) settle();

@@ -1,7 +1,7 @@
 /** Reports the groups, offsets and transactions in the committed batches of internal topics. */
 
-import { appendTo } from '../../base/collections.ts';
-import type { ProducerId } from '../../base/ids.ts';
+import { appendTo, getOrCreate } from '../../base/collections.ts';
+import type { Offset, ProducerId } from '../../base/ids.ts';
 import { type ObservedBy, observedOf } from '../../kafka/group/observed.ts';
 import { decodeGroupRecord } from '../../kafka/group/records.ts';
 import { offsetsTopic, transactionsTopic } from '../../kafka/metadata/internal-topics.ts';
@@ -30,6 +30,8 @@ export class CoordinatorLogs {
   readonly #unconfirmed = new Map<string, Commit[]>();
   readonly #confirmed = new Map<string, Commit>();
   readonly #inTransaction = new Map<`${string} ${ProducerId}`, Commit[]>();
+  /** By partition and key, the newest record that was reported. */
+  readonly #newest = new Map<string, Map<string, Observation & Coordinated>>();
 
   constructor(names: ObservedBy, observe: Observe) {
     this.#names = names;
@@ -40,6 +42,16 @@ export class CoordinatorLogs {
     const topic = topicOf(by.coordinator);
     if (topic === offsetsTopic) this.#ofGroups(batch, by);
     if (topic === transactionsTopic) this.#ofTransactions(batch, by);
+  }
+
+  /** A node has become the leader of this partition, whose batches below `end` are committed. */
+  loaded(by: Coordinated, end: Offset): void {
+    const all = [...(this.#newest.get(by.coordinator)?.values() ?? [])];
+    for (const one of all)
+      if (!('at' in one)) this.#observe({ ...one, ...by });
+      else if (one.at < end) this.#observe({ ...one, ...by, found: true } as Observation);
+    if (topicOf(by.coordinator) === offsetsTopic)
+      this.#observe({ kind: 'groups-loaded', ...by, end, groups: Math.sign(end) });
   }
 
   /** A coordinator has acknowledged this commit. */
@@ -56,9 +68,16 @@ export class CoordinatorLogs {
       this.acknowledged(commit, unknownMember, -1);
   }
 
+  #report(key: string, observation: Observation & Coordinated): void {
+    const newest = getOrCreate(this.#newest, observation.coordinator, () => new Map());
+    newest.delete(key);
+    newest.set(key, observation);
+    this.#observe(observation);
+  }
+
   #confirm(commit: Commit): void {
     this.#confirmed.set(keyOf(commit), commit);
-    this.#observe(commit);
+    this.#report(keyOf(commit), commit);
   }
 
   #ofGroups({ bytes, baseOffset }: StoredBatch, by: Coordinated): void {
@@ -74,7 +93,15 @@ export class CoordinatorLogs {
       const told = record && observedOf(record, null, this.#names);
       if (told === null) continue;
       const kept = { ...told, ...by, at, group: record!.group, found: false };
-      if (kept.kind !== 'offset-committed') this.#observe(kept);
+      if (kept.kind === 'offset-committed' && part !== null)
+        this.#observe({
+          kind: 'offset-staged',
+          ...by,
+          at,
+          group: kept.group,
+          partition: kept.partition,
+        });
+      if (kept.kind !== 'offset-committed') this.#report(key!.join(), kept);
       else if (part === null)
         appendTo(this.#unconfirmed, keyOf(kept), { ...kept, memberId: unknownMember });
       else appendTo(this.#inTransaction, transaction, { ...kept, memberId: unknownMember });
@@ -85,8 +112,8 @@ export class CoordinatorLogs {
     for (const { key, value } of readRecords(bytes)) {
       const record = decodeTransactionRecord(key!, value);
       if (record === null) continue;
-      const { status, producerId, producerEpoch, partitions } = record.value ?? expired;
-      this.#observe({
+      const { status, producerId, producerEpoch, partitions, ...stored } = record.value ?? expired;
+      this.#report(record.transactionalId, {
         kind: 'transaction',
         ...by,
         transactionalId: record.transactionalId,
@@ -94,6 +121,7 @@ export class CoordinatorLogs {
         producerId,
         producerEpoch,
         partitions: partitions.map(({ topic, index }) => `${topic}-${index}`),
+        ...('timeoutMs' in stored && { stored }),
       });
     }
   }

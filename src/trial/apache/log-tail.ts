@@ -2,7 +2,8 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import type { NodeId, Offset, Uuid } from '../../base/ids.ts';
-import type { Observe } from '../../kafka/observation.ts';
+import { zeroUuid } from '../../base/ids.ts';
+import type { LogKnowledge, Observe, ProducerHeader } from '../../kafka/observation.ts';
 import * as batch from '../../kafka/records/batch.ts';
 import { partInTransaction, readEndMarker } from '../../kafka/records/control.ts';
 import { type BatchFact, sameBatch } from '../../kafka-suite/model/replica-log.ts';
@@ -21,16 +22,22 @@ export interface Replica {
   readonly partition: string;
 }
 
-const noKnowledge = { epochs: [], producers: [], firstOpen: -1, aborted: [], forgetsUntilMs: -1 };
+const noKnowledge = { epochs: [], firstOpen: -1, aborted: [], forgetsUntilMs: -1 };
 
 export class LogTail {
   /** In offset order. Those that retention has deleted stay. */
   readonly batches: StoredBatch[] = [];
+  /** By producer id, the offset after its last marker. */
+  readonly markedEnds = new Map<number, Offset>();
   readonly #replica: Replica;
   readonly #folder: string;
   readonly #files: LogFiles;
   readonly #observe: Observe;
   #start: Offset = 0;
+  /** By the checksum of its first batch, the high watermark of a response to this follower. */
+  readonly #offers = new Map<number, Offset>();
+  /** The follower's own is no lower. */
+  #highWatermark: Offset = 0;
 
   constructor(replica: Replica, folder: string, files: LogFiles, observe: Observe) {
     this.#replica = replica;
@@ -76,7 +83,12 @@ export class LogTail {
       else this.batches.pop();
     }
     if (this.batches.length < before) {
-      const truncated = { to: this.end, highWatermark: 0, knowledge: noKnowledge };
+      const truncated = {
+        to: this.end,
+        highWatermark: this.#highWatermark,
+        knowledge: this.#knowledge(),
+      };
+      this.#highWatermark = Math.min(this.#highWatermark, this.end);
       this.#observe({ kind: 'log-truncated', ...this.#replica, ...truncated });
     }
     const last = unread === null ? undefined : this.batches.at(-1)!;
@@ -100,9 +112,21 @@ export class LogTail {
       const stored = getOrCreate(segments, segment, () => this.#read(segment, 0));
       return lastOffset >= this.#start && bytes.some((byte, at) => byte !== stored[position + at]);
     });
+    this.#highWatermark = 0;
     if (damaged >= 0) this.batches.length = damaged;
-    const opened = { start: this.#start, end: this.end, clean: false, knowledge: noKnowledge };
+    const opened = {
+      start: this.#start,
+      end: this.end,
+      clean: false,
+      knowledge: this.#knowledge(),
+    };
     this.#observe({ kind: 'log-opened', ...this.#replica, ...opened });
+  }
+
+  /** A leader has sent these records. If the follower appends them, it has read that response. */
+  offered(records: Uint8Array | null | undefined, highWatermark: Offset): void {
+    if (records && isWhole(records, 0) && !this.#offers.has(batch.crc(records)))
+      this.#offers.set(batch.crc(records), highWatermark);
   }
 
   moveStart(start: Offset): void {
@@ -128,18 +152,46 @@ export class LogTail {
         ...this.#replica,
         ...fact,
         ...(inTransaction && { inTransaction, ...producer }),
+        ...(producer.producerId >= 0 && { producer: { ...producer, ...sequencesOf(bytes) } }),
       };
       this.#observe({ kind: 'batch-appended', ...appended });
-      if (inTransaction === 'commit' || inTransaction === 'abort')
-        this.#observe({
-          kind: 'marker-appended',
-          ...this.#replica,
-          ...producer,
-          offset: fact.baseOffset,
-          outcome: inTransaction,
-          coordinatorEpoch: readEndMarker(bytes, 0)!.coordinatorEpoch,
-        });
+      this.#follow(fact);
+      if (inTransaction !== 'commit' && inTransaction !== 'abort') continue;
+      this.markedEnds.set(producer.producerId, this.end);
+      this.#observe({
+        kind: 'marker-appended',
+        ...this.#replica,
+        ...producer,
+        offset: fact.baseOffset,
+        outcome: inTransaction,
+        coordinatorEpoch: readEndMarker(bytes, 0)!.coordinatorEpoch,
+      });
     }
+  }
+
+  /** The producers that the node must know, by its log. */
+  #knowledge(): LogKnowledge {
+    const producers = new Map<number, LogKnowledge['producers'][number]>();
+    for (const { bytes } of this.batches) {
+      const [producerId, producerEpoch] = [batch.producerId(bytes), batch.producerEpoch(bytes)];
+      const keepsSequence =
+        batch.isControl(bytes) && producers.get(producerId)?.producerEpoch === producerEpoch;
+      const { lastSequence } = sequencesOf(bytes);
+      if (producerId >= 0 && !keepsSequence)
+        producers.set(producerId, { producerId, producerEpoch, lastSequence, remembered: 0 });
+    }
+    return { ...noKnowledge, producers: [...producers.values()] };
+  }
+
+  #follow({ crc, leaderEpoch }: Pick<BatchFact, 'crc' | 'leaderEpoch'>): void {
+    const highWatermark = Math.min(this.#offers.get(crc) ?? 0, this.end);
+    this.#offers.delete(crc);
+    if (highWatermark <= this.#highWatermark) return;
+    this.#highWatermark = highWatermark;
+    const moved = { node: this.#replica.node, role: 'follower', highWatermark } as const;
+    if (this.#replica.topicId === zeroUuid)
+      this.#observe({ kind: 'quorum-high-watermark', ...moved, epoch: leaderEpoch });
+    else this.#observe({ kind: 'high-watermark', ...this.#replica, ...moved, leaderEpoch });
   }
 
   #read(segment: Offset, position: number): Uint8Array {
@@ -159,4 +211,10 @@ const factOf = (
   lastOffset: batch.lastOffset(bytes),
   leaderEpoch: batch.leaderEpoch(bytes),
   crc: batch.crc(bytes),
+});
+
+const sequencesOf = (bytes: Uint8Array): Omit<ProducerHeader, 'producerId' | 'producerEpoch'> => ({
+  firstSequence: batch.baseSequence(bytes),
+  lastSequence: batch.isControl(bytes) ? -1 : batch.lastSequence(bytes),
+  maxTimestamp: batch.maxTimestamp(bytes),
 });

@@ -162,6 +162,8 @@ export function nodeProperties(
   const all = {
     'log.cleaner.dedupe.buffer.size': 4_194_304,
     ...settings,
+    // A node's own name leads into the simulated network, so it cannot listen there.
+    listeners: (settings.listeners ?? 'PLAINTEXT://:9092').replace(/\/\/[^:]*/g, '//'),
     // Since 4.1, the public setting allows no segment below 1 MiB.
     ...(segmentBytes && {
       [`${isBefore(version, '4.1') ? '' : 'internal.'}log.segment.bytes`]: segmentBytes,

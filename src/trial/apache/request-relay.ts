@@ -25,6 +25,9 @@ import type { Link, Stage } from '../../services/effects/intercept.ts';
 export interface RelayParts {
   readonly host: Host;
   readonly intercept: Intercept;
+  /** Called when a request has arrived, and when the node gets it. */
+  onArrival?(request: Request): void;
+  onRequest?(request: Request): void;
   /** Called with each decoded response, before anything else sees it. */
   onResponse(request: Request, response: unknown): void;
 }
@@ -122,6 +125,7 @@ class Relay implements Origin {
       this.#next.onData(frame);
       return;
     }
+    this.#parts.onArrival?.(request);
     tell('received', this, request);
     this.#parts.intercept(request, (handled) => this.#forward(handled, request, frame));
   }
@@ -137,6 +141,7 @@ class Relay implements Origin {
 
   #forward(request: Request, original: Request, frame: Buffer): void {
     const { api, version, correlationId, body } = request;
+    this.#parts.onRequest?.(request);
     showTakenUp(this.#parts.host, request);
     // A fault that wraps the request may also have changed its body in place.
     this.#next.onData(

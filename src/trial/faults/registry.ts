@@ -133,7 +133,9 @@ const byName = new Map<string, AnyFaultKind>(withAliases.map((kind) => [kind.nam
 /** Current and former names. */
 export const acceptedKindNames: readonly string[] = [...byName.keys()];
 
-/** Released scenarios could define kinds with these names, so a scenario's own kind replaces them. */
+/**
+ * Released scenarios could define kinds with these names, so a scenario's own kind replaces them.
+ */
 export const replaceableKindNames: readonly string[] = forServices
   .map(({ name }) => name)
   .filter((name) => name !== atPoint.name);

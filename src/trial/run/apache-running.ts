@@ -1,30 +1,25 @@
-/** A trial whose nodes are processes of Apache Kafka. Only what clients see is checked. */
+/** A trial whose nodes are processes of Apache Kafka. */
 
 import { msToMicros } from '../../base/time.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { Inconclusive, type Summary, type TrialContext } from '../../harness/system.ts';
 import { readFinally } from '../../kafka-suite/checks/delivery/read-finally.ts';
+import { watchClosing } from '../../kafka-suite/checks/groups/members/calm-members.ts';
 import { sendsFinish } from '../../kafka-suite/checks/liveness/answers.ts';
 import { transactionsFinish } from '../../kafka-suite/checks/transactions/progress.ts';
 import { closeMembers } from '../../kafka-suite/run/clients.ts';
 import { ApacheNodes } from '../apache/apache-nodes.ts';
 import type { ApacheReport } from '../apache/distribution.ts';
 import { simulatedPartOf, whySimulatedOnly } from '../apache/limits.ts';
+import { isChecked } from '../apache/unchecked.ts';
 import { Upgrade } from '../apache/upgrade.ts';
-import { type PropertyName, properties } from '../checks/registry.ts';
+import { properties } from '../checks/registry.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { finishServices } from '../services/service-phases.ts';
 import type { KafkaOptions } from './experiment.ts';
 import { KafkaRunning } from './running.ts';
-
-/** The phases check these, beside the properties of services and of the checks that run. */
-const ofPhases: readonly PropertyName[] = [
-  ...(['converges', 'unhandled-exception', 'fails-over-in-time', 'serves-without'] as const),
-  ...(['broker-change-completes', 'group-converges', 'group-keeps-consuming'] as const),
-  ...(['prepared-transaction-completes', 'transactional-producer-progresses'] as const),
-];
 
 export class ApacheRunning extends KafkaRunning {
   readonly nodes: ApacheNodes;
@@ -42,6 +37,11 @@ export class ApacheRunning extends KafkaRunning {
     this.nodes = new ApacheNodes(experiment, options.apache!);
     this.#upgrade = options.apache!.upgrade && new Upgrade(experiment, this.nodes);
     this.isHopeless = () => this.nodes.problem !== null || experiment.services?.isHopeless === true;
+    const { isGuaranteed } = this.promises;
+    this.promises = {
+      ...this.promises,
+      isGuaranteed: (one, place) => isChecked(one, options.isRealTime) && isGuaranteed(one, place),
+    };
     const usual = this.usualFaults;
     this.faults = {
       ...usual,
@@ -84,7 +84,9 @@ export class ApacheRunning extends KafkaRunning {
     const { services, times, world } = experiment;
     await finishServices(experiment, times.calmUs <= world.now);
     const isHealthy = this.whyUnhealthy() === null;
+    const checkClosing = watchClosing(experiment);
     await closeMembers(experiment);
+    checkClosing();
     const isRead = await readFinally(experiment);
     this.reportBacklogs();
     services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
@@ -95,13 +97,10 @@ export class ApacheRunning extends KafkaRunning {
   override summarize(): Summary {
     const summary = super.summarize();
     if (this.#whySkipped !== null) return { ...summary, extra: {} };
-    const checked = new Set(
-      this.checks.flatMap(({ properties }) => properties.map(({ name }) => name)),
-    );
     const apacheKafka: ApacheReport = {
       version: this.options.apache!.version,
-      notChecked: properties.flatMap(({ name, tier }) =>
-        tier === undefined || checked.has(name) || ofPhases.includes(name) ? [] : name,
+      notChecked: properties.flatMap((one) =>
+        isChecked(one, this.options.isRealTime) ? [] : one.name,
       ),
       notInjected: [
         ...new Set(this.experiment.plan.faults.flatMap((one) => simulatedPartOf(one) ?? [])),

@@ -95,7 +95,14 @@ export function clusterParts(
         initialDefaults: { 'min.insync.replicas': String(topicDefaults.minInsyncReplicas) },
       }),
     },
-    model: new ClusterModel(events, incarnations, storage, facts, topicDefaults, !options.apache),
+    model: new ClusterModel(
+      events,
+      incarnations,
+      storage,
+      facts,
+      topicDefaults,
+      !(options.apache && options.isRealTime),
+    ),
     impairments: new Impairments(trial, roster),
     arena: {
       ...{ ...controls, view, health, topology: roster, roster, wholeness: health },

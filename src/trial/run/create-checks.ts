@@ -3,7 +3,7 @@
 import type { NodeId } from '../../base/ids.ts';
 import type { Check } from '../../harness/check/check.ts';
 import * as ofServices from '../../kafka-services/checks/properties.ts';
-import { caseOf, createChecks, createClientChecks } from '../../kafka-suite/checks/all.ts';
+import { caseOf, createChecks } from '../../kafka-suite/checks/all.ts';
 import type { OwnJudging } from '../../kafka-suite/checks/contract.ts';
 import type { CheckContext, Ending, NodeProbe } from '../../kafka-suite/checks/definition.ts';
 import type { Calm } from '../../kafka-suite/checks/liveness/calm.ts';
@@ -31,11 +31,7 @@ export function checksBrokers(scenario: Scenario, options: KafkaOptions): boolea
   return testsBrokers(scenario) || isAskedFor || brokerChecks;
 }
 
-export function checksOf(
-  trial: Setting,
-  calm: Calm,
-  checksBrokers: boolean | 'clients',
-): Check<KafkaEvents>[] {
+export function checksOf(trial: Setting, calm: Calm, checksBrokers: boolean): Check<KafkaEvents>[] {
   const { scenario, plan, cluster, nodes, model, history, guarantees, report, world } = trial;
   const settings = nodeSettings(scenario.cluster.settings);
   let ending: Ending | undefined;
@@ -60,7 +56,6 @@ export function checksOf(
   };
   // The history that custom checkers get is this trial's, which has what was observed too.
   const custom = scenario.judge as unknown as OwnJudging;
-  if (checksBrokers === 'clients') return createClientChecks(context, custom, calm.promises);
   return createChecks(context, custom, calm.checks(), checksBrokers);
 }
 

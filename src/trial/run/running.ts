@@ -34,6 +34,7 @@ import { closeMembers, startClients } from '../../kafka-suite/run/clients.ts';
 import { ForeignClients } from '../../kafka-suite/run/foreign-clients.ts';
 import { administratorProgram } from '../../kafka-suite/workload/administrator.ts';
 import { chaosEndOf, hasPointFaults, namesLines } from '../../services/explore/survey.ts';
+import { reportOnApache } from '../apache/unchecked.ts';
 import { properties } from '../checks/registry.ts';
 import { kafkaFaultRules } from '../faults/rules.ts';
 import { checkApplies, checkPlan } from '../scenario/check-plan.ts';
@@ -60,7 +61,7 @@ export class KafkaRunning implements Running {
   readonly checks: Check<KafkaEvents>[];
   readonly faults: FaultRules;
   protected readonly usualFaults: FaultRules;
-  readonly promises: Promises;
+  promises: Promises;
   readonly isStrict: boolean;
   readonly isHopeless: Running['isHopeless'];
   readonly areFaultsOver: Running['areFaultsOver'];
@@ -87,7 +88,7 @@ export class KafkaRunning implements Running {
     this.checks = checksOf(
       experiment,
       this.#calm,
-      options.apache ? 'clients' : checksBrokers(scenario, options),
+      options.apache !== undefined || checksBrokers(scenario, options),
     );
     const rules = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
     this.usualFaults = options.isRealTime ? withHostDevices(rules, experiment) : rules;
@@ -233,6 +234,7 @@ export class KafkaRunning implements Running {
 
 function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions): Experiment {
   const parts = clusterParts(trial, options);
+  const report = reportUnder(parts.guarantees, parts.model, trial.report);
   const setting: Setting = {
     ...parts,
     ...{ scenario: trial.scenario, world: trial.world, times: trial.times },
@@ -241,7 +243,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
     },
     events: trial.channel(),
     isolated: trial.isolated,
-    report: reportUnder(parts.guarantees, parts.model, trial.report),
+    report: options.apache ? reportOnApache(report, parts, options.isRealTime) : report,
     faultReports: () => trial.faultReports(),
     plannedFor(machine, kind) {
       if (trial.scenario.faults.kinds.some(({ name }) => name === kind)) return [];

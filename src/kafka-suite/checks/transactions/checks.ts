@@ -4,6 +4,7 @@ import { type CheckDefinition, checker, invariant, watcher } from '../definition
 import { answersWhatIsKept } from '../groups/properties.ts';
 import { markerEpochs } from './marker-epochs.ts';
 import { offsetEffects } from './offset-effects.ts';
+import { outcomesCheck } from './outcomes.ts';
 import { checkCommittedSends, producerRequests } from './producer-conduct.ts';
 import * as p from './properties.ts';
 import { protocolHandlers } from './protocol.ts';
@@ -68,3 +69,4 @@ export const isolation = checker(
   ],
   checkTransactions,
 );
+export const outcomes = watcher('transactions/outcomes', [p.oneOutcome], outcomesCheck);

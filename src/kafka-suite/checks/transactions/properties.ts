@@ -38,6 +38,16 @@ export const tornTransaction = guarantee({
     `in transaction ${c.transaction}, value ${c.read} was read but value ${c.missing} never was`,
 });
 
+export const oneOutcome = guarantee({
+  name: 'transaction-has-one-outcome',
+  sentence: 'a partition stored both a COMMIT and an ABORT marker for one transaction',
+  risk: 'a partition stores a marker',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { partition: string; producerId: number; committedAt: number; abortedAt: number }) =>
+    `${c.partition} committed a transaction of producer ${c.producerId} at offset ${c.committedAt}, and aborted it at offset ${c.abortedAt}`,
+});
+
 export const writeCycle = guarantee({
   name: 'write-cycle',
   sentence:

@@ -1,0 +1,138 @@
+/** The properties that a trial on Apache Kafka cannot judge, each with the reason. */
+
+import { secondsToMicros } from '../../base/time.ts';
+import type { Report } from '../../kafka-suite/checks/contract.ts';
+import type { PropertyName } from '../checks/registry.ts';
+import type { Setting } from '../run/experiment.ts';
+
+export const uncheckedOnApache: readonly (readonly [
+  why: string,
+  names: readonly PropertyName[],
+])[] = [
+  [
+    'No file or message shows when a broker applies a metadata record.',
+    [
+      'answers-in-epoch',
+      'fenced-by-leader-epoch',
+      'epoch-end-as-written',
+      'throttle-respected',
+      'broker-reports-its-state',
+    ],
+  ],
+  [
+    "A leader's own view of its ISR is only in its memory.",
+    ['isr-superset', 'isr-shrinks-in-time', 'caught-up-rejoins', 'high-watermark-moves'],
+  ],
+  [
+    'Ordeal derives the high watermark from the logs by this rule. `acked-when-committed` and `shows-what-is-committed` hold the responses against it.',
+    ['high-watermark-replicated', 'acked-by-min-isr', 'monotonic-high-watermark'],
+  ],
+  [
+    "Ordeal derives a coordinator's state from its log by this rule. `fetch-returns-committed` holds the responses against it.",
+    ['loaded-as-written', 'offsets-commit-with-transaction', 'transaction-offsets-take-effect'],
+  ],
+  [
+    'The log does not say who committed an offset, or why it was removed.',
+    ['no-stale-commit', 'only-owner-commits', 'offset-expires-due', 'offset-removed-for-cause'],
+  ],
+  [
+    'It compares the files with state that is only in the memory of a node.',
+    [
+      'epochs-as-written',
+      'producers-as-written',
+      'transactions-as-written',
+      'read-as-written',
+      'recovered-as-written',
+      'producer-expires-on-time',
+      'metadata-as-logged',
+      'settings-as-committed',
+      'snapshot-as-logged',
+      'tells-what-is',
+    ],
+  ],
+  [
+    'It needs the offset up to which a log counts itself as synced.',
+    [
+      'flushed-is-durable',
+      'flushed-survives',
+      'flushes-as-set',
+      'synced-when-acknowledged',
+      'chores-done',
+    ],
+  ],
+  [
+    'Ordeal reads appends to segments, and not checkpoints, snapshots, compacted segments or the quorum state.',
+    [
+      'checkpoints-in-time',
+      'high-watermark-restarts',
+      'compaction-complete',
+      'compaction-safe',
+      'deleted-when-acknowledged',
+      'metadata-log-bounded',
+      'trims-below-snapshot',
+      'vote-is-kept',
+    ],
+  ],
+  [
+    'It needs the exact time at which the node read its clock.',
+    ['retention-safe', 'transaction-state-kept'],
+  ],
+  [
+    "A voter's role is only in its memory, until it leads.",
+    [
+      'asked-before-elected',
+      'healthy-controller-stays',
+      'leads-with-majority',
+      'quorum-response-matches-state',
+    ],
+  ],
+  [
+    'The nodes have a static quorum, whose voters cannot change.',
+    ['one-voter-at-a-time', 'only-voters-vote', 'voter-change-committed', 'voters-as-logged'],
+  ],
+  ["Its limits are those of Ordeal's own broker, and Kafka promises none.", ['quiet-at-rest']],
+];
+
+const unchecked: ReadonlySet<string> = new Set(uncheckedOnApache.flatMap(([, names]) => names));
+
+/** In real time, the order of appends and responses is unknown, so only guarantees are checked. */
+export const isChecked = (
+  { name, tier }: { name: string; tier?: string | undefined },
+  isRealTime = false,
+): boolean => !unchecked.has(name) && !(isRealTime && tier === 'diagnostic');
+
+/** These expect a node to act at once. They know the faults that hold a whole process. */
+const prompt: readonly PropertyName[] = [
+  'responds-at-timeout',
+  'wakes-waiting-requests',
+  'forwarded-in-time',
+  'fenced-by-session',
+  'evicted-in-time',
+  'no-early-eviction',
+  'rebalance-ends',
+  'transaction-times-out-on-time',
+  'transactional-id-expires-on-time',
+];
+const onThreads = ['stall-threads', 'slow-disk', 'stalled-disk', 'slow-start'];
+/** The longest of the default timeouts that they judge. */
+const lookBackUs = secondsToMicros(60);
+
+export function reportOnApache(
+  report: Report,
+  { impairments, cluster }: Pick<Setting, 'impairments' | 'cluster'>,
+  isRealTime?: boolean,
+): Report {
+  return (property, finding) => {
+    if (!isChecked(property, isRealTime)) return;
+    const { atUs, about } = finding;
+    const { node } = about as { node?: number };
+    const wasHeld =
+      prompt.includes(property.name as PropertyName) &&
+      cluster.nodes.some(
+        ({ machine, config: { nodeId } }) =>
+          (node ?? nodeId) === nodeId &&
+          impairments.hadFault(machine, atUs - lookBackUs, atUs, onThreads),
+      );
+    report(property, wasHeld ? { ...finding, allowedBy: 'a fault on single threads' } : finding);
+  };
+}

@@ -1,0 +1,191 @@
+/**
+ * One partition of a real cluster. A batch can be committed once every in-sync replica has stored
+ * it, and the ISR is large enough. A leader also waits for a replica that it has proposed to add,
+ * which no file shows. So the batch counts when all followers have fetched past it, or when a
+ * response shows it. A response that shows more than can be committed is left to the checks.
+ */
+
+import { type NodeId, noNode, type Offset } from '../../base/ids.ts';
+import type { Coordinated, Observe } from '../../kafka/observation.ts';
+import type { ClusterModel } from '../../kafka-suite/model/cluster-model.ts';
+import type { CommittedPartition } from '../../kafka-suite/model/cluster-view.ts';
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import type { CoordinatorLogs } from './coordinator-logs.ts';
+import type { LogFiles } from './distribution.ts';
+import { LogTail, type Replica } from './log-tail.ts';
+
+export interface PartitionParts {
+  readonly files: LogFiles;
+  /** The log directories of each node. */
+  readonly directories: ReadonlyMap<NodeId, readonly string[]>;
+  readonly model: Pick<ClusterModel, 'settings'>;
+  readonly observe: Observe;
+}
+
+export class WatchedPartition {
+  state: CommittedPartition;
+  readonly tails = new Map<NodeId, LogTail>();
+  readonly #parts: PartitionParts;
+  readonly #coordinators: CoordinatorLogs;
+  /** The latest leader, which stays while the partition has none. */
+  #led: Coordinated | undefined;
+  /** Its high watermark, and how far that may have moved. */
+  #end: Offset = 0;
+  #possible: Offset = 0;
+  /** By follower, the offset of its last fetch from that leader. */
+  readonly #fetched = new Map<NodeId, Offset>();
+  /** By node, the newest leader epoch in which it has had a role. */
+  readonly #epochs = new Map<NodeId, number>();
+  readonly #leaders = new Map<number, NodeId>();
+
+  constructor(state: CommittedPartition, parts: PartitionParts, coordinators: CoordinatorLogs) {
+    this.state = state;
+    this.#parts = parts;
+    this.#coordinators = coordinators;
+  }
+
+  get isInternal(): boolean {
+    return this.state.partition.startsWith('__');
+  }
+
+  committed(state: CommittedPartition): void {
+    // What the previous leader has committed comes first.
+    if (this.#led !== undefined) this.poll();
+    this.state = state;
+    this.#parts.observe(state);
+    const { leader: node, leaderEpoch, partition } = state;
+    if (node !== noNode && leaderEpoch !== this.#led?.leaderEpoch) {
+      const [own, before] = [this.tails.get(node), this.tails.get(this.#led?.node ?? noNode)];
+      // A former leader that has lost its end says nothing about that part.
+      const kept =
+        own && before && own.commonEnd(before) < before.end
+          ? own.commonEnd(before)
+          : (own?.end ?? 0);
+      this.#end = Math.min(this.#end, own?.end ?? 0);
+      this.#possible = Math.min(this.#possible, kept);
+      this.#fetched.clear();
+      this.#led = { node, leaderEpoch, coordinator: partition };
+      this.#leaders.set(leaderEpoch, node);
+      this.#leads(node, leaderEpoch);
+      this.#coordinators.loaded(this.#led, this.#end);
+    }
+    this.#advance();
+  }
+
+  poll(): void {
+    const { leader, replicas } = this.state;
+    // The leader comes first, because its batches are matched with the requests that wrote them.
+    for (const node of new Set([leader, ...replicas]))
+      if (node !== noNode) this.#tailOf(node)?.poll();
+    this.#advance();
+  }
+
+  pollOn(node: NodeId): void {
+    this.#tailOf(node)?.poll();
+    this.#advance();
+  }
+
+  /** A node that restarts within its session leads again, in the same epoch. */
+  restarted(node: NodeId): void {
+    // Its last write may have been made without a report.
+    this.pollOn(node);
+    this.tails.get(node)?.reopen();
+    this.#epochs.delete(node);
+    if (this.state.leader !== node) return;
+    this.#leads(node, this.state.leaderEpoch);
+    this.#coordinators.loaded(this.#led!, this.#end);
+  }
+
+  /** `leader` has received the fetch of a follower. */
+  fetched(leader: NodeId, node: NodeId, leaderEpoch: number, offset: Offset): void {
+    if (leaderEpoch > (this.#epochs.get(node) ?? -1)) {
+      this.#epochs.set(node, leaderEpoch);
+      this.#parts.observe({
+        kind: 'follower-started',
+        ...this.#replica(node),
+        leaderEpoch,
+        leader,
+      });
+    }
+    if (leaderEpoch !== this.#led?.leaderEpoch) return;
+    this.#fetched.set(node, offset);
+    this.#advance();
+  }
+
+  /** The node has served a follower in this epoch, so it takes itself for its leader. */
+  served(node: NodeId, leaderEpoch: number): void {
+    if ((this.#leaders.get(leaderEpoch) ?? node) !== node) this.#leads(node, leaderEpoch);
+  }
+
+  /** A response of the node shows that its batches which begin below `offset` are committed. */
+  shown(node: NodeId, offset: Offset): void {
+    const [its, own] = [this.tails.get(node), this.tails.get(this.#led?.node ?? noNode)];
+    if (offset <= this.#end || its === undefined || own === undefined) return;
+    const last = its.batches.findLast(({ baseOffset }) => baseOffset < offset);
+    this.#advance(Math.min((last?.lastOffset ?? -1) + 1, its.commonEnd(own)));
+  }
+
+  #leads(node: NodeId, leaderEpoch: number): void {
+    const start = {
+      epochStart: this.tails.get(node)?.end ?? 0,
+      highWatermark: this.#end,
+      isr: this.state.isr,
+    };
+    this.#epochs.set(node, leaderEpoch);
+    this.#parts.observe({ kind: 'leader-started', ...this.#replica(node), leaderEpoch, ...start });
+  }
+
+  #advance(shown: Offset = 0): void {
+    const { model, observe } = this.#parts;
+    const { partition, isr, replicas, leader } = this.state;
+    const own = this.tails.get(this.#led?.node ?? noNode);
+    if (own === undefined) return;
+    const { node, leaderEpoch } = this.#led!;
+    const least = Math.min(model.settings.minInsyncReplicas(topicOf(partition)), replicas.length);
+    const stored = isr.map((one) => this.tails.get(one)?.commonEnd(own) ?? 0);
+    if (leader === node && isr.length >= least)
+      this.#possible = Math.max(this.#possible, Math.min(...stored));
+    const fetched = replicas.map((one) => (one === node ? own.end : (this.#fetched.get(one) ?? 0)));
+    const highWatermark = Math.min(this.#possible, own.end, Math.max(shown, Math.min(...fetched)));
+    const from = this.#end;
+    if (highWatermark <= from) return;
+    this.#end = highWatermark;
+    observe({
+      kind: 'high-watermark',
+      ...this.#replica(node),
+      role: 'leader',
+      leaderEpoch,
+      highWatermark,
+    });
+    for (const one of this.isInternal ? own.batches : [])
+      if (one.baseOffset >= from && one.lastOffset < highWatermark)
+        this.#coordinators.replicated(one, this.#led!);
+  }
+
+  #replica(node: NodeId): Replica {
+    return { node, partition: this.state.partition, topicId: this.state.topicId };
+  }
+
+  /**
+   * Undefined until the node has made the replica's folder. An earlier topic may still have one.
+   */
+  #tailOf(node: NodeId): LogTail | undefined {
+    if (this.tails.has(node)) return this.tails.get(node);
+    const { files, directories, observe } = this.#parts;
+    const { partition, topicId } = this.state;
+    const folder = directories
+      .get(node)!
+      .map((one) => `${one}/${partition}`)
+      .find((one) =>
+        String.fromCharCode(...files.read(`${one}/partition.metadata`, 0)).includes(topicId),
+      );
+    if (folder === undefined) return undefined;
+    const tail = new LogTail(this.#replica(node), folder, files, observe);
+    this.tails.set(node, tail);
+    tail.reopen();
+    // Opening a log ends the role that the model knows.
+    if (this.state.leader === node && this.#led?.node === node)
+      this.#leads(node, this.#led.leaderEpoch);
+    return tail;
+  }
+}
