@@ -1,9 +1,6 @@
 /** The properties that a trial on Apache Kafka cannot judge, each with the reason. */
 
-import { secondsToMicros } from '../../base/time.ts';
-import type { Report } from '../../kafka-suite/checks/contract.ts';
 import type { PropertyName } from '../checks/registry.ts';
-import type { Setting } from '../run/experiment.ts';
 
 export const uncheckedOnApache: readonly (readonly [
   why: string,
@@ -100,39 +97,3 @@ export const isChecked = (
   { name, tier }: { name: string; tier?: string | undefined },
   isRealTime = false,
 ): boolean => !unchecked.has(name) && !(isRealTime && tier === 'diagnostic');
-
-/** These expect a node to act at once. They know the faults that hold a whole process. */
-const prompt: readonly PropertyName[] = [
-  'responds-at-timeout',
-  'wakes-waiting-requests',
-  'forwarded-in-time',
-  'fenced-by-session',
-  'evicted-in-time',
-  'no-early-eviction',
-  'rebalance-ends',
-  'transaction-times-out-on-time',
-  'transactional-id-expires-on-time',
-];
-const onThreads = ['stall-threads', 'slow-disk', 'stalled-disk', 'slow-start'];
-/** The longest of the default timeouts that they judge. */
-const lookBackUs = secondsToMicros(60);
-
-export function reportOnApache(
-  report: Report,
-  { impairments, cluster }: Pick<Setting, 'impairments' | 'cluster'>,
-  isRealTime?: boolean,
-): Report {
-  return (property, finding) => {
-    if (!isChecked(property, isRealTime)) return;
-    const { atUs, about } = finding;
-    const { node } = about as { node?: number };
-    const wasHeld =
-      prompt.includes(property.name as PropertyName) &&
-      cluster.nodes.some(
-        ({ machine, config: { nodeId } }) =>
-          (node ?? nodeId) === nodeId &&
-          impairments.hadFault(machine, atUs - lookBackUs, atUs, onThreads),
-      );
-    report(property, wasHeld ? { ...finding, allowedBy: 'a fault on single threads' } : finding);
-  };
-}

@@ -34,7 +34,7 @@ import { closeMembers, startClients } from '../../kafka-suite/run/clients.ts';
 import { ForeignClients } from '../../kafka-suite/run/foreign-clients.ts';
 import { administratorProgram } from '../../kafka-suite/workload/administrator.ts';
 import { chaosEndOf, hasPointFaults, namesLines } from '../../services/explore/survey.ts';
-import { reportOnApache } from '../apache/unchecked.ts';
+import { reportOnApache } from '../apache/differences.ts';
 import { properties } from '../checks/registry.ts';
 import { kafkaFaultRules } from '../faults/rules.ts';
 import { checkApplies, checkPlan } from '../scenario/check-plan.ts';

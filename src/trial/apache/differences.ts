@@ -1,0 +1,76 @@
+/**
+ * Where Apache Kafka differs harmlessly from Ordeal's broker. Such a finding is counted as allowed.
+ */
+
+import { secondsToMicros } from '../../base/time.ts';
+import { transactionsTopic } from '../../kafka/metadata/internal-topics.ts';
+import type { Report } from '../../kafka-suite/checks/contract.ts';
+import type { PropertyName } from '../checks/registry.ts';
+import type { Setting } from '../run/experiment.ts';
+import { isChecked } from './unchecked.ts';
+
+/** The facts of a finding. */
+type About = Readonly<Record<string, unknown>>;
+
+interface Difference {
+  readonly name: string;
+  readonly properties: readonly PropertyName[];
+  /** `hadFault`: whether one of these kinds has lately affected the finding's node. */
+  applies(about: About, hadFault: (kinds: readonly string[]) => boolean): boolean;
+}
+
+export const differences: readonly Difference[] = [
+  {
+    // These expect a node to act at once, unless a fault holds its whole process.
+    name: 'a fault on single threads',
+    properties: [
+      'responds-at-timeout',
+      'wakes-waiting-requests',
+      'forwarded-in-time',
+      'fenced-by-session',
+      'evicted-in-time',
+      'no-early-eviction',
+      'rebalance-ends',
+      'transaction-times-out-on-time',
+      'transactional-id-expires-on-time',
+    ],
+    applies: (_, hadFault) =>
+      hadFault(['stall-threads', 'slow-disk', 'stalled-disk', 'slow-start']),
+  },
+  {
+    name: "Kafka's batching of assignments (KIP-1263)",
+    properties: ['heartbeat-reconciles'],
+    applies: ({ what }) => String(what).endsWith('has no target assignment'),
+  },
+  {
+    name: "Kafka's waking of followers only at its next request, after a write of the transaction coordinator",
+    properties: ['wakes-waiting-requests'],
+    applies: ({ api, partition }) =>
+      api === 'Fetch' && String(partition).startsWith(transactionsTopic),
+  },
+];
+
+/** The longest of the default timeouts that those properties judge. */
+const lookBackUs = secondsToMicros(60);
+
+export function reportOnApache(
+  report: Report,
+  { impairments, cluster }: Pick<Setting, 'impairments' | 'cluster'>,
+  isRealTime?: boolean,
+): Report {
+  return (property, finding) => {
+    if (!isChecked(property, isRealTime)) return;
+    const [about, { atUs }] = [finding.about as About, finding];
+    const hadFault = (kinds: readonly string[]): boolean =>
+      cluster.nodes.some(
+        ({ machine, config: { nodeId } }) =>
+          (about.node ?? nodeId) === nodeId &&
+          impairments.hadFault(machine, atUs - lookBackUs, atUs, kinds),
+      );
+    const known = differences.find(
+      (one) =>
+        one.properties.includes(property.name as PropertyName) && one.applies(about, hadFault),
+    );
+    report(property, known ? { ...finding, allowedBy: known.name } : finding);
+  };
+}
