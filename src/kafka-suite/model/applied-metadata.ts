@@ -42,6 +42,10 @@ export class NodeMetadata {
     return [...this.#partitions.keys()].flatMap((name) => this.partition(name, below) ?? []);
   }
 
+  firstOfBroker(id: NodeId, from: Offset): AppliedBroker | undefined {
+    return this.#brokers.get(id)?.find(({ offset }) => offset >= from);
+  }
+
   nextOfBroker({ broker, offset }: AppliedBroker): AppliedBroker | undefined {
     return this.#brokers.get(broker)!.find((state) => state.offset > offset);
   }

@@ -5,6 +5,7 @@
 import { secondsToMicros } from '../../base/time.ts';
 import { transactionsTopic } from '../../kafka/metadata/internal-topics.ts';
 import type { Report } from '../../kafka-suite/checks/contract.ts';
+import { duplicateOfFenced } from '../../kafka-suite/checks/controller/broker-requests.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import type { Setting } from '../run/experiment.ts';
 import { isChecked } from './unchecked.ts';
@@ -36,6 +37,16 @@ export const differences: readonly Difference[] = [
     ],
     applies: (_, hadFault) =>
       hadFault(['stall-threads', 'slow-disk', 'stalled-disk', 'slow-start']),
+  },
+  {
+    name: "Kafka's timers, which count whole milliseconds",
+    properties: ['no-early-eviction'],
+    applies: ({ silentMs, sessionMs }) => Number(sessionMs) - Number(silentMs) === 1,
+  },
+  {
+    name: "Kafka's keeping of a fenced broker's session until its timeout",
+    properties: ['controller-response-matches-log'],
+    applies: ({ problem }) => problem === duplicateOfFenced,
   },
   {
     name: "Kafka's batching of assignments (KIP-1263)",

@@ -77,6 +77,15 @@ export class MetadataLog {
       } else if (key![3] === leaderChange) {
         // The id follows the record's version.
         const node = readInt32(value!, 2);
+        if (this.#leader !== node && this.#leader !== noNode)
+          this.#observe({
+            kind: 'quorum-state',
+            node: this.#leader,
+            epoch,
+            role: 'follower',
+            leader: node,
+            votedFor: noNode,
+          });
         this.#leader = node;
         this.#observe({
           kind: 'quorum-state',

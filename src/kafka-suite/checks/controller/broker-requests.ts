@@ -84,6 +84,8 @@ function shutdownProblem(
   return null;
 }
 
+export const duplicateOfFenced = 'it reported a duplicate, but the other process is fenced';
+
 function registrationProblem(
   { request, answer, metadata, end, clockUs }: Decided<typeof brokerRegistrationApi>,
   sessionEndUs: Micros,
@@ -94,15 +96,21 @@ function registrationProblem(
   if (former?.incarnationId === incarnationId)
     return brokerEpoch === former.brokerEpoch ? null : 'a retry did not get the same epoch';
   const isUnfenced = former?.fenced === false;
-  if (answer.errorCode !== errorCode.none)
-    return isUnfenced ? null : 'it reported a duplicate, but no other process has a session';
+  if (answer.errorCode !== errorCode.none) {
+    if (isUnfenced) return null;
+    return clockUs < sessionEndUs
+      ? duplicateOfFenced
+      : 'it reported a duplicate, but no other process has a session';
+  }
   if (isUnfenced && clockUs < sessionEndUs) return 'another process still has a session';
-  const after = metadata.broker(brokerId, brokerEpoch + 1);
+  // In Apache Kafka, the records for an unclean shutdown lie between the epoch and the
+  // registration.
+  const after = metadata.firstOfBroker(brokerId, brokerEpoch);
   if (brokerEpoch < end || after?.brokerEpoch !== brokerEpoch || !after.fenced)
     return `epoch ${brokerEpoch} is not the offset of a new, fenced registration`;
   const isClean = previousBrokerEpoch === former?.brokerEpoch;
   for (const { partition, elr } of metadata.partitions(end)) {
-    const stays = metadata.partition(partition, brokerEpoch)!.elr.includes(brokerId);
+    const stays = metadata.partition(partition, after.offset)!.elr.includes(brokerId);
     if (elr.includes(brokerId) && stays !== isClean)
       return `the broker ${stays ? 'stayed in' : 'left'} the ELR of ${partition}`;
   }
