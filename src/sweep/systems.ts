@@ -107,7 +107,15 @@ export function runAnyTrial(
   if (!isKafka(given))
     return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
   const breaks = options.apache && expectedOn(options.apache.version, given.breaksOnApache);
-  const chosen = breaks ? ({ ...given, breaks } as Scenario) : given;
+  // An upgrade stops brokers in every seed, which the plan must allow for.
+  const apache = options.apache?.upgrade && {
+    ...given.apache,
+    upgrade: given.apache?.upgrade ?? 'finalize',
+  };
+  const chosen =
+    breaks || apache
+      ? ({ ...given, ...(breaks && { breaks }), ...(apache && { apache }) } as Scenario)
+      : given;
   const run = (all: KafkaOptions): Promise<AnyOutcome> =>
     (locates ? runLocated : runTrial)(chosen, seed, all);
   return hasProcesses(given, options) ? runWithProcesses(given, own, run) : run(own);

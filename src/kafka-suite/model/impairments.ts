@@ -23,6 +23,8 @@ export interface FaultPeriod {
 type Source = Pick<TrialContext, 'world' | 'plan' | 'times' | 'faultReports'>;
 
 export class Impairments {
+  /** What disturbs machines like a fault, but is not in the plan: the steps of an upgrade. */
+  readonly unplanned: FaultPeriod[] = [];
   readonly #trial: Source;
   readonly #roster: Roster;
   readonly #machines: Machine[] = [];
@@ -42,7 +44,7 @@ export class Impairments {
   periods(): FaultPeriod[] {
     const { plan, times } = this.#trial;
     const injected = this.#trial.faultReports().filter(({ struck }) => struck.length > 0);
-    return injected.map(({ id, kind, at, struck }) => ({
+    const planned = injected.map(({ id, kind, at, struck }) => ({
       kind,
       machines: struck.map(({ machine }) => machine),
       affected: struck
@@ -51,6 +53,7 @@ export class Impairments {
       fromUs: msToMicros(at),
       toUs: Math.min(msToMicros(at + plan.faults[id]!.durationMs), times.healingUs),
     }));
+    return [...planned, ...this.unplanned];
   }
 
   /** Whether a fault, of one of `kinds` if given, was active on a machine during that time. */

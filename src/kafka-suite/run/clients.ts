@@ -28,18 +28,23 @@ export interface Orders {
   administrationFinished: boolean;
 }
 
-export async function startClients(experiment: ClusterSetting, orders: Orders): Promise<void> {
+/** `warmUpBeganUs` is the time from which `phases.warmUpMs` counts. */
+export async function startClients(
+  experiment: ClusterSetting,
+  orders: Orders,
+  warmUpBeganUs: Micros = 0,
+): Promise<void> {
   const { cluster, scenario, plan, history, world, directory, arena } = experiment;
   const { bootstrap } = cluster;
   const now = () => world.now;
   const { versionsBack } = plan.workload;
   const common = { bootstrap, history, now, rules: experiment.clientRules, versionsBack };
-  const share = sharesOf(experiment);
+  const beganUs = Math.max(world.now, warmUpBeganUs + msToMicros(scenario.phases.warmUpMs));
+  const share = sharesOf(experiment, beganUs);
   const foreign = await ForeignClients.of(experiment);
   const finished = () => orders.producersFinished;
   const isHealing = () => orders.administrationFinished;
   const idle = () => orders.producersIdle;
-  const beganUs = chaosBegins(experiment);
   for (let index = 1; index <= plan.workload.producers; index++) {
     const name = `p${index}`;
     const workload = producerWorkload(plan.workload, index);
@@ -157,18 +162,16 @@ function startOperator(experiment: ClusterSetting, share: ActivityShare, orders:
 }
 
 /** What each client, by its machine's name, does of the plan; null where that has none. */
-function sharesOf(experiment: ClusterSetting): (name: string) => ActivityShare | null {
+function sharesOf(
+  experiment: ClusterSetting,
+  beganUs: Micros,
+): (name: string) => ActivityShare | null {
   const activities = [...(experiment.plan.activities ?? [])].sort((a, b) => a.atMs - b.atMs);
-  const beganUs = chaosBegins(experiment);
   return (name) =>
     activities.length === 0
       ? null
       : { beganUs, activities: activities.filter(({ by }) => by === name) };
 }
-
-/** Asked while the clients start. */
-const chaosBegins = ({ scenario, world }: ClusterSetting): Micros =>
-  Math.max(world.now, msToMicros(scenario.phases.warmUpMs));
 
 /** Those that belong to the cluster now. */
 export function brokersOf({ cluster, membership }: ClusterSetting) {

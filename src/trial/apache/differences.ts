@@ -49,6 +49,12 @@ export const differences: readonly Difference[] = [
     applies: ({ problem }) => problem === duplicateOfFenced,
   },
   {
+    // It does so without eligible leader replicas (KIP-966). A loss that follows is still reported.
+    name: "Kafka's keeping of the last member of an ISR",
+    properties: ['in-sync-lives', 'unclean-return-noticed'],
+    applies: ({ isLast }) => isLast === true,
+  },
+  {
     name: "Kafka's batching of assignments (KIP-1263)",
     properties: ['heartbeat-reconciles'],
     applies: ({ what }) => String(what).endsWith('has no target assignment'),

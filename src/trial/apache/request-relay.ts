@@ -153,12 +153,30 @@ class Relay implements Origin {
     this.#onResponse = (response) => {
       const decoded = ifWellFormed(() => decodeResponse(api, version, response, lengthBytes));
       if (decoded === null) return void (this.isClosed || this.answered(response));
+      sortLikeRequest(api.name, body as Lists, decoded.body as Lists);
       this.#parts.onResponse(request, decoded.body);
       this.#untouched = request === original ? response : null;
       request.respond(decoded.body as never);
       this.#untouched = null;
     };
   }
+}
+
+type Lists = Record<string, Record<string, unknown>[] | undefined>;
+
+/** The lists that Apache Kafka returns in any order. The checks match their items by position. */
+const unordered: Readonly<Record<string, [request: string, response: string, key: string]>> = {
+  WriteTxnMarkers: ['markers', 'markers', 'producerId'],
+  AddPartitionsToTxn: ['transactions', 'resultsByTransaction', 'transactionalId'],
+};
+
+export function sortLikeRequest(api: string, request: Lists, response: Lists): void {
+  if (unordered[api] === undefined) return;
+  const [asked, returned, key] = unordered[api];
+  const keys = request[asked]?.map((one) => one[key]) ?? [];
+  response[returned] &&= response[returned].toSorted(
+    (a, b) => keys.indexOf(a[key]) - keys.indexOf(b[key]),
+  );
 }
 
 /** Null for bytes of a newer version of the protocol. */

@@ -69,16 +69,26 @@ export class Upgrade {
   }
 
   *#roll(name: string, release: ApacheKafka): Generator<string> {
-    const { world, arena } = this.#experiment;
+    const { world, arena, impairments } = this.#experiment;
     const machine = world.machine(name);
     yield* this.#health();
     const { incarnation } = machine;
     this.#nodes.use(name, release);
     // A spare broker that is off gets the release when it is added.
     if (machine.state === 'running') {
+      const period = {
+        kind: 'restart',
+        machines: [name],
+        affected: [name],
+        fromUs: world.now,
+        toUs: Infinity,
+      };
+      impairments.unplanned.push(period);
       machine.stop();
       while (machine.incarnation === incarnation && arena.health.isInUse(name))
         yield `the shutdown of ${name}`;
+      yield* this.#health();
+      period.toUs = world.now;
       yield* this.#rest();
     }
     this.#did(`${name} runs ${release.version}`);

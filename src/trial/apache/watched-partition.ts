@@ -34,6 +34,10 @@ export class WatchedPartition {
   #possible: Offset = 0;
   /** By follower, the offset of its last fetch from that leader. */
   readonly #fetched = new Map<NodeId, Offset>();
+  /** By replica, how much of that leader's log it has had. The leader does not see a power loss. */
+  readonly #stored = new Map<NodeId, Offset>();
+  /** The end of the leader's log at its restart, until it shows that it leads again. */
+  #restartedAt: Offset | null = null;
   /** By node, the newest leader epoch in which it has had a role. */
   readonly #epochs = new Map<NodeId, number>();
   readonly #leaders = new Map<number, NodeId>();
@@ -64,6 +68,8 @@ export class WatchedPartition {
       this.#end = Math.min(this.#end, own?.end ?? 0);
       this.#possible = Math.min(this.#possible, kept);
       this.#fetched.clear();
+      this.#stored.clear();
+      this.#restartedAt = null;
       this.#led = { node, leaderEpoch, coordinator: partition };
       this.#leaders.set(leaderEpoch, node);
       this.#leads(node, leaderEpoch);
@@ -85,14 +91,22 @@ export class WatchedPartition {
     this.#advance();
   }
 
-  /** A node that restarts within its session leads again, in the same epoch. */
   restarted(node: NodeId): void {
     // Its last write may have been made without a report.
     this.pollOn(node);
     this.tails.get(node)?.reopen();
     this.#epochs.delete(node);
     if (this.state.leader !== node) return;
-    this.#leads(node, this.state.leaderEpoch);
+    this.#stored.clear();
+    this.#restartedAt = this.tails.get(node)?.end ?? 0;
+  }
+
+  /** A node that restarts within its session may lead again, in the same epoch. */
+  #resume(node: NodeId): void {
+    const epochStart = this.#restartedAt;
+    if (epochStart === null || this.state.leader !== node) return;
+    this.#restartedAt = null;
+    this.#leads(node, this.state.leaderEpoch, epochStart);
     this.#coordinators.loaded(this.#led!, this.#end);
   }
 
@@ -109,6 +123,7 @@ export class WatchedPartition {
     }
     if (leaderEpoch !== this.#led?.leaderEpoch) return;
     this.#fetched.set(node, offset);
+    this.#stored.set(node, Math.min(offset, this.#stored.get(node) ?? 0));
     this.#advance();
   }
 
@@ -119,18 +134,19 @@ export class WatchedPartition {
 
   /** A response of the node shows that its batches which begin below `offset` are committed. */
   shown(node: NodeId, offset: Offset): void {
+    this.#resume(node);
     const [its, own] = [this.tails.get(node), this.tails.get(this.#led?.node ?? noNode)];
     if (offset <= this.#end || its === undefined || own === undefined) return;
     const last = its.batches.findLast(({ baseOffset }) => baseOffset < offset);
     this.#advance(Math.min((last?.lastOffset ?? -1) + 1, its.commonEnd(own)));
   }
 
-  #leads(node: NodeId, leaderEpoch: number): void {
-    const start = {
-      epochStart: this.tails.get(node)?.end ?? 0,
-      highWatermark: this.#end,
-      isr: this.state.isr,
-    };
+  #leads(
+    node: NodeId,
+    leaderEpoch: number,
+    epochStart: Offset = this.tails.get(node)?.end ?? 0,
+  ): void {
+    const start = { epochStart, highWatermark: this.#end, isr: this.state.isr };
     this.#epochs.set(node, leaderEpoch);
     this.#parts.observe({ kind: 'leader-started', ...this.#replica(node), leaderEpoch, ...start });
   }
@@ -142,7 +158,9 @@ export class WatchedPartition {
     if (own === undefined) return;
     const { node, leaderEpoch } = this.#led!;
     const least = Math.min(model.settings.minInsyncReplicas(topicOf(partition)), replicas.length);
-    const stored = isr.map((one) => this.tails.get(one)?.commonEnd(own) ?? 0);
+    for (const [one, tail] of this.tails)
+      this.#stored.set(one, Math.max(tail.commonEnd(own), this.#stored.get(one) ?? 0));
+    const stored = isr.map((one) => this.#stored.get(one) ?? 0);
     if (leader === node && isr.length >= least)
       this.#possible = Math.max(this.#possible, Math.min(...stored));
     const fetched = replicas.map((one) => (one === node ? own.end : (this.#fetched.get(one) ?? 0)));
@@ -180,11 +198,14 @@ export class WatchedPartition {
         String.fromCharCode(...files.read(`${one}/partition.metadata`, 0)).includes(topicId),
       );
     if (folder === undefined) return undefined;
-    const tail = new LogTail(this.#replica(node), folder, files, observe);
+    const tail = new LogTail(this.#replica(node), folder, files, (observation) => {
+      if (observation.kind === 'batch-appended') this.#resume(node);
+      observe(observation);
+    });
     this.tails.set(node, tail);
     tail.reopen();
     // Opening a log ends the role that the model knows.
-    if (this.state.leader === node && this.#led?.node === node)
+    if (this.state.leader === node && this.#led?.node === node && this.#restartedAt === null)
       this.#leads(node, this.#led.leaderEpoch);
     return tail;
   }

@@ -101,6 +101,7 @@ export function smallOf(scenario: Scenario): Scenario {
   const isDefault =
     hasCluster(scenario) &&
     !hasPlacement(scenario) &&
+    scenario.apache?.upgrade === undefined &&
     JSON.stringify(cluster) === JSON.stringify(clusterSchema.parse({})) &&
     topics.every(
       ({ replicationFactor, configs, createdByService }) =>

@@ -69,7 +69,7 @@ export class ApacheRunning extends KafkaRunning {
   override async startLoad(): Promise<void> {
     const { world, scenario } = this.experiment;
     const warmUs = world.now + msToMicros(scenario.phases.warmUpMs);
-    await super.startLoad();
+    await super.startLoad(world.now);
     await this.experiment.runUntil(Math.max(world.now, warmUs));
     this.#upgrade?.start(this.options.apache!);
   }

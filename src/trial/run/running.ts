@@ -147,8 +147,8 @@ export class KafkaRunning implements Running {
       throw new Inconclusive(`the topics were not created: ${created ?? 'no response'}`);
   }
 
-  async startLoad(): Promise<void> {
-    await startClients(this.experiment, this.#orders);
+  async startLoad(warmUpBeganUs: number = 0): Promise<void> {
+    await startClients(this.experiment, this.#orders, warmUpBeganUs);
     await startServices(this.experiment, this.#orders);
   }
 

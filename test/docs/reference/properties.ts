@@ -1,5 +1,7 @@
 import { propertyLabel } from '../../../src/kafka-suite/checks/names.ts';
 import type { Pledge } from '../../../src/kafka-suite/config/guarantees.ts';
+import { differences } from '../../../src/trial/apache/differences.ts';
+import { uncheckedOnApache } from '../../../src/trial/apache/unchecked.ts';
 import { excuses } from '../../../src/trial/checks/excuses.ts';
 import { properties } from '../../../src/trial/checks/registry.ts';
 import { readCounts } from '../../../tools/false-alarms/counts.ts';
@@ -25,6 +27,8 @@ const guarantees: Readonly<Record<Pledge, string>> = {
 
 const { trials, alarms } = readCounts();
 
+const labels = (names) => names.map((name) => code(propertyLabel(name))).join(', ');
+
 export const propertiesParts = (): Parts => ({
   properties: table(
     ['property', 'a violation means', 'tier', 'guarantee', 'exercised when', 'trials', 'alarms'],
@@ -39,6 +43,17 @@ export const propertiesParts = (): Parts => ({
     ]),
   ),
   guarantees: glossary('guarantee', Object.entries(guarantees)),
+  unchecked: table(
+    ['not checked', 'reason'],
+    uncheckedOnApache.map(([why, names]) => [
+      labels(names),
+      why.replace(/`([\w-]+)`/g, (_, name) => labels([name])),
+    ]),
+  ),
+  differences: table(
+    ['allowed by', 'properties'],
+    differences.map((one) => [one.name, labels(one.properties)]),
+  ),
   excuses: table(
     ['excuse', 'reason', 'scope'],
     excuses.map(({ name, reason, scope }) => [code(name), reason, scope]),

@@ -13,14 +13,15 @@ import { apacheKafkaIn } from '../../../src/sweep/apache-kafka.ts';
 import { runAnyTrial } from '../../../src/sweep/systems.ts';
 import { whySimulatedOnly } from '../../../src/trial/apache/limits.ts';
 import { LogTail } from '../../../src/trial/apache/log-tail.ts';
-import { nodeMachine } from '../../../src/trial/apache/node-command.ts';
+import { nodeMachine, nodeProperties } from '../../../src/trial/apache/node-command.ts';
+import { sortLikeRequest } from '../../../src/trial/apache/request-relay.ts';
 import { clusterOf } from '../../../src/trial/scenario/machines.ts';
 
 it('skips a scenario whose point needs the simulation', () => {
   expect([leaderCrash, bitRot, powerLoss, hundredBrokers].map(whySimulatedOnly)).toEqual([
     null,
     'it is about bit-rot',
-    'it is about power-loss',
+    null,
     'it has more than 9 nodes',
   ]);
 });
@@ -39,7 +40,7 @@ it('makes a skipped scenario inconclusive, without a claim that it ran', async (
   ]);
 });
 
-it('refuses a segment size on 4.0, and formats in the trial where nothing can be cached', () => {
+it('names the segment size by version, and formats in the trial where nothing can be cached', () => {
   const [{ config }] = clusterOf(leaderCrash).nodes;
   const { settings } = config;
   const topicDefaults = { ...settings.topicDefaults, segmentBytes: 4_096 };
@@ -48,8 +49,17 @@ it('refuses a segment size on 4.0, and formats in the trial where nothing can be
       { version, java: 'java', jars: '.', names: [], outputOf: () => null },
       { ...config, settings: { ...settings, topicDefaults } },
     );
-  expect(() => machineOn('4.0.1')).toThrow('cannot be given this segment size');
+  const small = { ...config, settings: { ...settings, topicDefaults } };
+  expect(nodeProperties(small, '4.0.1')).toContain('\nlog.segment.bytes=4096');
+  expect(nodeProperties(small, '4.1.0')).toContain('\ninternal.log.segment.bytes=4096');
   expect(machineOn('4.3.1').server.prepare).toContain('format');
+});
+
+it('shows the checks the results for markers in the order of the request', () => {
+  const markers = [2, 0, 1].map((producerId) => ({ producerId }));
+  const response = { markers: markers.toReversed() };
+  sortLikeRequest('WriteTxnMarkers', { markers }, response);
+  expect(response).toEqual({ markers });
 });
 
 describe('the folder of --kafka', () => {
@@ -72,9 +82,24 @@ describe('the folder of --kafka', () => {
       });
   });
 
+  it('is two releases for an upgrade, the older one first', () => {
+    vi.stubEnv('JAVA_HOME', withFile('jdk', 'bin/java'));
+    const [from, to] = ['3.9.1', '4.4.0'].map((one) => withFile(one, `kafka_2.13-${one}.jar`));
+    expect(apacheKafkaIn(`${from}:${to}`)).toMatchObject({
+      version: '3.9.1',
+      upgrade: { version: '4.4.0' },
+    });
+    expect(() => apacheKafkaIn(`${to}:${from}`)).toThrow("set apache.upgrade to 'roll-back'");
+  });
+
+  it('is a usage error for a version without Maven', () => {
+    vi.stubEnv('PATH', root);
+    expect(() => apacheKafkaIn('4.4.99')).toThrow('install Maven to get Apache Kafka 4.4.99');
+  });
+
   it('is a usage error without a broker, with an old one, or without Java', () => {
     expect(() => apacheKafkaIn(join(root, 'none'))).toThrow(/has no kafka_2.13-<version>.jar/);
-    expect(() => apacheKafkaIn(withFile('old', 'kafka_2.13-3.9.0.jar'))).toThrow(/too old/);
+    expect(() => apacheKafkaIn(withFile('old', 'kafka_2.13-3.6.2.jar'))).toThrow(/too old/);
     vi.stubEnv('JAVA_HOME', root);
     expect(() => apacheKafkaIn(withFile('new', 'kafka_2.13-4.3.1.jar'))).toThrow(
       'java is not in JAVA_HOME: install Java 17 or later',
@@ -124,13 +149,22 @@ describe('the tail of a log', () => {
 
   it('reports a truncation after which its place is inside another batch', () => {
     const { finds } = follower();
-    const value = new Uint8Array(400);
-    const long = Buffer.from(
-      buildBatch({ records: [{ timestamp: 1, key: null, value, headers: [] }] }),
-    );
-    long.fill(0x7f, first.length, first.length + 8).writeInt32BE(99, first.length + 8);
+    // Read as a batch header, any place in these bytes has a positive length.
+    const value = Uint8Array.from({ length: 400 }, (_, at) => (at % 4 === 3 ? 99 : 0));
+    const long = buildBatch({ records: [{ timestamp: 1, key: null, value, headers: [] }] });
     finds(first, second);
     expect(finds(long)).toEqual(['log-truncated 0', 'batch-appended 0']);
+  });
+
+  it('ends before the first batch that a power loss has damaged', () => {
+    const { tail, finds } = follower();
+    const third = batchAt(2, 0);
+    const torn = Buffer.from(second).fill(9, second.length - 2);
+    finds(first, second, third);
+    finds(first, torn, third);
+    tail.reopen();
+    finds(first, torn, third);
+    expect(tail.end).toBe(1);
   });
 
   it('shares with another replica only what precedes their divergence', () => {

@@ -98,12 +98,13 @@ function checkGone(
   const { broker: node, incarnationId } = fenced.observation;
   const evidence = [seenEvidence(seen), seenEvidence(fenced)] as const;
   const found = { atUs: fenced.atUs, partition, evidence };
+  const last = isr.length === 1 && isr[0] === node && leader !== node && { isLast: true };
   if (isr.includes(node) || leader === node) {
-    const about = { partition, node, is: 'fenced', leads: leader === node };
+    const about = { partition, node, is: 'fenced', leads: leader === node, ...last };
     report(inSyncLives, { about, ...found });
   }
   if (!isNew || !lives.isAfterUncleanStop(incarnationId)) return noCase;
   atRisk(uncleanReturnNoticed);
   if (isr.includes(node) || elr.includes(node))
-    report(uncleanReturnNoticed, { about: { partition, node }, ...found });
+    report(uncleanReturnNoticed, { about: { partition, node, ...last }, ...found });
 }

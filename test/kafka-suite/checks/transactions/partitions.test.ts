@@ -14,7 +14,8 @@ function write(script: Script, batches: readonly Batch[], log = ordersLog): Scri
     const own = { ...log, producerId: 7, producerEpoch };
     const place = { baseOffset: offset, lastOffset: offset, leaderEpoch: 0, crc: offset };
     script.observe({ kind: 'batch-appended', ...own, ...place, inTransaction });
-    if (inTransaction !== 'records') script.observe({ kind: 'marker-appended', ...own, offset });
+    if (inTransaction !== 'records')
+      script.observe({ kind: 'marker-appended', ...own, offset, outcome: inTransaction });
   }
   script.observe({ ...leaderMark(1, 0, batches.length, [1]), ...log });
   return script;
@@ -54,6 +55,18 @@ describe('appends-in-open-transaction', () => {
     script.write('CompleteCommit', 1);
     write(script.open(1), [records, commit, ['records', 1], commit]);
     expect(script.found).toContain(found[0]);
+  });
+});
+
+describe('transaction-has-one-outcome', () => {
+  const [name, abort] = ['transaction-has-one-outcome', ['abort', 2] as const];
+
+  it('fails a transaction with both markers', () => {
+    expect(write(new Script().open(), [records, commit, abort]).found).toContain(name);
+  });
+
+  it('passes the abort of an empty transaction after a commit', () => {
+    expect(write(new Script().open().commit(), [records, commit, abort]).found).not.toContain(name);
   });
 });
 
