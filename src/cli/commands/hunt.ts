@@ -43,6 +43,7 @@ export interface HuntFlags {
   readonly coverage?: boolean;
   readonly untilStable?: boolean;
   readonly corpus?: string;
+  readonly kafka?: string;
   readonly shrink?: boolean;
   readonly outputDir?: string;
 }

@@ -1,7 +1,7 @@
 /** Shrinks one failure: its trial, then smaller ones, then the smallest again, to confirm it. */
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
-import type { Failing } from '../../harness/search/shrink/attempts.ts';
+import type { Failing, NamedPass } from '../../harness/search/shrink/attempts.ts';
 import { shrink } from '../../harness/search/shrink/shrink.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { servicePasses } from '../../trial/search/rules.ts';
@@ -46,6 +46,8 @@ export interface ShrinkLimits extends Limits {
   readonly endMs?: number;
   /** For the failure of a service, whose trials are slow: leaves the configuration as it is. */
   readonly onlyFaults?: boolean;
+  /** For any other failure: replaces the passes of its system. */
+  readonly passes?: readonly NamedPass[];
 }
 
 /** The trials that follow the time limit: an attempt that has started, and the confirmation. */
@@ -75,7 +77,7 @@ export async function shrinkFailure(
   const hasStory = isOfService(first.record, signature);
   const passes = hasStory
     ? servicePasses(signature, first.mayCrash, onlyFaults)
-    : searchRulesOf(first.plan).shrinkPasses;
+    : (limits.passes ?? searchRulesOf(first.plan).shrinkPasses);
   const failing: Failing = { plan: first.plan, result: first.record, sent, ...first.timing };
   let runs = 0;
   // If the full wait shows that the service was only slow, the shrink starts again with that wait.

@@ -42,6 +42,7 @@ export interface TrialRequest<F extends Fact = Fact> {
     | 'brokerChecks'
     | 'isRegression'
     | 'isExact'
+    | 'guaranteesOnly'
     | 'today'
   >;
   /** Whether the failure of a service is run again to find its source lines. */

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { isFaultKind } from '../../harness/faults/kind.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
+import { whySimulatedOnly } from '../../trial/apache/limits.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { inFile, loadScenario, summaryOf } from '../scenarios.ts';
@@ -30,6 +31,8 @@ export interface DescribedScenario {
   readonly missingServer?: string;
   /** Set if it has `swarm`: its subject is the broker itself. */
   readonly swarm?: true;
+  /** Why it cannot run on Apache Kafka, if it cannot. */
+  readonly whySimulatedOnly?: string;
   /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
   readonly bringsCode: boolean;
   /** Of all but its faults: another one where somebody changes any of it. */
@@ -55,8 +58,13 @@ export async function describeScenario(asked: string): Promise<DescribedScenario
   const allowed = [...scenario.mayBreak, ...(breaks === null ? [] : [breaks])];
   const about = { asked, file, name, summary, seed, breaks, allowed, configuration };
   const missing = isKafka(scenario) && missingServer(scenario);
+  const why =
+    isKafka(scenario) && hasCluster(scenario)
+      ? whySimulatedOnly(scenario)
+      : 'it has no Kafka cluster';
   return {
     ...about,
+    ...(why !== null && { whySimulatedOnly: why }),
     ...(missing && { missingServer: missing }),
     isKafka: isKafka(scenario) && hasCluster(scenario),
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),

@@ -83,7 +83,9 @@ export class KafkaRunning implements Running {
     this.options = options;
     const hasWrongRules = experiment.plan.workload.wrongRules.length > 0;
     const isSwapped = hasWrongRules || (options.rules ?? options.clientRules) !== undefined;
-    this.isStrict = options.strict !== false || isSwapped || scenario.brokerChecks === true;
+    this.isStrict =
+      !options.guaranteesOnly &&
+      (options.strict !== false || isSwapped || scenario.brokerChecks === true);
     this.#calm = new Calm(experiment);
     this.checks = checksOf(
       experiment,
