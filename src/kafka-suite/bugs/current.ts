@@ -91,6 +91,7 @@ export const currentBugs: readonly Exhibit[] = [
       sentence: 'All differences of the current Kafka apply at once.',
       promise: 'those of its parts',
     },
-    [...pair, ...others],
+    // Kafka's OffsetFetch returns nothing above the high watermark, so that rule is not Kafka's.
+    [...pair, ...others.filter(({ id }) => id !== 'uncommitted-offsets')],
   ),
 ];
