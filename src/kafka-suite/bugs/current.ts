@@ -50,7 +50,10 @@ const others: Exhibit[] = [
     sentence:
       'A classic group becomes a consumer group during a rebalance, with its last assignment.',
     promise: 'a partition has one owner',
-    rules: { group: { convertsInRebalance: () => true } },
+    rules: {
+      group: { convertsInRebalance: () => true },
+      consumer: { convertsRevocations: () => false },
+    },
   },
   {
     id: 'outdated-static-member',

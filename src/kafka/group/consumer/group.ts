@@ -62,9 +62,9 @@ export class ConsumerGroup {
 
   /** Takes the place of a stable classic group with its next append; false where it cannot. */
   adopt(snapshot: ClassicSnapshot): boolean {
-    const { settings, topics } = this.#core.context;
+    const { rules, settings, topics } = this.#core.context;
     const isSmall = snapshot.members.length <= settings.maxSize;
-    const seed = settings.mayUpgrade && isSmall ? upgraded(snapshot, topics) : null;
+    const seed = settings.mayUpgrade && isSmall ? upgraded(snapshot, topics, rules) : null;
     if (seed === null) mark('upgrade-refused');
     else this.#core.seed = seed;
     return seed !== null;

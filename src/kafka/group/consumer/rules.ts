@@ -57,10 +57,13 @@ export interface ConsumerRules {
   judgeCommit(question: CommitQuestion): number;
   /** Whether a join on an older connection of a member that holds partitions is rejected. */
   rejectsAbandonedJoin(): boolean;
+  /** Whether a converted classic member still holds the partitions that it has to revoke. */
+  convertsRevocations(): boolean;
 }
 
 export const kafkaConsumerRules: ConsumerRules = {
   rejectsAbandonedJoin: () => true,
+  convertsRevocations: () => true,
   judgeEpoch({ claimed, owned, current }) {
     if (claimed === 0 || claimed === current.epoch) return errorCode.none;
     const isPrevious = claimed < current.epoch && claimed === current.previousEpoch;

@@ -3,10 +3,12 @@
  * again when the last of those has gone. Members go on: with what they had, in the generation that
  * becomes the epoch, and the other way round.
  */
+
 import { mark } from '../../../../base/mark.ts';
 import type { ClassicSnapshot, GroupRecord } from '../../classic/contract.ts';
 import type { ConsumerRecord, Partitions, Subscription, Topics } from '../contract.ts';
 import { keyOf, noPartitions } from '../partitions.ts';
+import type { ConsumerRules } from '../rules.ts';
 import type { GroupState } from '../state.ts';
 import { byId, byTopicName, heldSince } from './names.ts';
 import {
@@ -21,7 +23,11 @@ import {
  * of consumers, or its assignor keeps data of its own. What a cooperative member owned when it
  * joined and was not given again it may still hold: it has to say that it does not.
  */
-export function upgraded(snapshot: ClassicSnapshot, topics: Topics): ConsumerRecord[] | null {
+export function upgraded(
+  snapshot: ClassicSnapshot,
+  topics: Topics,
+  rules: ConsumerRules,
+): ConsumerRecord[] | null {
   const { generation: epoch, members, protocolType } = snapshot;
   if (protocolType !== 'consumer') return null;
   const taken = new Set<string>();
@@ -39,7 +45,10 @@ export function upgraded(snapshot: ClassicSnapshot, topics: Topics): ConsumerRec
     records.push({ kind: 'target', memberId, value: assigned });
   }
   for (const { assigned, memberId, owned } of joined) {
-    const revoking = heldSince(firstTaken(owned, taken), epoch);
+    const revoking = heldSince(
+      rules.convertsRevocations() ? firstTaken(owned, taken) : noPartitions,
+      epoch,
+    );
     const state = revoking.size > 0 ? 'unrevoked' : 'stable';
     const held = { assigned: heldSince(assigned, epoch), revoking };
     const value = { epoch, previousEpoch: epoch, state, ...held } as const;
