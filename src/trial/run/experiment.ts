@@ -27,7 +27,9 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
    * rules or with the scenario's `brokerChecks`.
    */
   readonly strict?: boolean;
-  /** If true, a suspicion never fails or ends the trial. It overrides `strict` and its exceptions. */
+  /**
+   * If true, a suspicion never fails or ends the trial. It overrides `strict` and its exceptions.
+   */
   readonly guaranteesOnly?: boolean;
   /** Instruments the services' code, so that violations name its lines. The digest is the same. */
   readonly callSites?: boolean;
