@@ -1,5 +1,6 @@
 /** The bug catalogue: which historical bugs blind searches found, and which no trial can detect. */
 
+import { existsSync } from 'node:fs';
 import { currentBugs } from '../../src/kafka-suite/bugs/current.ts';
 import type { Exhibit } from '../../src/kafka-suite/bugs/exhibit.ts';
 import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
@@ -73,20 +74,33 @@ in the catalogue, because Ordeal's client has no buffer pool.
 ${summary(open, trials)}${head}${open.map((one) => row(one, facts)).join('')}${coveredSection(covered, facts)}${shrunkSection(facts.shrunk)}
 ## Still present in Apache Kafka
 
-Here Ordeal's broker is safer than Kafka 4.3.1, so a scenario that passes can still fail on Kafka.
+Here Ordeal's broker is safer than Kafka 4.4.0, so a scenario that passes can still fail on Kafka.
 \`replay --bug <id>\` switches to Kafka's behavior.
-Only [\`restarted-coordinator\`](../torn-transaction.md) has been shown
-to break a guarantee on Kafka itself.
+Each link leads to a trial that breaks the guarantee on Kafka itself.
+None has been reported to the Kafka project, or confirmed by it.
 Kafka also lets an operator delete its internal topics, which Ordeal always refuses.
 
 | id | what Kafka does | guarantee at risk |
 |---|---|---|
-${currentBugs.map((one) => `| ${one.id} | ${one.sentence} | ${one.promise} |\n`).join('')}
+${currentBugs.map((one) => `| ${findingLink(one.id)} | ${one.sentence} | ${one.promise} |\n`).join('')}
+With \`--bug uncommitted-offsets\`, a new group coordinator serves offsets that are not replicated yet.
+That does not occur on Kafka, so it is no part of \`current-kafka\`. Kafka's coordinator loads such
+records too, but OffsetFetch reads at the high watermark, or waits for it with \`require_stable\`.
+Seed 1 of [this scenario](../../scenarios/apache/uncommitted-offsets.ts) shows both on 4.4.0. It does not
+test unreplicated group metadata. A read at the high watermark can
+[return an older offset](../findings/stale-offsets.md) instead, which no rule of the simulation imitates.
+
 ## Not detectable in a trial
 
 Each of these has a unit test that runs the wrong rule and shows its effect.
 
 ${unseen.map(proof).join('')}${mutationSection(facts.mutation)}`;
+}
+
+function findingLink(id: string): string {
+  if (id === 'restarted-coordinator') return `[${id}](../torn-transaction.md)`;
+  const hasPage = existsSync(new URL(`../../docs/findings/${id}.md`, import.meta.url));
+  return hasPage ? `[${id}](../findings/${id}.md)` : id;
 }
 
 const head = `

@@ -1,4 +1,6 @@
-/** Where Ordeal's broker is safer than the current Apache Kafka. Each switches to Kafka's behaviour. */
+/**
+ * Where Ordeal's broker is safer than the current Apache Kafka. Each switches to Kafka's behaviour.
+ */
 
 import { type Exhibit, together } from './exhibit.ts';
 
@@ -28,13 +30,6 @@ const others: Exhibit[] = [
     sentence: 'Uncompressed records keep the wrong offsets that a faulty producer gave them.',
     promise: 'a consumer reads every record',
     rules: { log: { renumbers: (isCompressed) => isCompressed } },
-  },
-  {
-    id: 'uncommitted-offsets',
-    until,
-    sentence: 'A new group coordinator serves offsets and groups that are not replicated yet.',
-    promise: 'a fetched offset is not rolled back',
-    rules: { group: { awaitsLoadedRecords: () => false } },
   },
   {
     id: 'abandoned-join',
@@ -72,6 +67,15 @@ const others: Exhibit[] = [
   },
 ];
 
+/** No part of `current-kafka`: Kafka's OffsetFetch returns nothing above the high watermark. */
+export const uncommittedOffsets: Exhibit = {
+  id: 'uncommitted-offsets',
+  until,
+  sentence: 'A new group coordinator serves offsets and groups that are not replicated yet.',
+  promise: 'a fetched offset is not rolled back',
+  rules: { group: { awaitsLoadedRecords: () => false } },
+};
+
 const pair = [uncommittedDecision, leadsUnregistered];
 
 export const currentBugs: readonly Exhibit[] = [
@@ -94,7 +98,6 @@ export const currentBugs: readonly Exhibit[] = [
       sentence: 'All differences of the current Kafka apply at once.',
       promise: 'those of its parts',
     },
-    // Kafka's OffsetFetch returns nothing above the high watermark, so that rule is not Kafka's.
-    [...pair, ...others.filter(({ id }) => id !== 'uncommitted-offsets')],
+    [...pair, ...others],
   ),
 ];

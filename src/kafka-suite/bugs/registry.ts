@@ -3,7 +3,7 @@
 import * as clients from './clients.ts';
 import * as compaction from './compaction.ts';
 import * as controllers from './controllers.ts';
-import { currentBugs } from './current.ts';
+import { currentBugs, uncommittedOffsets } from './current.ts';
 import type { Exhibit } from './exhibit.ts';
 import * as groups from './groups.ts';
 import * as logs from './logs.ts';
@@ -125,6 +125,7 @@ export const exhibits: readonly Exhibit[] = [
   streams.kafka16017,
   streams.kafka20685,
   ...currentBugs,
+  uncommittedOffsets,
 ];
 
 export function exhibitOf(id: string): Exhibit | undefined {

@@ -27,3 +27,26 @@ it.each(['restarted-coordinator', 'current-kafka'])('tears a transaction with %s
     'orders-2 commit 0',
   ]);
 });
+
+const finding = async (id) => (await import(`../../../scenarios/apache/${id}.ts`)).default;
+
+it.each([
+  'abandoned-join',
+  'converts-in-rebalance',
+  'future-transaction',
+  'misnumbered-records',
+  'outdated-static-member',
+])('violates what Apache Kafka does only with the rule %s', async (id) => {
+  const scenario = await finding(id);
+  expect((await resultOf(scenario, '1', null)).verdict).toBe('pass');
+  const { violations } = await resultOf(scenario, '1', id);
+  expect(violations.map(({ property }) => property)).toContain(scenario.breaksOnApache);
+});
+
+it('rolls no fetched offset back', async () => {
+  expect((await resultOf(await finding('stale-offsets'), '1', null)).verdict).toBe('pass');
+  const uncommitted = await finding('uncommitted-offsets');
+  expect((await resultOf(uncommitted, '1', null)).verdict).toBe('pass');
+  const { violations } = await resultOf(uncommitted, '1', 'uncommitted-offsets');
+  expect(violations.map(({ property }) => property)).toContain('committed-offset-durable');
+});
