@@ -19,4 +19,6 @@ export default scenario({
     script: [{ kind: 'clock-jump', target: 'b1', offsetMs: 3_000_000, durationMs: 3_000 }],
   },
   breaksOnApache: 'last-stable-offset-progresses',
+  // The final read stops at the open transaction too.
+  mayBreak: ['converges', 'unseen'],
 });

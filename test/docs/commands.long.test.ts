@@ -41,6 +41,7 @@ const scaled: readonly (readonly [RegExp, string])[] = [
   [/\$\{\{.*?\}\}/g, '1'],
   [/scenarios\/(regressions\/)?\*\.ts/, 'scenarios/orders.ts'],
   // `test/runtimes/apache-kafka.sh` has the jars.
+  [/^hunt --kafka/, 'hunt scenarios/orders.ts --kafka'],
   [/ --kafka \S+/, ''],
   [/coordinator-failover/, 'scenarios/orders.ts'],
   [/^init$/, 'init --example'],

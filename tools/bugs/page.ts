@@ -83,12 +83,13 @@ Kafka also lets an operator delete its internal topics, which Ordeal always refu
 | id | what Kafka does | guarantee at risk |
 |---|---|---|
 ${currentBugs.map((one) => `| ${findingLink(one.id)} | ${one.sentence} | ${one.promise} |\n`).join('')}
-With \`--bug uncommitted-offsets\`, a new group coordinator serves offsets that are not replicated yet.
+With \`--bug uncommitted-offsets\`, a new group coordinator serves unreplicated offsets.
 That does not occur on Kafka, so it is no part of \`current-kafka\`. Kafka's coordinator loads such
 records too, but OffsetFetch reads at the high watermark, or waits for it with \`require_stable\`.
-Seed 1 of [this scenario](../../scenarios/apache/uncommitted-offsets.ts) shows both on 4.4.0. It does not
-test unreplicated group metadata. A read at the high watermark can
-[return an older offset](../findings/stale-offsets.md) instead, which no rule of the simulation imitates.
+Seed 1 of [this scenario](../../scenarios/apache/uncommitted-offsets.ts) shows both on 4.4.0.
+It does not test unreplicated group metadata. A read at the high watermark can
+[return an older offset](../findings/stale-offsets.md) instead,
+which no rule of the simulation imitates.
 
 ## Not detectable in a trial
 

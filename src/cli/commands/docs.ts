@@ -54,6 +54,7 @@ const readingOrder: readonly string[] = [
   'clients',
   'torn-transaction',
   'upgrading',
+  'findings/',
   'reference/',
   'architecture',
   'design/',
