@@ -2,7 +2,8 @@
 /**
  * Runs every `npx ordeal` command of the README, the guides and the templates. To keep that cheap,
  * `scenarios/orders.ts` is replaced by a tiny scenario that fails, budgets are cut to the minimum,
- * and commands that are then equal run once. `test/runtimes/readme.sh` follows the README with the real one.
+ * and commands that are then equal run once. `test/runtimes/readme.sh` follows the README with the
+ * real one.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -32,10 +32,25 @@ export class CoordinatorLogs {
   readonly #inTransaction = new Map<`${string} ${ProducerId}`, Commit[]>();
   /** By partition and key, the newest record that was reported. */
   readonly #newest = new Map<string, Map<string, Observation & Coordinated>>();
+  readonly #timedOut = new WeakSet<StoredBatch>();
 
   constructor(names: ObservedBy, observe: Observe) {
     this.#names = names;
     this.#observe = observe;
+  }
+
+  /**
+   * A leader has appended the last of `batches`. A transaction coordinator writes one record of an
+   * id at a time. So an earlier one that cannot be committed yet has timed out, and has no effect.
+   */
+  appended(batches: readonly StoredBatch[], possible: Offset, partition: string): void {
+    if (topicOf(partition) !== transactionsTopic) return;
+    const idOf = ({ bytes }: StoredBatch): string => String([...readRecords(bytes)][0]?.key);
+    const last = batches.at(-1)!;
+    for (let at = batches.length - 2; at >= 0 && batches[at]!.baseOffset >= possible; at--) {
+      const one = batches[at]!;
+      if (one.leaderEpoch === last.leaderEpoch && idOf(one) === idOf(last)) this.#timedOut.add(one);
+    }
   }
 
   replicated(batch: StoredBatch, by: Coordinated): void {
@@ -108,11 +123,12 @@ export class CoordinatorLogs {
     }
   }
 
-  #ofTransactions({ bytes }: StoredBatch, by: Coordinated): void {
-    for (const { key, value } of readRecords(bytes)) {
+  #ofTransactions(batch: StoredBatch, by: Coordinated): void {
+    for (const { key, value } of readRecords(batch.bytes)) {
       const record = decodeTransactionRecord(key!, value);
       if (record === null) continue;
       const { status, producerId, producerEpoch, partitions, ...stored } = record.value ?? expired;
+      if (status === 'Ongoing' && this.#timedOut.has(batch)) continue;
       this.#report(record.transactionalId, {
         kind: 'transaction',
         ...by,

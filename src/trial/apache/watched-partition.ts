@@ -36,8 +36,8 @@ export class WatchedPartition {
   readonly #fetched = new Map<NodeId, Offset>();
   /** By replica, how much of that leader's log it has had. The leader does not see a power loss. */
   readonly #stored = new Map<NodeId, Offset>();
-  /** The end of the leader's log at its restart, until it shows that it leads again. */
-  #restartedAt: Offset | null = null;
+  /** Reports the start of a leader that may never act, once it does. */
+  #begin: (() => void) | null = null;
   /** By node, the newest leader epoch in which it has had a role. */
   readonly #epochs = new Map<NodeId, number>();
   readonly #leaders = new Map<number, NodeId>();
@@ -65,15 +65,19 @@ export class WatchedPartition {
         own && before && own.commonEnd(before) < before.end
           ? own.commonEnd(before)
           : (own?.end ?? 0);
-      this.#end = Math.min(this.#end, own?.end ?? 0);
-      this.#possible = Math.min(this.#possible, kept);
+      const end = own?.end ?? 0;
       this.#fetched.clear();
       this.#stored.clear();
-      this.#restartedAt = null;
       this.#led = { node, leaderEpoch, coordinator: partition };
       this.#leaders.set(leaderEpoch, node);
-      this.#leads(node, leaderEpoch);
-      this.#coordinators.loaded(this.#led, this.#end);
+      this.#begin = () => {
+        this.#end = Math.min(this.#end, end);
+        this.#possible = Math.min(this.#possible, kept);
+        this.#leads(node, leaderEpoch, end);
+        this.#coordinators.loaded(this.#led!, this.#end);
+      };
+      // A node that has lost power can be elected until its session expires.
+      if (end >= this.#end) this.#acts(node);
     }
     this.#advance();
   }
@@ -98,16 +102,19 @@ export class WatchedPartition {
     this.#epochs.delete(node);
     if (this.state.leader !== node) return;
     this.#stored.clear();
-    this.#restartedAt = this.tails.get(node)?.end ?? 0;
+    const end = this.tails.get(node)?.end ?? 0;
+    // A node that restarts within its session may lead again, in the same epoch.
+    this.#begin ??= () => {
+      this.#leads(node, this.state.leaderEpoch, end);
+      this.#coordinators.loaded(this.#led!, this.#end);
+    };
   }
 
-  /** A node that restarts within its session may lead again, in the same epoch. */
-  #resume(node: NodeId): void {
-    const epochStart = this.#restartedAt;
-    if (epochStart === null || this.state.leader !== node) return;
-    this.#restartedAt = null;
-    this.#leads(node, this.state.leaderEpoch, epochStart);
-    this.#coordinators.loaded(this.#led!, this.#end);
+  #acts(node: NodeId): void {
+    if (this.state.leader !== node) return;
+    const begin = this.#begin;
+    this.#begin = null;
+    begin?.();
   }
 
   /** `leader` has received the fetch of a follower. */
@@ -134,7 +141,7 @@ export class WatchedPartition {
 
   /** A response of the node shows that its batches which begin below `offset` are committed. */
   shown(node: NodeId, offset: Offset): void {
-    this.#resume(node);
+    this.#acts(node);
     const [its, own] = [this.tails.get(node), this.tails.get(this.#led?.node ?? noNode)];
     if (offset <= this.#end || its === undefined || own === undefined) return;
     const last = its.batches.findLast(({ baseOffset }) => baseOffset < offset);
@@ -198,14 +205,17 @@ export class WatchedPartition {
         String.fromCharCode(...files.read(`${one}/partition.metadata`, 0)).includes(topicId),
       );
     if (folder === undefined) return undefined;
-    const tail = new LogTail(this.#replica(node), folder, files, (observation) => {
-      if (observation.kind === 'batch-appended') this.#resume(node);
+    const tail: LogTail = new LogTail(this.#replica(node), folder, files, (observation) => {
+      if (observation.kind === 'batch-appended' && node === this.state.leader) {
+        this.#acts(node);
+        this.#coordinators.appended(tail.batches, this.#possible, partition);
+      }
       observe(observation);
     });
     this.tails.set(node, tail);
     tail.reopen();
     // Opening a log ends the role that the model knows.
-    if (this.state.leader === node && this.#led?.node === node && this.#restartedAt === null)
+    if (this.state.leader === node && this.#led?.node === node && this.#begin === null)
       this.#leads(node, this.#led.leaderEpoch);
     return tail;
   }

@@ -1,0 +1,57 @@
+import { expect, it } from 'vitest';
+import { buildBatch } from '../../../src/kafka/records/builder.ts';
+import { CoordinatorLogs } from '../../../src/trial/apache/coordinator-logs.ts';
+import { WatchedPartition } from '../../../src/trial/apache/watched-partition.ts';
+
+const batch = buildBatch({ records: [{ timestamp: 0, key: null, value: null, headers: [] }] });
+
+/** Node 1 leads, and the nodes in `holders` have stored one record. */
+function cluster(holders) {
+  const [nodes, seen, logs] = [[1, 2, 3], [], new Map(holders.map((one) => [one, batch]))];
+  const files = {
+    list: () => ['0.log'],
+    read: (path, at) =>
+      path.endsWith('.log')
+        ? (logs.get(+path[0]) ?? new Uint8Array()).subarray(at)
+        : Buffer.from('id'),
+  };
+  const parts = {
+    files,
+    directories: new Map(nodes.map((one) => [one, [String(one)]])),
+    model: { settings: { minInsyncReplicas: () => 2 } },
+    observe: (one) => seen.push(one),
+  };
+  const state = { partition: 't-0', topicId: 'id', replicas: nodes, isr: nodes };
+  const partition = new WatchedPartition(state, parts, new CoordinatorLogs({}, parts.observe));
+  const elect = (leader) => partition.committed({ ...state, leader, leaderEpoch: leader });
+  elect(1);
+  partition.poll();
+  const losePower = (node) => logs.delete(node) && partition.tails.get(node).reopen();
+  const last = (kind) => seen.findLast((one) => one.kind === kind);
+  return { partition, logs, elect, losePower, last };
+}
+
+it('does not believe a response that shows a record which an in-sync replica never had', () => {
+  const { partition, last } = cluster([1, 2]);
+  partition.shown(1, 1);
+  expect(last('high-watermark')).toBeUndefined();
+});
+
+it('counts a record that a follower stored before it lost power', () => {
+  const { partition, logs, losePower, last } = cluster([1, 2]);
+  losePower(2);
+  logs.set(3, batch);
+  partition.pollOn(3);
+  partition.shown(1, 1);
+  expect(last('high-watermark').highWatermark).toBe(1);
+});
+
+it('reports a leader that lacks a committed record only when that leader acts', () => {
+  const { partition, elect, losePower, last } = cluster([1, 2, 3]);
+  partition.shown(1, 1);
+  losePower(2);
+  elect(2);
+  expect(last('leader-started').node).toBe(1);
+  partition.shown(2, 0);
+  expect(last('leader-started')).toMatchObject({ node: 2, epochStart: 0 });
+});
