@@ -2,10 +2,12 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import type { NodeId } from '../../base/ids.ts';
+import { converges } from '../../harness/check/properties.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { Program } from '../../host/host.ts';
 import { MalformedError } from '../../kafka/protocol/malformed.ts';
 import { showSent, tapOf } from '../../kafka/rpc/tap.ts';
+import { property } from '../../kafka-suite/checks/property.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import type { OwnMachines } from '../../services/machines/schema.ts';
 import type { Experiment } from '../run/experiment.ts';
@@ -20,6 +22,8 @@ const startsWithinUs = 180_000_000;
 const mostLogLines = 20_000;
 const segmentPath = /\/([^/]+)\/\d+\.log(\.deleted)?$/;
 const mostExits = 3;
+/** The exit code of a JVM that was asked to stop. */
+const afterSigterm = 143;
 
 export class ApacheNodes {
   /** The last lines that each node has printed. */
@@ -28,6 +32,7 @@ export class ApacheNodes {
   problem: string | null = null;
   readonly #experiment: Experiment;
   readonly #apache: ApacheKafka;
+  readonly #exitsSinceHealing = new Map<string, number>();
   readonly #files = new Map<string, Record<string, string>>();
 
   constructor(experiment: Experiment, apache: ApacheKafka) {
@@ -150,12 +155,32 @@ export class ApacheNodes {
     }
   }
 
+  /** Each start costs seconds of CPU, so a trial does not wait for a node that keeps failing. */
   #exited(name: string, code: number): void {
-    const { world, view } = this.#experiment;
+    if (code === 0 || code === afterSigterm) return;
+    const { world, view, times, report } = this.#experiment;
+    const exits = (this.#exitsSinceHealing.get(name) ?? 0) + Number(world.now > times.healingUs);
+    this.#exitsSinceHealing.set(name, exits);
     const hasNeverRun = view.controller < 0 && world.machine(name).incarnation >= mostExits;
-    if (code === 0 || !hasNeverRun) return;
+    if (!hasNeverRun && exits < mostExits) return;
     const log = this.logs.get(name)!;
     const last = log.findLast((line) => /^\S.*(Exception|Error)\b/.test(line)) ?? log.at(-1);
     this.problem ??= `Apache Kafka does not start on ${name}: ${last}`;
+    if (hasNeverRun) return;
+    const obstacle = `${name} exited ${exits} times after the faults had ended: ${last}`;
+    report(property(converges), {
+      about: { obstacle },
+      atUs: world.now,
+      partition: null,
+      evidence: [
+        {
+          is: 'exception',
+          atUs: world.now,
+          machine: name,
+          name: `exit code ${code}`,
+          message: last ?? '',
+        },
+      ],
+    });
   }
 }
