@@ -1,16 +1,67 @@
 #!/usr/bin/env bash
-# Runs one short scenario twice on Apache Kafka. It must violate the property that it expects.
-# Usage: apache-kafka.sh fetch|run <folder for the jars and the results>. It needs Java 17 and Maven.
-set -eu
-root=$(cd "$(dirname "$0")/../.." && pwd)
-if [ "$1" = fetch ]; then
-  mkdir -p "$2"
-  cp "$root/test/runtimes/apache-kafka.pom.xml" "$2/pom.xml"
-  cd "$2"
-  exec mvn --batch-mode --quiet dependency:copy-dependencies -DoutputDirectory=libs
-fi
-node "$root/bin/ordeal.js" run restarted-coordinator --seed 1 --verify --kafka "$2" \
-  --output-dir "$2/reports" | tee "$2/output"
-grep -q 'pass (expected violation: torn-transaction)' "$2/output"
-grep -q 'each seed ran twice: 0 differences' "$2/output"
-grep -q '^Apache Kafka 4.3.1 ran on the virtual clock' "$2/output"
+# Runs scenarios on releases of Apache Kafka. It needs Java 17 and Maven.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+usage="Usage: $0 MODE
+  bugs [IDS] [SEEDS]  Each bug must occur on its affected release, and not on the fixed one.
+                      IDS is all (the default) or a list such as 19233,20634. SEEDS defaults to 1..3.
+  torn-transaction    restarted-coordinator must tear a transaction on 4.4.0, and replay exactly.
+The results are written to reports/apache-kafka."
+
+# KAFKA- | affected | fixed | the property's id in results.json
+pairs="\
+16814 3.7.0 3.7.1 converges
+19233 4.1.2 4.2.0 fences-the-stale
+19446 4.1.2 4.2.0 lost-write
+19522 4.0.0 4.1.0 in-sync-lives
+20634 4.3.0 4.3.1 committed-offset-durable"
+
+# A trial with a suspicion still passes, so its verdict does not show that a diagnostic holds.
+judge='
+const [file, version, wanted, property] = process.argv.slice(1);
+const { runs } = require(file);
+const has = ({ violations, suspicions = [] }) =>
+  [...violations, ...suspicions].some((one) => [one.property, ...one.brokeWith].includes(property));
+const fits = (run) => run.apacheKafka.version === version && has(run) === (wanted === "violates");
+process.exit(runs.length > 0 && runs.every(fits) ? 0 : 1);'
+
+status=0
+# Usage: expect SCENARIO VERSION violates|keeps PROPERTY [options of `ordeal run`]
+expect() {
+  local name result=ok
+  name=$(basename "$1" .ts)
+  local folder=$PWD/reports/apache-kafka/$name-$2
+  mkdir -p "$folder"
+  # A real bug also raises suspicions beside the property that its scenario expects.
+  if ! ORDEAL_STRICT=0 node bin/ordeal.js run "$1" --kafka "$2" "${@:5}" --workers 1 --no-shrink \
+    --output-dir "$folder" >"$folder/output" 2>&1 ||
+    ! node -e "$judge" "$folder/latest/results.json" "$2" "$3" "$4"; then
+    cat "$folder/output"
+    result=FAILED status=1
+  fi
+  echo "$result: $name on $2 $3 $4"
+}
+
+bugs() {
+  local ids=${1:-all} seeds=${2:-1..3} known id affected fixed property
+  known=$(cut -d ' ' -f 1 <<<"$pairs" | paste -sd ,)
+  [ "$ids" != all ] || ids=$known
+  for id in ${ids//,/ }; do
+    [[ ,$known, = *,"$id",* ]] || { echo "$0: unknown bug '$id'. Choose from $known." >&2 && exit 64; }
+  done
+  for id in ${ids//,/ }; do
+    read -r _ affected fixed property < <(grep "^$id " <<<"$pairs")
+    expect "scenarios/apache/kafka-$id.ts" "$affected" violates "$property" --seeds "$seeds"
+    expect "scenarios/apache/kafka-$id.ts" "$fixed" keeps "$property" --seeds "$seeds"
+  done
+}
+
+case ${1:-} in
+  bugs) bugs "${@:2}" ;;
+  torn-transaction)
+    expect restarted-coordinator 4.4.0 violates torn-transaction --seed 1 --verify
+    grep 'each seed ran twice: 0 differences' reports/apache-kafka/restarted-coordinator-4.4.0/output
+    ;;
+  *) echo "$usage" >&2 && exit 64 ;;
+esac
+exit $status

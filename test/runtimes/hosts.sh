@@ -2,7 +2,7 @@
 # Runs seeds of an example in three surroundings, and fails unless each seed has one digest:
 # an empty environment; a German locale in Tokyo with a longer PATH; and a copy of the project and the
 # toolchain at another path, without bytecode. Under root, the user nobody runs that copy.
-# Usage: hosts.sh go|python|java SEEDS, or hosts.sh kafka SEEDS FOLDER. Build the example first.
+# Usage: hosts.sh go|python|java SEEDS, or hosts.sh kafka SEEDS VERSION. Build the example first.
 set -eu
 cd "$(dirname "$0")/../.."
 name=$1 seeds=$2
@@ -31,8 +31,11 @@ case $name in
     ;;
 esac
 if [ "$name" = kafka ]; then
-  cp -r "$3/libs" "$other-kafka"
-  arguments=(restarted-coordinator) first=(--kafka "$3") moved=(--kafka "$other-kafka")
+  jars=$(node --no-warnings --import tsx --input-type=module -e "
+    import { fetchedRelease } from './src/sweep/apache-releases.ts';
+    console.log(fetchedRelease(process.argv[1]));" "$3")
+  cp -r "$jars" "$other-kafka"
+  arguments=(restarted-coordinator) first=(--kafka "$jars") moved=(--kafka "$other-kafka")
 fi
 mkdir -p "$copy/node_modules"
 as_other=()

@@ -52,6 +52,7 @@ const readingOrder: readonly string[] = [
   'limits',
   'results',
   'clients',
+  'kafka-findings',
   'torn-transaction',
   'upgrading',
   'findings/',
