@@ -6,6 +6,10 @@ usage="Usage: $0 MODE
   bugs [IDS] [SEEDS]  Each bug must occur on its affected release, and not on the fixed one.
                       IDS is all (the default) or a list such as 19233,20634. SEEDS defaults to 1..3.
   torn-transaction    restarted-coordinator must tear a transaction on 4.4.0, and replay exactly.
+  findings            Each finding must occur on 4.4.0.
+  upgrades [SEEDS]    The upgrades from 3.9 and from 4.3 to 4.4 must pass. SEEDS defaults to 1..5.
+  power-loss [PLANS]  Generated plans with a power loss must pass on 4.4.0. PLANS defaults to 20.
+  all                 All of these.
 The results are written to reports/apache-kafka."
 
 # KAFKA- | affected | fixed | the property's id in results.json
@@ -56,7 +60,24 @@ bugs() {
   done
 }
 
+# Usage: passes FOLDER [arguments of `ordeal run`]
+passes() {
+  ORDEAL_STRICT=0 node bin/ordeal.js run "${@:2}" --no-shrink \
+    --output-dir "reports/apache-kafka/$1" || status=1
+}
+
 case ${1:-} in
+  all) for mode in torn-transaction bugs findings upgrades power-loss; do
+    bash test/runtimes/apache-kafka.sh $mode || status=1
+  done ;;
+  findings) passes findings $(ls scenarios/apache/*.ts | grep -v /kafka-) --seed 1 --kafka 4.4.0 ;;
+  upgrades) for from in 3.9 4.3; do
+    passes "upgrade-$from" upgrade --seeds "${2:-1..5}" --kafka $from:4.4
+  done ;;
+  power-loss)
+    plans=$(npx tsx tools/apache-swarm/main.ts 1 "${2:-20}" power-loss)
+    passes power-loss $plans --seed 1 --kafka 4.4.0
+    ;;
   bugs) bugs "${@:2}" ;;
   torn-transaction)
     expect restarted-coordinator 4.4.0 violates torn-transaction --seed 1 --verify

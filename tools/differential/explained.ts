@@ -428,6 +428,25 @@ export const explanations: readonly Explanation[] = [
   },
   {
     standing: 'not yet',
+    what: 'Settings that Kafka 4.4 adds',
+    why: 'Ordeal has no dead-letter queues, streams groups or tiered storage, and no `max.decompressed.message.bytes`.',
+    path: /\.configs\[(errors\.deadletterqueue|(group\.)?streams\.(assignor|rack|topology)|(log\.)?remote\.copy\.lag|max\.decompressed)[a-z.]+\]$/,
+    ours: /^\(absent\)$/,
+  },
+  {
+    standing: 'not yet',
+    what: 'ApiVersions 5, TxnOffsetCommit 6 and DeleteGroups 3',
+    why: 'Clients fall back to the previous version.',
+    path: /\.apiKeys\[(18|28|42)\]\.maxVersion$/,
+  },
+  {
+    standing: 'not yet',
+    what: 'A malformed ApiVersions 5',
+    why: 'Ordeal lacks that version, and returns UNSUPPORTED_VERSION. Apache closes the connection.',
+    cases: /^ApiVersions v4: sent as version 5$/,
+  },
+  {
+    standing: 'not yet',
     what: 'Loggers of a broker',
     why: 'Ordeal has one log and no configurable loggers.',
     cases: /^DescribeConfigs v\d: type 8, broker 1$/,

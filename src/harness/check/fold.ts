@@ -9,7 +9,10 @@ type All = readonly BaseViolation[];
 /** The first violation of each possible cause. */
 export const causesOf = ({ definition, scope }: BaseViolation, all: All): BaseViolation[] =>
   (definition.follows ?? []).flatMap(
-    (cause) => all.find((one) => one.property === cause && one.scope === scope) ?? [],
+    (cause) =>
+      all.find(
+        (one) => one.property === cause && (definition.spansScopes || one.scope === scope),
+      ) ?? [],
   );
 
 function rootOf(violation: BaseViolation, all: All): BaseViolation {

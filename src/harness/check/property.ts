@@ -17,6 +17,8 @@ export interface BaseProperty<Case extends About = About, Name extends string = 
    * reported as its consequence.
    */
   readonly follows?: readonly string[];
+  /** Whether those causes count in any scope. */
+  readonly spansScopes?: boolean;
   /**
    * `time`: a host that is too slow for a trial in real time can violate it, and so excuses it.
    * Nothing else about the host excuses a violation.

@@ -128,7 +128,7 @@ export class ClusterWatcher {
   /** A coordinator does not name the offset on which its message rests. */
   #shownBy(node: NodeId, topic: string): void {
     for (const known of this.#partitions.values())
-      if (known.state.leader === node && topicOf(known.state.partition) === topic)
+      if (known.mayCoordinate(node) && topicOf(known.state.partition) === topic)
         this.#current(known)!.shown(node, Infinity);
   }
 

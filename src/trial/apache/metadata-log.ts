@@ -82,8 +82,8 @@ export class MetadataLog {
             kind: 'quorum-state',
             node: this.#leader,
             epoch,
-            role: 'follower',
-            leader: node,
+            role: 'unattached',
+            leader: noNode,
             votedFor: noNode,
           });
         this.#leader = node;

@@ -29,7 +29,9 @@ export class WatchedPartition {
   readonly #coordinators: CoordinatorLogs;
   /** The latest leader, which stays while the partition has none. */
   #led: Coordinated | undefined;
-  /** Its high watermark, and how far that may have moved. */
+  /** The latest leader that has acted. It can finish a write after its successor's election. */
+  #coordinator: Coordinated | undefined;
+  /** The leader's high watermark, and how far that may have moved. */
   #end: Offset = 0;
   #possible: Offset = 0;
   /** By follower, the offset of its last fetch from that leader. */
@@ -50,6 +52,10 @@ export class WatchedPartition {
 
   get isInternal(): boolean {
     return this.state.partition.startsWith('__');
+  }
+
+  mayCoordinate(node: NodeId): boolean {
+    return node === this.state.leader || node === this.#coordinator?.node;
   }
 
   committed(state: CommittedPartition): void {
@@ -74,10 +80,9 @@ export class WatchedPartition {
         this.#end = Math.min(this.#end, end);
         this.#possible = Math.min(this.#possible, kept);
         this.#leads(node, leaderEpoch, end);
-        this.#coordinators.loaded(this.#led!, this.#end);
       };
       // A node that has lost power can be elected until its session expires.
-      if (end >= this.#end) this.#acts(node);
+      if (end >= this.#end) this.#begins();
     }
     this.#advance();
   }
@@ -104,14 +109,19 @@ export class WatchedPartition {
     this.#stored.clear();
     const end = this.tails.get(node)?.end ?? 0;
     // A node that restarts within its session may lead again, in the same epoch.
-    this.#begin ??= () => {
-      this.#leads(node, this.state.leaderEpoch, end);
-      this.#coordinators.loaded(this.#led!, this.#end);
-    };
+    this.#begin ??= () => this.#leads(node, this.state.leaderEpoch, end);
+    this.#coordinator = undefined;
   }
 
   #acts(node: NodeId): void {
     if (this.state.leader !== node) return;
+    this.#begins();
+    if (this.#coordinator === this.#led) return;
+    this.#coordinator = this.#led;
+    this.#coordinators.loaded(this.#led!, this.#end);
+  }
+
+  #begins(): void {
     const begin = this.#begin;
     this.#begin = null;
     begin?.();
@@ -184,7 +194,7 @@ export class WatchedPartition {
     });
     for (const one of this.isInternal ? own.batches : [])
       if (one.baseOffset >= from && one.lastOffset < highWatermark)
-        this.#coordinators.replicated(one, this.#led!);
+        this.#coordinators.replicated(one, this.#coordinator ?? this.#led!);
   }
 
   #replica(node: NodeId): Replica {
@@ -206,7 +216,13 @@ export class WatchedPartition {
       );
     if (folder === undefined) return undefined;
     const tail: LogTail = new LogTail(this.#replica(node), folder, files, (observation) => {
-      if (observation.kind === 'batch-appended' && node === this.state.leader) {
+      const { leader, leaderEpoch } = this.state;
+      // Until a node learns of its election, it copies batches of the previous epoch.
+      if (
+        observation.kind === 'batch-appended' &&
+        node === leader &&
+        observation.leaderEpoch === leaderEpoch
+      ) {
         this.#acts(node);
         this.#coordinators.appended(tail.batches, this.#possible, partition);
       }

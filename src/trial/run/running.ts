@@ -245,7 +245,9 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
     },
     events: trial.channel(),
     isolated: trial.isolated,
-    report: options.apache ? reportOnApache(report, parts, options.isRealTime) : report,
+    report: options.apache
+      ? reportOnApache(report, parts, options.apache.version, options.isRealTime)
+      : report,
     faultReports: () => trial.faultReports(),
     plannedFor(machine, kind) {
       if (trial.scenario.faults.kinds.some(({ name }) => name === kind)) return [];

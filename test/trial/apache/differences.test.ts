@@ -12,12 +12,10 @@ function allowedBy(name, about) {
   const nodes = [1, 2].map((nodeId) => ({ machine: `b${nodeId}`, config: { nodeId } }));
   const hadFault = (machine, _, __, kinds) => machine === 'b1' && kinds.includes('stall-threads');
   const setting = { cluster: { nodes }, impairments: { hadFault } };
-  reportOnApache((_, one) => found.push(one), setting)(named(name), {
-    about: { node: 2, ...about },
-    atUs: 0,
-  });
-  expect(found).toHaveLength(1);
-  return found[0].allowedBy;
+  const report = reportOnApache((_, one) => found.push(one), setting, about.version ?? '4.4.0');
+  for (const atUs of [0, about.againUs ?? 0])
+    report(named(name), { about: { node: 2, ...about }, atUs });
+  return found[1].allowedBy;
 }
 
 const cases = [
@@ -25,6 +23,13 @@ const cases = [
   ['no-early-eviction', { silentMs: 5_999, sessionMs: 6_000 }, { silentMs: 5_998 }],
   ['controller-response-matches-log', { problem: duplicateOfFenced }, { problem: 'another' }],
   ['in-sync-lives', { isLast: true }, { isLast: undefined }],
+  ['fenced-by-session', { fenced: false, silentMs: 9_000, sessionMs: 8_000 }, { silentMs: 9_001 }],
+  ['lso-advances', { partition: 'orders-0', lastStableOffset: 3 }, { againUs: 1_000 }],
+  [
+    'marker-matches-decision',
+    { version: '4.1.2', protocol: 1, outcome: 'Abort', state: 'PrepareAbort' },
+    { version: '4.2.0' },
+  ],
   ['heartbeat-reconciles', { what: 'epoch 3 has no target assignment' }, { what: 'another' }],
   [
     'wakes-waiting-requests',

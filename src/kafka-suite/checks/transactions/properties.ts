@@ -43,7 +43,8 @@ export const oneOutcome = guarantee({
   sentence: 'a partition stored both a COMMIT and an ABORT marker for one transaction',
   risk: 'a partition stores a marker',
   pledge: 'committed-stays',
-  follows: fromLoss,
+  follows: [...fromLoss, 'torn-transaction'],
+  spansScopes: true,
   say: (c: { partition: string; producerId: number; committedAt: number; abortedAt: number }) =>
     `${c.partition} committed a transaction of producer ${c.producerId} at offset ${c.committedAt}, and aborted it at offset ${c.abortedAt}`,
 });
