@@ -28,6 +28,9 @@ export function outcomesCheck({ report }: CheckContext): EventHandlers<KafkaEven
     },
     'log-truncated': ({ observation: { node, partition, to } }) => forget(node, partition, to),
     'log-opened': ({ observation: { node, partition, end } }) => forget(node, partition, end),
+    'batch-appended'({ observation: { node, partition, producerId, inTransaction } }) {
+      if (inTransaction === 'records') commits.delete(`${node} ${partition} ${producerId}`);
+    },
     'marker-appended'(seen) {
       const { node, partition, producerId, outcome, offset } = seen.observation;
       const key = `${node} ${partition} ${producerId}`;
