@@ -6,6 +6,7 @@
  */
 
 import { type NodeId, noNode, type Offset } from '../../base/ids.ts';
+import { offsetsTopic } from '../../kafka/metadata/internal-topics.ts';
 import type { Coordinated, Observe } from '../../kafka/observation.ts';
 import type { ClusterModel } from '../../kafka-suite/model/cluster-model.ts';
 import type { CommittedPartition } from '../../kafka-suite/model/cluster-view.ts';
@@ -83,6 +84,8 @@ export class WatchedPartition {
       };
       // A node that has lost power can be elected until its session expires.
       if (end >= this.#end) this.#begins();
+      // The sessions of a group begin when it is loaded, which can be at once.
+      if (this.#begin === null && topicOf(partition) === offsetsTopic) this.#acts(node);
     }
     this.#advance();
   }
