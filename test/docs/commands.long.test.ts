@@ -44,7 +44,7 @@ const scaled: readonly (readonly [RegExp, string])[] = [
   // `test/runtimes/apache-kafka.sh` has the jars.
   [/^hunt --kafka/, 'hunt scenarios/orders.ts --kafka'],
   [/ --kafka \S+/, ''],
-  [/coordinator-failover/, 'scenarios/orders.ts'],
+  [/coordinator-failover|(?<=^run )upgrade/, 'scenarios/orders.ts'],
   [/^init$/, 'init --example'],
   // The scenario that the guide's `init --entry` writes.
   [/^try --/, 'try scenarios/shop.ts --'],

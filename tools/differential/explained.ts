@@ -156,17 +156,6 @@ export const explanations: readonly Explanation[] = [
   },
   {
     standing: 'better',
-    what: 'A consumer group whose last member has gone',
-    why:
-      'Its assignment epoch equals the group epoch. Apache’s lags behind, which can look ' +
-      'like a rebalance after loading (KAFKA-20442).',
-    cases: /left$|leav/,
-    path: /ConsumerGroupDescribe\.groups\[.*\]\.assignmentEpoch$/,
-    apache: /^2$/,
-    ours: /^3$/,
-  },
-  {
-    standing: 'better',
     what: 'A consumer joins without a topic',
     why: 'Every new member raises the group epoch. Apache raises it when the member subscribes.',
     cases: /^ConsumerGroupHeartbeat v\d: an empty subscription$/,

@@ -143,7 +143,7 @@ export function missingRights(): Group {
           });
           g.ask(api, v, `${user} without ${wanted.join(', ')}`, body, {
             sasl: login(user),
-            coordinatorOf: 'g',
+            coordinatorOf: / group (\w+)/.exec(wanted.join())?.[1] ?? 'g',
           });
         }
       }
