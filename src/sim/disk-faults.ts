@@ -295,7 +295,12 @@ export class DiskFaults {
   }
 
   /** Charges a process for a call that changes a file. */
-  charge(owner: Caller): void {
+  charge(owner: SimProcess): void {
+    this.chargeCaller(owner);
+  }
+
+  /** The caller can also be one thread of a real process. */
+  chargeCaller(owner: Caller): void {
     if (this.#stalled) {
       this.#blocked.add(owner);
       this.effects.callsBlocked++;

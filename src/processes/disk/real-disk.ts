@@ -146,7 +146,7 @@ export class RealDisk {
   #delay({ timers }: Host, then: () => void): void {
     const { faults, effects } = this.#parts.machine.disk;
     const { callsBlocked } = effects;
-    faults.charge({
+    faults.chargeCaller({
       stall() {},
       unstall: () => void timers.after(0, then),
       block: (delayUs) => void timers.after(delayUs, then),
