@@ -14,12 +14,15 @@ import type { ApacheReport } from '../apache/distribution.ts';
 import { simulatedPartOf, whySimulatedOnly } from '../apache/limits.ts';
 import { isChecked } from '../apache/unchecked.ts';
 import { Upgrade } from '../apache/upgrade.ts';
+import { isBefore } from '../apache/versions.ts';
 import { properties } from '../checks/registry.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { finishServices } from '../services/service-phases.ts';
 import type { KafkaOptions } from './experiment.ts';
 import { KafkaRunning } from './running.ts';
+
+const metadataLagUs = msToMicros(1_000);
 
 export class ApacheRunning extends KafkaRunning {
   readonly nodes: ApacheNodes;
@@ -63,6 +66,10 @@ export class ApacheRunning extends KafkaRunning {
     await nodes.start();
     await this.createTopics();
     await experiment.awaitHealth('the topics were created');
+    // Before KIP-1166, a broker learns of a new topic only when its waiting fetch has ended. The
+    // built-in clients retry, but a service may exit.
+    if (experiment.services && isBefore(this.options.apache!.version, '4.1'))
+      await experiment.runUntil(experiment.world.now + metadataLagUs);
   }
 
   /** The nodes' start does not count as warm-up. */
