@@ -265,7 +265,7 @@ describe('a verdict', () => {
       net.createServer((socket) => socket.pipe(socket)).listen(7);`;
     const billing = service(`net.connect(7, 'billing').resume().end('hello'); ${posts}`, before);
     const { note } = await run({ billing }, at('POST bank/pay', 'retriable-error'));
-    expect(note).toBe('checked delivery and flows; no fault could reach requests to billing');
+    expect(note).toBe('checked delivery and flows; could not read the requests to billing');
   });
 
   it.each([
