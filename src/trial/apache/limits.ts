@@ -12,6 +12,12 @@ const simulatedKinds: ReadonlySet<string> = new Set([
   'reconfigure',
 ]);
 
+/** In real time, a node has the host's disk and scheduler. */
+const virtualKinds: ReadonlySet<string> = new Set([
+  ...['full-disk', 'slow-disk', 'stalled-disk', 'failed-sync', 'ignored-sync', 'read-error'],
+  ...['power-loss', 'wipe', 'failed-directory', 'slow-start', 'stall-threads'],
+]);
+
 /** No file and no response shows these. */
 const internalEvents: ReadonlySet<string> = new Set([
   ...['log-opened', 'isr-expanding', 'quorum-candidate', 'vote-granted', 'voter-change-appended'],
@@ -23,26 +29,30 @@ interface PlannedFault {
 }
 
 /** The fault's kind or trigger, if a real node cannot have it. */
-export function simulatedPartOf({ kind, when }: PlannedFault): string | null {
-  if (simulatedKinds.has(currentName(kind))) return currentName(kind);
+export function simulatedPartOf({ kind, when }: PlannedFault, isRealTime = false): string | null {
+  const name = currentName(kind);
+  if (simulatedKinds.has(name) || (isRealTime && virtualKinds.has(name))) return name;
   return when && internalEvents.has(currentName(when.seen)) ? currentName(when.seen) : null;
 }
 
 const mostNodes = 9;
 
 /** Why the scenario cannot run on Apache Kafka; null if it can. */
-export function whySimulatedOnly(scenario: Scenario): string | null {
+export function whySimulatedOnly(scenario: Scenario, isRealTime = false): string | null {
   const { faults, cluster, topics, requires = [], judge } = scenario;
   // The first kind of a list is the scenario's subject.
   const main = [
     ...faults.script,
     ...(faults.random?.kinds?.slice(0, 1) ?? []).map((kind) => ({ kind })),
   ];
-  const part = main.map(simulatedPartOf).find(Boolean);
+  const part = main.map((one) => simulatedPartOf(one, isRealTime)).find(Boolean);
   const nodes = cluster.brokers + (cluster.spareBrokers ?? 0) + (Number(cluster.controllers) || 0);
   const isCompacted = topics.some(({ configs }) => configs['cleanup.policy']?.includes('compact'));
   const reasons: [unknown, string][] = [
-    [part, `it is about ${part}`],
+    [
+      part,
+      `it is about ${part}${virtualKinds.has(part ?? '') ? ', which needs the virtual clock' : ''}`,
+    ],
     [scenario.swarm, 'it generates settings and faults of every kind'],
     [requires.length > 0 || cluster.spareControllers, 'it is about the internals of the quorum'],
     [

@@ -34,7 +34,7 @@ export class ApacheRunning extends KafkaRunning {
   constructor(trial: TrialContext<Scenario, Plan>, options: KafkaOptions) {
     super(trial, options);
     const { experiment } = this;
-    this.#whySkipped = whySimulatedOnly(experiment.scenario);
+    this.#whySkipped = whySimulatedOnly(experiment.scenario, options.isRealTime);
     // No node starts, so there is nothing to check.
     if (this.#whySkipped !== null) this.checks.length = 0;
     this.nodes = new ApacheNodes(experiment, options.apache!);
@@ -49,7 +49,7 @@ export class ApacheRunning extends KafkaRunning {
     this.faults = {
       ...usual,
       place(fault, machines) {
-        const part = simulatedPartOf({ kind: fault.kind });
+        const part = simulatedPartOf({ kind: fault.kind }, options.isRealTime);
         if (part === null || !machines.some((one) => experiment.cluster.roster.nodes.includes(one)))
           return usual.place(fault, machines);
         return { counted: [], injected: [], affected: [], reason: `${part} needs the simulation` };
@@ -110,7 +110,11 @@ export class ApacheRunning extends KafkaRunning {
         isChecked(one, this.options.isRealTime) ? [] : one.name,
       ),
       notInjected: [
-        ...new Set(this.experiment.plan.faults.flatMap((one) => simulatedPartOf(one) ?? [])),
+        ...new Set(
+          this.experiment.plan.faults.flatMap(
+            (one) => simulatedPartOf(one, this.options.isRealTime) ?? [],
+          ),
+        ),
       ],
       ...(this.#upgrade && {
         upgrade: { version: this.options.apache!.upgrade!.version, steps: this.#upgrade.steps },

@@ -89,7 +89,8 @@ export function runOnce(
   seed: string,
   options: KafkaOptions,
 ): Promise<FinishedTrial> {
-  const isSkipped = options.apache !== undefined && whySimulatedOnly(scenario) !== null;
+  const isSkipped =
+    options.apache !== undefined && whySimulatedOnly(scenario, options.isRealTime) !== null;
   if (!options.isRealTime || isSkipped) return finished(new Trial(kafka, scenario, seed, options));
   return withUsualAddress({ scenario, seed, options, run: inRealTime });
 }

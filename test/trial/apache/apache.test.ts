@@ -18,21 +18,21 @@ import { sortLikeRequest } from '../../../src/trial/apache/request-relay.ts';
 import { clusterOf } from '../../../src/trial/scenario/machines.ts';
 
 it('skips a scenario whose point needs the simulation', () => {
-  expect([leaderCrash, bitRot, powerLoss, hundredBrokers].map(whySimulatedOnly)).toEqual([
-    null,
-    'it is about bit-rot',
-    null,
-    'it has more than 9 nodes',
-  ]);
+  expect(
+    [leaderCrash, bitRot, powerLoss, hundredBrokers].map((one) => whySimulatedOnly(one)),
+  ).toEqual([null, 'it is about bit-rot', null, 'it has more than 9 nodes']);
 });
 
-it('makes a skipped scenario inconclusive, without a claim that it ran', async () => {
+it.each([
+  ['bit-rot', bitRot],
+  ['power-loss, which needs the virtual clock', powerLoss],
+])('is inconclusive in real time for %s, without a claim that it ran', async (why, given) => {
   vi.stubEnv('ORDEAL_REAL_TIME', '1');
   const apache = { version: '4.3.1', java: 'java', files: {} };
-  const { result } = await runAnyTrial(bitRot, '1', { apache });
+  const { result } = await runAnyTrial(given, '1', { apache });
   expect(result).toMatchObject({
     verdict: 'inconclusive',
-    reason: 'skipped on Apache Kafka, because it is about bit-rot',
+    reason: `skipped on Apache Kafka, because it is about ${why}`,
   });
   expect([result.failedChecks ?? [], result.apacheKafka ?? result.realTime]).toEqual([
     [],
