@@ -30,6 +30,8 @@ interface Line {
   readonly sent: Buffer[];
   isHttp?: boolean;
   isClosed: boolean;
+  /** An HTTP client has closed it while it was idle, which depends on the host's clock. */
+  hasExpired?: boolean;
 }
 
 export class OutsideCalls {
@@ -40,6 +42,8 @@ export class OutsideCalls {
   readonly #lines = new Set<Line>();
   /** What the processes have done to sockets since the last turn. */
   readonly #outputs: (() => void)[] = [];
+  /** The sockets that have got something in the current turn. */
+  readonly #served = new Set<Socket>();
   #running = 0;
   /** Requests, and ends of calls. */
   #signs = 0;
@@ -69,6 +73,8 @@ export class OutsideCalls {
       isClosed: false,
       open: () => accept(this.#peerOf(socket)),
     };
+    if ([...this.#lines].some(({ hasExpired }) => hasExpired))
+      this.#onInexact('replaces a connection that a timer has closed');
     this.#lines.add(line);
     socket.setNoDelay(true);
     socket.on('data', (bytes: Buffer) => {
@@ -78,6 +84,7 @@ export class OutsideCalls {
     });
     socket.on('close', () => {
       line.isClosed = true;
+      line.hasExpired = line.isHttp === true && !this.#served.has(socket);
     });
   }
 
@@ -119,6 +126,7 @@ export class OutsideCalls {
       this.#starts.shift()!();
       await this.#awaitSign();
     }
+    this.#served.clear();
     for (const line of this.#lines) this.#deliver(line);
     const { now } = this.#kernel;
     this.#turn =
@@ -134,7 +142,8 @@ export class OutsideCalls {
     line.open = undefined;
     if (line.sent.length > 0) line.handler?.onData(Buffer.concat(line.sent.splice(0)));
     // An HTTP client would close its idle connection by the host's clock.
-    if (!line.isClosed && !(line.isHttp && this.#running === 0)) return;
+    const isOpen = !line.isClosed || line.hasExpired;
+    if (isOpen && !(line.isHttp && this.#running === 0)) return;
     line.socket.destroy();
     line.handler?.onClose('ended');
     this.#lines.delete(line);
@@ -163,7 +172,8 @@ export class OutsideCalls {
   }
 
   #peerOf(socket: Socket): Peer {
-    const later = (act: () => unknown): boolean => socket.destroyed || this.#outputs.push(act) > 0;
+    const later = (act: () => unknown): boolean =>
+      socket.destroyed || this.#outputs.push(() => this.#served.add(socket) && act()) > 0;
     return {
       write: (bytes) => later(() => socket.writable && socket.write(bytes)),
       endWriting: () => later(() => socket.end()),
