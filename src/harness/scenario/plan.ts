@@ -57,7 +57,11 @@ export const planVersion = 4;
 /** A plan without the fields of format 4 keeps format 3, so that earlier releases still read it. */
 export function versionOfPlan(plan: BasePlan): number {
   const hasEffects = plan.faults.some((one) => one.kind === 'at-each-effect' && 'effects' in one);
-  return hasEffects || 'startDate' in plan || 'sharedFiles' in plan ? 4 : 3;
+  const { cluster, topics } = plan as { cluster?: { fixedPlacement?: boolean }; topics?: unknown };
+  const isPlaced =
+    cluster?.fixedPlacement !== undefined ||
+    (Array.isArray(topics) && topics.some((one) => one?.replicas));
+  return hasEffects || isPlaced || 'startDate' in plan || 'sharedFiles' in plan ? 4 : 3;
 }
 
 const recordedSchema = z.object({ ordealVersion: z.string(), digest: z.string() }).partial();
