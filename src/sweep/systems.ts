@@ -116,8 +116,13 @@ export function runAnyTrial(
     breaks || apache
       ? ({ ...given, ...(breaks && { breaks }), ...(apache && { apache }) } as Scenario)
       : given;
+  // The wrong steps that lead to an expected bug of Kafka stay suspicions.
   const run = (all: KafkaOptions): Promise<AnyOutcome> =>
-    (locates ? runLocated : runTrial)(chosen, seed, all);
+    (locates ? runLocated : runTrial)(
+      chosen,
+      seed,
+      breaks ? { ...all, guaranteesOnly: true } : all,
+    );
   return hasProcesses(given, options) ? runWithProcesses(given, own, run) : run(own);
 }
 

@@ -80,7 +80,7 @@ case ${1:-} in
     ;;
   bugs) bugs "${@:2}" ;;
   torn-transaction)
-    expect restarted-coordinator 4.4.0 violates torn-transaction --seed 1 --verify
+    expect restarted-coordinator 4.4.0 violates torn-transaction --seed 1 --verify --strict
     grep 'each seed ran twice: 0 differences' reports/apache-kafka/restarted-coordinator-4.4.0/output
     ;;
   *) echo "$usage" >&2 && exit 64 ;;
