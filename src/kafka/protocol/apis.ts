@@ -66,8 +66,20 @@ import { consumerGroupDescribeApi } from './apis/69-consumer-group-describe.ts';
 import { assignReplicasToDirsApi } from './apis/73-assign-replicas-to-dirs.ts';
 import { listConfigResourcesApi } from './apis/74-list-config-resources.ts';
 import { describeTopicPartitionsApi } from './apis/75-describe-topic-partitions.ts';
+import { shareGroupHeartbeatApi } from './apis/76-share-group-heartbeat.ts';
+import { shareGroupDescribeApi } from './apis/77-share-group-describe.ts';
+import { shareFetchApi } from './apis/78-share-fetch.ts';
+import { shareAcknowledgeApi } from './apis/79-share-acknowledge.ts';
 import { addRaftVoterApi } from './apis/80-add-raft-voter.ts';
 import { removeRaftVoterApi } from './apis/81-remove-raft-voter.ts';
+import { initializeShareGroupStateApi } from './apis/83-initialize-share-group-state.ts';
+import { readShareGroupStateApi } from './apis/84-read-share-group-state.ts';
+import { writeShareGroupStateApi } from './apis/85-write-share-group-state.ts';
+import { deleteShareGroupStateApi } from './apis/86-delete-share-group-state.ts';
+import { readShareGroupStateSummaryApi } from './apis/87-read-share-group-state-summary.ts';
+import { describeShareGroupOffsetsApi } from './apis/90-describe-share-group-offsets.ts';
+import { alterShareGroupOffsetsApi } from './apis/91-alter-share-group-offsets.ts';
+import { deleteShareGroupOffsetsApi } from './apis/92-delete-share-group-offsets.ts';
 import type { Api } from './schema.ts';
 
 export const apis: readonly Api[] = [
@@ -135,8 +147,20 @@ export const apis: readonly Api[] = [
   assignReplicasToDirsApi,
   listConfigResourcesApi,
   describeTopicPartitionsApi,
+  shareGroupHeartbeatApi,
+  shareGroupDescribeApi,
+  shareFetchApi,
+  shareAcknowledgeApi,
   addRaftVoterApi,
   removeRaftVoterApi,
+  initializeShareGroupStateApi,
+  readShareGroupStateApi,
+  writeShareGroupStateApi,
+  deleteShareGroupStateApi,
+  readShareGroupStateSummaryApi,
+  describeShareGroupOffsetsApi,
+  alterShareGroupOffsetsApi,
+  deleteShareGroupOffsetsApi,
 ];
 
 export const apiByKey: ReadonlyMap<number, Api> = new Map(apis.map((api) => [api.key, api]));

@@ -94,8 +94,20 @@ describe('the API tables', () => {
         "73 AssignReplicasToDirs 0-0",
         "74 ListConfigResources 0-1",
         "75 DescribeTopicPartitions 0-0",
+        "76 ShareGroupHeartbeat 1-1",
+        "77 ShareGroupDescribe 1-1",
+        "78 ShareFetch 1-2",
+        "79 ShareAcknowledge 1-2",
         "80 AddRaftVoter 0-1",
         "81 RemoveRaftVoter 0-0",
+        "83 InitializeShareGroupState 0-0",
+        "84 ReadShareGroupState 0-0",
+        "85 WriteShareGroupState 0-1",
+        "86 DeleteShareGroupState 0-0",
+        "87 ReadShareGroupStateSummary 0-1",
+        "90 DescribeShareGroupOffsets 0-1",
+        "91 AlterShareGroupOffsets 0-0",
+        "92 DeleteShareGroupOffsets 0-0",
       ]
     `);
   });
