@@ -6,6 +6,7 @@
 import type { NodeId, Uuid } from '../base/ids.ts';
 import type { NodeListeners } from './listeners.ts';
 import type { SecurityConfig } from './security/config.ts';
+import { defaultShareSettings, type ShareSettings } from './share/settings.ts';
 
 /**
  * A voter of the metadata quorum, and where its controller listener is reached.
@@ -59,7 +60,7 @@ export const moreLogDirectories = (count: number): string[] =>
  */
 export const logDirectoryName = (path: string): string => `/${path}`;
 
-export interface NodeSettings {
+export interface NodeSettings extends Partial<ShareSettings> {
   // replication
   readonly replicaLagTimeMaxMs: number;
   readonly replicaFetchWaitMaxMs: number;
@@ -324,5 +325,6 @@ export const defaultNodeSettings: NodeSettings = {
   logCleanerIoBufferSize: 524_288,
   logCleanerIoMaxBytesPerSecond: Number.MAX_VALUE,
   producerIdExpirationMs: 86_400_000,
+  ...defaultShareSettings,
   topicDefaults: defaultTopicSettings,
 };

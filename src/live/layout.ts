@@ -10,6 +10,7 @@ import {
   type Voter,
 } from '../kafka/config.ts';
 import type { ListenerConfig, NodeListeners } from '../kafka/listeners.ts';
+import { likeOffsetsTopic } from '../kafka/share/settings.ts';
 import { loopback, reachable } from './addresses.ts';
 import { nodeSecurity } from './security/node-security.ts';
 import type { SecuritySettings } from './security/settings.ts';
@@ -159,6 +160,12 @@ export function nodeConfig(layout: Layout, id: NodeId): NodeConfig {
       offsetsTopicReplicationFactor: replicas('offsetsTopicReplicationFactor'),
       transactionStateLogReplicationFactor: replicas('transactionStateLogReplicationFactor'),
       transactionStateLogMinIsr: replicas('transactionStateLogMinIsr'),
+      ...likeOffsetsTopic(
+        settings?.offsetsTopicNumPartitions ?? defaultNodeSettings.offsetsTopicNumPartitions,
+        settings?.shareCoordinatorStateTopicReplicationFactor ??
+          settings?.offsetsTopicReplicationFactor ??
+          replicas('offsetsTopicReplicationFactor'),
+      ),
       ...settings,
     },
   };

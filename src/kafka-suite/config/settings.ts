@@ -3,6 +3,7 @@
  * cannot drift apart; the bounds stand here. Topic settings have the bounds that the cluster's own
  * validator has.
  */
+
 import * as z from 'zod';
 import {
   defaultNodeSettings,
@@ -12,8 +13,14 @@ import {
 } from '../../kafka/config.ts';
 import { valueProblem } from '../../kafka/metadata/config-def.ts';
 import { topicConfigs } from '../../kafka/metadata/topic-configs.ts';
+import {
+  defaultShareSettings,
+  likeOffsetsTopic,
+  type ShareSettings,
+  shareColumn,
+} from '../../kafka/share/settings.ts';
 
-const { topicDefaults: _, ...nodeDefaults } = defaultNodeSettings;
+const { topicDefaults: _, ...nodeDefaults } = { ...defaultNodeSettings, ...defaultShareSettings };
 
 type NodeDefaults = typeof nodeDefaults;
 type NumberNames = {
@@ -30,6 +37,7 @@ const most: Readonly<Partial<Record<NumberNames, number>>> = {
   offsetsTopicReplicationFactor: 32_767,
   transactionStateLogReplicationFactor: 32_767,
   transactionVersion: 2,
+  ...shareColumn(2),
 };
 
 /**
@@ -122,6 +130,12 @@ const least: Readonly<Record<NumberNames, number>> = {
   maxIncrementalFetchSessionCacheSlots: 0,
   // One request must fit.
   queuedMaxRequestBytes: 65_536,
+  ...shareColumn(1),
+  groupShareSessionTimeoutMs: 10,
+  groupShareHeartbeatIntervalMs: 10,
+  shareCoordinatorStateTopicSegmentBytes: 14,
+  shareCoordinatorStateTopicPruneIntervalMs: 100,
+  shareCoordinatorWriteTimeoutMs: 10,
 };
 
 type TextNames = {
@@ -190,9 +204,19 @@ export type SettingsOverrides = z.output<typeof settingsSchema>;
 /** In a trial no topic comes about by a client's naming it, unless the scenario asks for that. */
 const trialDefaults: NodeSettings = { ...defaultNodeSettings, autoCreateTopicsEnable: false };
 
-export function nodeSettings({ topicDefaults, ...rest }: SettingsOverrides): NodeSettings {
+export function nodeSettings({
+  topicDefaults,
+  ...rest
+}: SettingsOverrides): NodeSettings & ShareSettings {
   return {
     ...trialDefaults,
+    ...defaultShareSettings,
+    ...likeOffsetsTopic(
+      rest.offsetsTopicNumPartitions ?? trialDefaults.offsetsTopicNumPartitions,
+      rest.shareCoordinatorStateTopicReplicationFactor ??
+        rest.offsetsTopicReplicationFactor ??
+        trialDefaults.offsetsTopicReplicationFactor,
+    ),
     ...given(rest),
     topicDefaults: { ...defaultTopicSettings, ...given(topicDefaults ?? {}) },
   };

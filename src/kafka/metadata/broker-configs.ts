@@ -14,6 +14,7 @@ import {
   type NodeConfig,
 } from '../config.ts';
 import type { ListenerConfig } from '../listeners.ts';
+import { shareSettingRows } from '../share/settings.ts';
 import { absentConfigs } from './absent-configs.ts';
 import { byName, type ConfigDef, type ConfigKind, configType, valueProblem } from './config-def.ts';
 import {
@@ -53,7 +54,7 @@ const fixed = (setting: NodeSetting, kind: ConfigKind, about: string): BrokerCon
   about,
   idle: null,
   dynamic: false,
-  started: ({ settings }) => String(settings[setting]),
+  started: ({ settings }) => String(settings[setting] ?? defaultNodeSettings[setting]),
 });
 
 const identity = (
@@ -507,6 +508,9 @@ const hours: readonly BrokerConfig[] = topicConfigs.flatMap(({ brokerFallback, b
 /** Sorted by name. */
 export const brokerConfigs: readonly BrokerConfig[] = [
   ...nodeConfigs,
+  ...shareSettingRows.map(([name, [, least, most, about]]) =>
+    fixed(name, most === 32_767 ? short(least) : int(least, most), about),
+  ),
   ...throttleRates,
   ...idleConfigs,
   ...absentConfigs.map((config) => ({ ...config, started: () => config.fallback })),

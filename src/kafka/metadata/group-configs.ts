@@ -1,12 +1,14 @@
 /**
  * Settings of groups (KIP-848, KIP-932, KIP-1071) and of client metrics (KIP-714). Those of
- * consumer groups do their work; the others are kept and told.
+ * consumer and share groups do their work; the others are kept and told.
  */
+
 import type { NodeSettings } from '../config.ts';
+import { type ShareSettings, shareSettingsOf } from '../share/settings.ts';
 import { byName, type ConfigDef, type ConfigKind, configType, valueProblem } from './config-def.ts';
 import { boolean, int, list, oneOf } from './config-kinds.ts';
 
-const noGroups = 'only classic and consumer groups are supported';
+const noGroups = 'streams groups are not supported';
 const noTelemetry = 'client metrics are not collected';
 
 const group = (name: string, kind: ConfigKind, fallback: string, about: string): ConfigDef => ({
@@ -14,7 +16,7 @@ const group = (name: string, kind: ConfigKind, fallback: string, about: string):
   kind,
   fallback,
   about,
-  idle: name.startsWith('consumer.') ? null : noGroups,
+  idle: name.startsWith('streams.') ? noGroups : null,
 });
 
 const offsetReset: ConfigKind = {
@@ -53,12 +55,15 @@ export const groupConfigs: readonly ConfigDef[] = [
     '45000',
     'Session timeout of consumer group members, within the bounds that the broker sets.',
   ),
-  group(
-    'share.assignment.interval.ms',
-    int(0, 15_000),
-    '1000',
-    'How often a target assignment may be computed.',
-  ),
+  {
+    ...group(
+      'share.assignment.interval.ms',
+      int(0, 15_000),
+      '1000',
+      'How often a target assignment may be computed.',
+    ),
+    idle: 'it is computed in the heartbeat that needs it',
+  },
   group(
     'share.auto.offset.reset',
     offsetReset,
@@ -67,15 +72,15 @@ export const groupConfigs: readonly ConfigDef[] = [
   ),
   group(
     'share.delivery.count.limit',
-    int(2, 10),
+    int(2),
     '5',
-    'How often a share group delivers a record at most.',
+    'How often a share group delivers a record at most, within the bounds that the broker sets.',
   ),
   group(
     'share.heartbeat.interval.ms',
-    int(5000, 15_000),
+    int(1),
     '5000',
-    'Heartbeat interval of share group members.',
+    'Heartbeat interval of share group members, within the bounds that the broker sets.',
   ),
   group(
     'share.isolation.level',
@@ -85,15 +90,15 @@ export const groupConfigs: readonly ConfigDef[] = [
   ),
   group(
     'share.partition.max.record.locks',
-    int(100, 4000),
+    int(100),
     '2000',
-    'How many records of a partition a share group locks at most.',
+    'Records in flight per partition of a share group, within the bounds that the broker sets.',
   ),
   group(
     'share.record.lock.duration.ms',
-    int(15_000, 60_000),
+    int(1000),
     '30000',
-    'How long a record is locked to the member of a share group that took it.',
+    'How long a record is locked to a share group member, within the bounds that the broker sets.',
   ),
   group(
     'share.renew.acknowledge.enable',
@@ -103,9 +108,9 @@ export const groupConfigs: readonly ConfigDef[] = [
   ),
   group(
     'share.session.timeout.ms',
-    int(45_000, 60_000),
+    int(1),
     '45000',
-    'Session timeout of share group members.',
+    'Session timeout of share group members, within the bounds that the broker sets.',
   ),
   group(
     'streams.assignment.interval.ms',
@@ -202,7 +207,32 @@ export function groupConfigProblem(
     settings.groupConsumerMinHeartbeatIntervalMs,
     settings.groupConsumerMaxHeartbeatIntervalMs,
   );
-  return problemIn(bounded, values, 'Unknown group config name: ');
+  const share = shareSettingsOf(settings);
+  for (const [name, field] of Object.entries(boundedShareConfigs))
+    bound(name, share[`groupShareMin${field}`], share[`groupShareMax${field}`]);
+  return (
+    problemIn(bounded, values, 'Unknown group config name: ') ?? heartbeatProblem(values, share)
+  );
+}
+
+/** Each has a default, a minimum and a maximum among the broker's settings. */
+export const boundedShareConfigs = {
+  'share.delivery.count.limit': 'DeliveryCountLimit',
+  'share.heartbeat.interval.ms': 'HeartbeatIntervalMs',
+  'share.partition.max.record.locks': 'PartitionMaxRecordLocks',
+  'share.record.lock.duration.ms': 'RecordLockDurationMs',
+  'share.session.timeout.ms': 'SessionTimeoutMs',
+} as const;
+
+function heartbeatProblem(
+  values: ReadonlyMap<string, string>,
+  share: ShareSettings,
+): string | null {
+  const [session, heartbeat] = ['share.session.timeout.ms', 'share.heartbeat.interval.ms'];
+  if (!values.has(session) && !values.has(heartbeat)) return null;
+  const timeoutMs = Number(values.get(session) ?? share.groupShareSessionTimeoutMs);
+  const intervalMs = Number(values.get(heartbeat) ?? share.groupShareHeartbeatIntervalMs);
+  return timeoutMs > intervalMs ? null : `${session} must be greater than ${heartbeat}`;
 }
 
 export const clientMetricsProblem = (values: ReadonlyMap<string, string>): string | null =>

@@ -14,10 +14,13 @@ export const offsetsTopic = '__consumer_offsets';
 /** What transactional ids are up to, in the partition of each one's coordinator. */
 export const transactionsTopic = '__transaction_state';
 
+/** The delivery state of share groups, in the partition of each share-partition's coordinator. */
+export const shareStateTopic = '__share_group_state';
+
 const coordinators: ReadonlySet<string> = new Set([
   offsetsTopic,
   transactionsTopic,
-  '__share_group_state',
+  shareStateTopic,
 ]);
 
 /** Topics in which coordinators keep their state, shown to clients as internal. */
