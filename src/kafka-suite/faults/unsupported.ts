@@ -34,7 +34,7 @@ const betweenNodes = new Set([
 ]);
 
 const servedByBrokers =
-  /^(Produce|ListOffsets|FindCoordinator|Heartbeat|InitProducerId|Offset.*)$|Group|Txn/;
+  /^(Produce|ListOffsets|FindCoordinator|Heartbeat|InitProducerId|Offset.*)$|Group|Txn|Share/;
 
 /** For kinds that act on the requests of one API. */
 export function withoutApi(

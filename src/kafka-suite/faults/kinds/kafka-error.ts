@@ -7,6 +7,7 @@ import { apiName, wordsByApi } from '../fields.ts';
 import { apisWithPartitions, failFetched, failRequest } from '../kafka-errors.ts';
 import { kafkaKind } from '../kind.ts';
 import { catchRequestsOf } from '../requests.ts';
+import { failAcknowledgements, failsAcknowledgements } from '../share-errors.ts';
 import { withoutApi } from '../unsupported.ts';
 
 const codes = new Map<string, number>(
@@ -28,7 +29,7 @@ const transient = [
 export const kafkaError = kafkaKind({
   name: 'kafka-error',
   description:
-    'the next `requests` requests of `api` from one of your `machines` fail with `error`, and have no effect. With a `partition` such as `orders-0`, only that partition fails',
+    'the next `requests` requests of `api` from one of your `machines` fail with `error`, and have no effect. With a `partition` such as `orders-0`, only that partition fails. Of ShareFetch and ShareAcknowledge, only the acknowledgements fail, unless the error is about the share session or access to the group',
   story: 'Kafka requests of % fail with an injected error',
   harm: 'nothing',
   onClients: 'own',
@@ -52,24 +53,27 @@ export const kafkaError = kafkaKind({
   unsupported(fault, machine, topology) {
     if (machine.role !== 'service' || (topology as Roster).dependencies?.has(machine.name))
       return `${machine.name} is not a service: target the one that sends the requests`;
-    if (fault.partition !== undefined && !apisWithPartitions.includes(fault.api))
+    const hasPartitions =
+      apisWithPartitions.includes(fault.api) ||
+      failsAcknowledgements(fault.api, codes.get(fault.error)!);
+    if (fault.partition !== undefined && !hasPartitions)
       return `remove partition, or set api to one of ${apisWithPartitions.join(', ')}`;
     return withoutApi(fault, machine);
   },
   inject({ fault: { api, error, partition, requests }, machine, context }) {
     const code = codes.get(error)!;
+    const fail = failsAcknowledgements(api, code) ? failAcknowledgements : failRequest;
     let failed = 0;
     let isActive = true;
     const claim = (): boolean => isActive && failed < requests && ++failed > 0;
     const release = catchRequestsOf(machine.name, context, (arrival) => {
       if (arrival.request.api.name !== api || failed === requests) return false;
-      if (partition === undefined)
-        return failRequest(arrival, code, null, context.content) && claim();
+      if (partition === undefined) return fail(arrival, code, null, context.content) && claim();
       const topicId = context.view.partitions.get(partition)?.topicId;
       if (topicId === undefined) return false;
       const topic = topicOf(partition);
       const chosen = { topic, topicId, index: Number(partition.slice(topic.length + 1)) };
-      if (api !== 'Fetch') return failRequest(arrival, code, chosen, context.content) && claim();
+      if (api !== 'Fetch') return fail(arrival, code, chosen, context.content) && claim();
       failFetched(arrival, code, chosen, claim);
       return true;
     });
