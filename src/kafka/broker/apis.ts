@@ -122,7 +122,7 @@ const imageReaders = [
 ];
 
 export const brokerApis = (context: BrokerContext): readonly ListedApi[] =>
-  withApiVersions(context.image, bound(context, brokerHandlers));
+  withApiVersions(context.image, bound(context, brokerHandlers), context.config);
 
 export const controllerApis = (
   image: MetadataImage,

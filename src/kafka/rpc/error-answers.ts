@@ -243,8 +243,9 @@ const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
     })),
   })),
   row(txnOffsetCommitApi, ({ topics }, errorCode) => ({
-    topics: topics.map(({ name, partitions }) => ({
+    topics: topics.map(({ name, topicId, partitions }) => ({
       name,
+      topicId,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
     })),
   })),

@@ -210,24 +210,38 @@ it('no-false-fencing: excused only while a KIP-848 heartbeat may have converted 
   expect(after(commits)).toEqual(['no-false-fencing']);
 });
 
-it('no-false-fencing: excused only after an unanswered heartbeat of the same member', () => {
-  const after = (unanswered: string): string[] => {
-    const scene = new Classic();
-    const terms = {
-      instanceId: null,
-      rebalanceTimeoutMs: 30_000,
-      subscribedTopicNames: ['orders'],
+it.each([
+  ['ConsumerGroupHeartbeat', errorCode.fencedMemberEpoch],
+  ['TxnOffsetCommit', errorCode.staleMemberEpoch],
+  ['TxnOffsetCommit', illegalGeneration],
+] as const)(
+  'no-false-fencing: only its own unanswered heartbeat excuses %s, code %i',
+  (api, code) => {
+    const after = (unanswered: string): string[] => {
+      const scene = new Classic();
+      const terms = {
+        instanceId: null,
+        rebalanceTimeoutMs: 30_000,
+        subscribedTopicNames: ['orders'],
+      };
+      const beat = (memberId, memberEpoch) =>
+        scene.receives('ConsumerGroupHeartbeat', { memberId, memberEpoch, ...terms });
+      for (const memberId of ['c', 'd'])
+        beat(memberId, 0)({ memberId, memberEpoch: 2, assignment: null });
+      beat(unanswered, 2);
+      if (api === 'ConsumerGroupHeartbeat') beat('c', 2)({ errorCode: code });
+      else {
+        const respond = scene.receives(api, { memberId: 'c', generationId: 2, topics: [] });
+        respond({ topics: [{ partitions: [{ errorCode: code }] }] });
+      }
+      return [
+        ...scene.broken().filter((name) => name === 'no-false-fencing'),
+        ...scene.judge.rules,
+      ];
     };
-    const beat = (memberId, memberEpoch) =>
-      scene.receives('ConsumerGroupHeartbeat', { memberId, memberEpoch, ...terms });
-    for (const memberId of ['c', 'd'])
-      beat(memberId, 0)({ memberId, memberEpoch: 2, assignment: null });
-    beat(unanswered, 2);
-    beat('c', 2)({ errorCode: errorCode.fencedMemberEpoch });
-    return [...scene.broken().filter((name) => name === 'no-false-fencing'), ...scene.judge.rules];
-  };
-  expect([after('c'), after('d')]).toEqual([['heartbeat-unanswered'], ['no-false-fencing']]);
-});
+    expect([after('c'), after('d')]).toEqual([['heartbeat-unanswered'], ['no-false-fencing']]);
+  },
+);
 
 it('rebalance-starts: the others hear that a member has left', () => {
   expect(new Classic().leave('a').beats('b', rebalanceInProgress).broken()).toEqual([]);

@@ -244,8 +244,8 @@ describe('groups as an administrator sees them', () => {
   it('DeleteGroups answers each group once, when all are settled', async () => {
     const { cluster } = await threeGroups();
     const deleted = async (...groupsNames: string[]) =>
-      (await cluster.call(1, deleteGroupsApi, 2, { groupsNames })).results;
-    expect(await deleted('simple', 'old', 'simple', 'absent')).toEqual([
+      (await cluster.call(1, deleteGroupsApi, 3, { groupsNames })).results;
+    expect(await deleted('simple', 'old', 'simple', 'absent')).toMatchObject([
       { groupId: 'simple', errorCode: 0 },
       { groupId: 'old', errorCode: errorCode.nonEmptyGroup },
       { groupId: 'absent', errorCode: groupIdNotFound },
@@ -271,7 +271,9 @@ describe('a broker that cannot serve a group', () => {
     const asked = { groups: ['g'], groupIds: ['g'], includeAuthorizedOperations: true };
     expect(answerTo(context, describeGroupsApi, 6, asked).groups).toMatchObject(each);
     expect(answerTo(context, consumerGroupDescribeApi, 1, asked).groups).toMatchObject(each);
-    expect(answerTo(context, deleteGroupsApi, 2, { groupsNames: ['g'] }).results).toEqual(each);
+    expect(answerTo(context, deleteGroupsApi, 2, { groupsNames: ['g'] }).results).toMatchObject(
+      each,
+    );
   });
 
   it('lets members live while it loads, but lists nothing until then', () => {

@@ -226,13 +226,26 @@ describe('ApiVersions', () => {
     const table = ranges(4);
     expect(table.get(0)).toEqual([0, 13]);
     expect(table.get(1)).toEqual([4, 18]);
-    expect(table.get(18)).toEqual([0, 4]);
+    expect(table.get(18)).toEqual([0, 5]);
     expect(table.get(23)).toEqual([2, 4]);
     expect([...table.keys()]).toEqual([
       0, 1, 2, 3, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28,
       29, 30, 31, 32, 33, 34, 35, 36, 37, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 55, 57, 60, 61,
       64, 65, 66, 68, 69, 74, 75, 80, 81,
     ]);
+  });
+
+  const { clusterId, nodeId } = context.config;
+  it.each([
+    [{}, errorCode.none],
+    [{ clusterId, nodeId }, errorCode.none],
+    [{ clusterId, nodeId: nodeId + 1 }, errorCode.rebootstrapRequired],
+    [{ clusterId: 'other', nodeId }, errorCode.rebootstrapRequired],
+    [{ clusterId }, errorCode.invalidRequest],
+    [{ nodeId }, errorCode.invalidRequest],
+  ])('gives a client that expects %j the code %i', (ids, code) => {
+    const body = { clientSoftwareName: 'a', clientSoftwareVersion: '1', ...ids };
+    expect(answerTo(context, apiVersionsApi, 5, body).errorCode).toBe(code);
   });
 
   it('answers in every version', () => {

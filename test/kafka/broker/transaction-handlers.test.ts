@@ -3,6 +3,7 @@ import { zeroUuid } from '../../../src/base/ids.ts';
 import type { BrokerContext } from '../../../src/kafka/broker/context.ts';
 import type { GroupCoordinator } from '../../../src/kafka/group/coordinator.ts';
 import type { Shard } from '../../../src/kafka/group/shard.ts';
+import { metadataApi } from '../../../src/kafka/protocol/apis/03-metadata.ts';
 import { offsetCommitApi } from '../../../src/kafka/protocol/apis/08-offset-commit.ts';
 import { offsetFetchApi } from '../../../src/kafka/protocol/apis/09-offset-fetch.ts';
 import { initProducerIdApi } from '../../../src/kafka/protocol/apis/22-init-producer-id.ts';
@@ -14,6 +15,7 @@ import { txnOffsetCommitApi } from '../../../src/kafka/protocol/apis/28-txn-offs
 import { describeProducersApi } from '../../../src/kafka/protocol/apis/61-describe-producers.ts';
 import { describeTransactionsApi } from '../../../src/kafka/protocol/apis/65-describe-transactions.ts';
 import { listTransactionsApi } from '../../../src/kafka/protocol/apis/66-list-transactions.ts';
+import { consumerGroupHeartbeatApi } from '../../../src/kafka/protocol/apis/68-consumer-group-heartbeat.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import type { ProduceResult, ProduceWork } from '../../../src/kafka/replication/contract.ts';
@@ -160,6 +162,39 @@ describe('TxnOffsetCommit', () => {
       [errorCode.illegalGeneration],
     ]);
     expect(await codes({})).toEqual([[0]]);
+  });
+
+  it('takes topic ids in version 6, and names the cause of a refusal', async () => {
+    const { cluster, producer } = await aProducer();
+    const { topicId } = (await cluster.call(1, metadataApi, 12, { topics: [{ name: 'orders' }] }))
+      .topics[0]!;
+    const topics = [{ ...body.topics[0]!, topicId }];
+    const member = { groupId: 'g', memberId: 'm' };
+    const commit = (version: number, more: object) =>
+      cluster.call(1, txnOffsetCommitApi, version, {
+        ...producer,
+        ...member,
+        topics,
+        generationId: 9,
+        ...more,
+      });
+    expect(codesOf(await commit(6, {}))).toEqual([[errorCode.groupIdNotFound]]);
+    const { memberEpoch } = await cluster.call(1, consumerGroupHeartbeatApi, 1, {
+      ...member,
+      memberEpoch: 0,
+      rebalanceTimeoutMs: 1000,
+      subscribedTopicNames: ['orders'],
+      topicPartitions: [],
+    });
+    expect(codesOf(await commit(6, {}))).toEqual([[errorCode.staleMemberEpoch]]);
+    expect(codesOf(await commit(5, {}))).toEqual([[errorCode.illegalGeneration]]);
+    expect(codesOf(await commit(6, body))).toEqual([[errorCode.unknownTopicId]]);
+    expect((await commit(6, { generationId: memberEpoch })).topics).toMatchObject([
+      { topicId, partitions: [{ errorCode: 0 }] },
+    ]);
+    await cluster.end(producer, true);
+    await cluster.run(1);
+    expect(await cluster.committed('g', 0)).toBe(7);
   });
 
   it.each([

@@ -44,7 +44,7 @@ describe('the API tables', () => {
         "15 DescribeGroups 0-6",
         "16 ListGroups 0-5",
         "17 SaslHandshake 0-1",
-        "18 ApiVersions 0-4",
+        "18 ApiVersions 0-5",
         "19 CreateTopics 2-7",
         "20 DeleteTopics 1-6",
         "21 DeleteRecords 0-2",
@@ -54,7 +54,7 @@ describe('the API tables', () => {
         "25 AddOffsetsToTxn 0-4",
         "26 EndTxn 0-5",
         "27 WriteTxnMarkers 1-2",
-        "28 TxnOffsetCommit 0-5",
+        "28 TxnOffsetCommit 0-6",
         "29 DescribeAcls 1-3",
         "30 CreateAcls 1-3",
         "31 DeleteAcls 1-3",
@@ -64,7 +64,7 @@ describe('the API tables', () => {
         "35 DescribeLogDirs 1-5",
         "36 SaslAuthenticate 0-2",
         "37 CreatePartitions 0-3",
-        "42 DeleteGroups 0-2",
+        "42 DeleteGroups 0-3",
         "43 ElectLeaders 0-2",
         "44 IncrementalAlterConfigs 0-1",
         "45 AlterPartitionReassignments 0-1",
@@ -168,9 +168,9 @@ describe('error codes', () => {
     expect(errorName(999)).toBe('UNKNOWN(999)');
   });
 
-  it('run from −1 to 133', () => {
+  it('run from −1 to 136', () => {
     const codes = Object.values(errorCode).sort((left, right) => left - right);
-    const expected = Array.from({ length: 135 }, (_, i) => i - 1);
+    const expected = Array.from({ length: 138 }, (_, i) => i - 1);
     expect(codes).toEqual(expected);
   });
 

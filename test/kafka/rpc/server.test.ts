@@ -154,7 +154,7 @@ describe('a server', () => {
     const [answer, next] = peer.received;
     const { correlationId, body } = decodeResponse(apiVersionsApi, 0, answer ?? new Uint8Array(0));
     expect([correlationId, body.errorCode]).toEqual([5, errorCode.unsupportedVersion]);
-    expect(body.apiKeys).toEqual([{ apiKey: 18, minVersion: 0, maxVersion: 4 }]);
+    expect(body.apiKeys).toEqual([{ apiKey: 18, minVersion: 0, maxVersion: 5 }]);
     expect(decodeResponse(initProducerIdApi, 4, next ?? new Uint8Array(0)).body.producerId).toBe(6);
   });
 

@@ -1,5 +1,5 @@
 /**
- * TxnOffsetCommit, versions 0–5.
+ * TxnOffsetCommit, versions 0–6.
  * - The offsets take effect with the transaction. The coordinator of that is asked first whether it
  *   is open and the group in it.
  * - A member is judged by its generation and id where it names them (KIP-447): ILLEGAL_GENERATION,
@@ -7,7 +7,8 @@
  * - A partition that nobody knows is UNKNOWN_TOPIC_OR_PARTITION, a note beyond
  *   offset.metadata.max.bytes OFFSET_METADATA_TOO_LARGE; the others are taken all the same.
  * 3: generation and member; 4: TRANSACTION_ABORTABLE, before it INVALID_TXN_STATE; 5: the group is
- * added to the transaction where it is not in it (KIP-890).
+ * added to the transaction where it is not in it (KIP-890); 6: topic ids and UNKNOWN_TOPIC_ID, and
+ * GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH in place of ILLEGAL_GENERATION (KIP-1319).
  */
 
 import type { PartitionCommit } from '../../group/committer.ts';
@@ -23,13 +24,17 @@ import type { BrokerContext, BrokerHandler } from '../context.ts';
 
 const firstWithAbortable = 4;
 const firstOfSecondProtocol = 5;
+const firstWithTopicIds = 6;
 
 const handleTxnOffsetCommit: BrokerHandler<typeof txnOffsetCommitApi> = (context, request) => {
   const { body } = request;
+  const { topicsById, topicsByName } = context.image;
+  const byId = request.version >= firstWithTopicIds;
   const partitions: PartitionCommit[] = [];
-  const problems = body.topics.map(({ name, partitions: asked }) => {
-    const topic = context.image.topicsByName.get(name);
+  const problems = body.topics.map(({ name, topicId, partitions: asked }) => {
+    const topic = byId ? topicsById.get(topicId) : topicsByName.get(name);
     return asked.map((part) => {
+      if (byId && topic === undefined) return errorCode.unknownTopicId;
       if (topic?.partitions[part.partitionIndex] === undefined) {
         return errorCode.unknownTopicOrPartition;
       }
@@ -38,7 +43,7 @@ const handleTxnOffsetCommit: BrokerHandler<typeof txnOffsetCommitApi> = (context
         return errorCode.offsetMetadataTooLarge;
       }
       partitions.push({
-        topic: name,
+        topic: topic.name,
         topicId: topic.id,
         partition: part.partitionIndex,
         offset: part.committedOffset,
@@ -49,8 +54,9 @@ const handleTxnOffsetCommit: BrokerHandler<typeof txnOffsetCommitApi> = (context
     });
   });
   const answer = request.guard((code: number): void => {
-    const topics = body.topics.map(({ name, partitions: asked }, at) => ({
+    const topics = body.topics.map(({ name, topicId, partitions: asked }, at) => ({
       name,
+      topicId,
       partitions: asked.map(({ partitionIndex }, index) => ({
         partitionIndex,
         errorCode: problems[at]?.[index] || code,
@@ -86,8 +92,8 @@ function commit(
   const go = (): void => {
     const verifiedWork = { ...work, transaction: { ...transaction, verified } };
     commitOffsets(context.host, shard, verifiedWork, (code) => {
-      // Of a group that nobody knows nobody is a member.
-      answer(code === errorCode.groupIdNotFound ? errorCode.illegalGeneration : code);
+      const isNewer = code === errorCode.groupIdNotFound || code === errorCode.staleMemberEpoch;
+      answer(isNewer && version < firstWithTopicIds ? errorCode.illegalGeneration : code);
     });
   };
   if (verified === undefined) go();
@@ -111,4 +117,4 @@ const toldOfVerification: ReadonlyMap<number, number> = new Map([
   [errorCode.producerFenced, errorCode.invalidProducerEpoch],
 ]);
 
-export const servedTxnOffsetCommit = serve(txnOffsetCommitApi, [0, 5], handleTxnOffsetCommit);
+export const servedTxnOffsetCommit = serve(txnOffsetCommitApi, [0, 6], handleTxnOffsetCommit);

@@ -1,8 +1,9 @@
 /**
- * DeleteGroups, versions 0–2.
+ * DeleteGroups, versions 0–3.
  * - Only a group without members goes, with all its offsets: else NON_EMPTY_GROUP. One that nobody
  *   knows is GROUP_ID_NOT_FOUND.
  * - Answered when all that is to go is gone on every replica that counts.
+ * 3: an error message, which Kafka sets only for streams groups.
  */
 import { deleteGroup } from '../../group/deletion.ts';
 import { deleteGroupsApi } from '../../protocol/apis/42-delete-groups.ts';
@@ -27,4 +28,4 @@ const handleDeleteGroups: BrokerHandler<typeof deleteGroupsApi> = (context, requ
   }
 };
 
-export const servedDeleteGroups = serve(deleteGroupsApi, [0, 2], handleDeleteGroups);
+export const servedDeleteGroups = serve(deleteGroupsApi, [0, 3], handleDeleteGroups);

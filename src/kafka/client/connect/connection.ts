@@ -7,6 +7,7 @@
 import type { Micros } from '../../../base/ids.ts';
 import type { Address } from '../../../host/network.ts';
 import { type ApiVersionsResponse, apiVersionsApi } from '../../protocol/apis/18-api-versions.ts';
+import { txnOffsetCommitApi } from '../../protocol/apis/28-txn-offset-commit.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { Api, RequestInput } from '../../protocol/schema.ts';
 import { openChannel } from '../../rpc/channel.ts';
@@ -15,6 +16,16 @@ import { backoffDelayUs } from '../backoff.ts';
 import type { ClientSettings } from '../settings.ts';
 
 type WhenReady = (failure: RpcFailure | null) => void;
+
+/** APIs whose newest version the client does not send. */
+const newestSent: ReadonlyMap<Api, number> = new Map<Api, number>([
+  // Kafka before 4.4 rejects version 5, and the fallback to version 0 reports no features.
+  [apiVersionsApi, 4],
+  // A producer need not know the ids of the topics whose offsets it commits.
+  [txnOffsetCommitApi, 5],
+]);
+
+const newestOf = (api: Api): number => newestSent.get(api) ?? api.maxVersion;
 
 export class BrokerConnection {
   readonly #settings: ClientSettings;
@@ -75,7 +86,7 @@ export class BrokerConnection {
     const nowUs = this.#settings.host.clock.monotonicUs();
     if (nowUs < this.#retryAtUs) return;
     this.#triedAtUs = nowUs;
-    this.#negotiate(apiVersionsApi.maxVersion);
+    this.#negotiate(newestOf(apiVersionsApi));
   }
 
   /**
@@ -99,7 +110,7 @@ export class BrokerConnection {
     const range = this.#versions.get(api.key);
     if (range === undefined) return -1;
     const oldest = Math.max(range[0], api.minVersion, least);
-    const newest = Math.min(range[1], api.maxVersion);
+    const newest = Math.min(range[1], newestOf(api));
     return newest < oldest ? -1 : Math.max(oldest, newest - this.#settings.versionsBack);
   }
 

@@ -1,8 +1,9 @@
 /**
- * ApiVersions: what the peer serves; the first request of most clients. Versions 0–4.
+ * ApiVersions: what the peer serves; the first request of most clients. Versions 0–5.
  * - 1: throttle time
  * - 3: flexible, the client names itself, features
  * - 4: a feature may start at version 0 (KAFKA-17011)
+ * - 5: the cluster and node that the client expects (KIP-1242)
  * The header of the answer is never flexible, and a request of an unknown version is answered in
  * version 0 with UNSUPPORTED_VERSION, so that the client can find a common one.
  */
@@ -12,11 +13,13 @@ import { arrayOfStructs, bool, defineApi, int16, int32, int64, string } from '..
 export const apiVersionsApi = defineApi({
   key: 18,
   name: 'ApiVersions',
-  versions: [0, 4],
+  versions: [0, 5],
   flexibleFrom: 3,
   request: {
     clientSoftwareName: string({ since: 3 }),
     clientSoftwareVersion: string({ since: 3 }),
+    clusterId: string({ since: 5, nullable: true, default: null }),
+    nodeId: int32({ since: 5, default: -1 }),
   },
   response: {
     errorCode: int16(),

@@ -1,17 +1,18 @@
 /**
- * TxnOffsetCommit: commits a group's offsets as part of a transaction. Versions 0–5.
+ * TxnOffsetCommit: commits a group's offsets as part of a transaction. Versions 0–6.
  * - 2: leader epochs
  * - 3: generation and member, by which the group fences zombies (KIP-447); flexible
  * - 4: TRANSACTION_ABORTABLE
  * - 5: adds the group to the transaction by itself (KIP-890)
+ * - 6: topic ids in place of names (KIP-1319)
  */
 import type { ResponseOf } from '../schema.ts';
-import { arrayOfStructs, defineApi, int16, int32, int64, string } from '../schema.ts';
+import { arrayOfStructs, defineApi, int16, int32, int64, string, uuid } from '../schema.ts';
 
 export const txnOffsetCommitApi = defineApi({
   key: 28,
   name: 'TxnOffsetCommit',
-  versions: [0, 5],
+  versions: [0, 6],
   flexibleFrom: 3,
   request: {
     transactionalId: string(),
@@ -22,7 +23,8 @@ export const txnOffsetCommitApi = defineApi({
     memberId: string({ since: 3, default: '' }),
     groupInstanceId: string({ since: 3, nullable: true, default: null }),
     topics: arrayOfStructs({
-      name: string(),
+      name: string({ until: 5 }),
+      topicId: uuid({ since: 6 }),
       partitions: arrayOfStructs({
         partitionIndex: int32(),
         committedOffset: int64(),
@@ -34,7 +36,8 @@ export const txnOffsetCommitApi = defineApi({
   response: {
     throttleTimeMs: int32({ default: 0 }),
     topics: arrayOfStructs({
-      name: string(),
+      name: string({ until: 5 }),
+      topicId: uuid({ since: 6 }),
       partitions: arrayOfStructs({ partitionIndex: int32(), errorCode: int16() }),
     }),
   },

@@ -21,6 +21,7 @@ import {
   type GuardRow,
   guarded,
   onCluster,
+  topicDenial,
   whole,
 } from './guard.ts';
 
@@ -70,7 +71,9 @@ export const transactionGuards: readonly GuardRow[] = [
     txnOffsetCommitApi,
     onTransaction(),
     onGroup('read'),
-    each('topics', 'topics', ({ name }, context) => denial(context, 'read', 'topic', name)),
+    each('topics', 'topics', ({ name, topicId }, context, { version }) =>
+      topicDenial(context, 'read', name, version >= 6 ? topicId : null),
+    ),
   ),
   guarded(
     writeTxnMarkersApi,

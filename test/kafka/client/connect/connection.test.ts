@@ -85,7 +85,7 @@ describe('a negotiation', () => {
     cluster.answer(apiVersionsApi, refusal, refusal);
     expect(await ask()).toEqual(['disconnected', 'change']);
     const versions = cluster.seen(apiVersionsApi).map(({ version }) => version);
-    expect(versions).toEqual([apiVersionsApi.maxVersion, 0]);
+    expect(versions).toEqual([4, 0]);
   });
 
   it('ends with its pool: who waits is told, and no connection is made any more', async () => {

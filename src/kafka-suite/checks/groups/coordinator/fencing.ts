@@ -59,14 +59,18 @@ function isFencedFalsely(served: ServedGroup, { code, request }: GroupResponse):
   if (member.identity.session !== null) {
     return code === errorCode.illegalGeneration && generation === served.generation;
   }
-  const isFenced = code === errorCode.fencedMemberEpoch || code === errorCode.staleMemberEpoch;
+  const isFenced =
+    code === errorCode.fencedMemberEpoch ||
+    code === errorCode.staleMemberEpoch ||
+    // Before version 6, this code stands for STALE_MEMBER_EPOCH.
+    (code === errorCode.illegalGeneration && request.api === 'TxnOffsetCommit');
   // A static member that has left keeps its id under another epoch.
   const hasLeft = member.identity.leftOrder > member.identity.joinedOrder;
   return isFenced && !hasLeft && member.generation === generation;
 }
 
-function whyFenced(served: ServedGroup, { code, request }: GroupResponse): Excuse | null {
-  if (code === errorCode.illegalGeneration)
+function whyFenced(served: ServedGroup, { request }: GroupResponse): Excuse | null {
+  if (served.members.get(request.memberId)!.identity.session !== null)
     return served.inDoubt.size > 0 ? conversionUncommitted : null;
   const { api, followsUnanswered, memberId } = request;
   // A commit can be verified while a later heartbeat changes the epoch.
