@@ -13,7 +13,7 @@ export const writeKinds: readonly CallKind[] = ['produce', 'sql', 'call'];
 
 /** `method` is what the line calls. `library` is any function below that. */
 const signs: Record<CallKind, { method: RegExp; library?: RegExp }> = {
-  commit: { method: /commit|^ack|send_?offsets/ },
+  commit: { method: /commit|^ack|flushacks|send_?offsets/ },
   produce: {
     method: /^(produce|send|flush|publish|writemessages)/,
     library: /producer|completablefuture/,

@@ -15,6 +15,8 @@ const lists: Readonly<Record<string, string>> = {
   FindCoordinator: 'coordinators',
   Produce: 'nodeEndpoints',
   Fetch: 'nodeEndpoints',
+  ShareFetch: 'nodeEndpoints',
+  ShareAcknowledge: 'nodeEndpoints',
 };
 
 export const advertising =

@@ -133,7 +133,12 @@ export class CatchUp {
   #hasTime(service: string): boolean {
     const { context } = this.#services;
     const { machines, now, observer } = context;
-    if (now() - this.#startUs < msToMicros(machines[service]!.catchUpWithinMs)) return true;
+    // A record of a share group that a fault has left locked comes again when its lock expires.
+    const locksMs = observer.processes.all
+      .flatMap((one) => (one.service === service ? [...one.groups] : []))
+      .map(([group, { isShared }]) => (isShared ? observer.shares.lockDurationMs(group) : 0));
+    const withinMs = machines[service]!.catchUpWithinMs + Math.max(0, ...locksMs);
+    if (now() - this.#startUs < msToMicros(withinMs)) return true;
     // Its partitions stay with a member that has ended until that session expires.
     return observer.processes.all.some(
       (one) =>

@@ -6,7 +6,7 @@ import { addRecord } from '../services/story/record.ts';
 import type { Story } from '../services/story/story.ts';
 import type { KafkaContext } from './context.ts';
 import type { ProduceEvent } from './observe/observed.ts';
-import { RecordTrail, tellCommit, tellProduce } from './record-trail.ts';
+import { commitOf, RecordTrail, tellCommit, tellProduce } from './record-trail.ts';
 import type { KafkaFacts } from './steps.ts';
 import { flowRecordOf } from './topic-end.ts';
 
@@ -90,6 +90,7 @@ export function messagesOf(context: KafkaContext): Messages {
               groups: [...processes.of(origin)!.groups].flatMap(([group, { everTopics }]) =>
                 everTopics.has(origin.topic) ? group : [],
               ),
+              isShared: origin.group !== undefined,
               tell(story, site) {
                 trail.tellCommitBefore(story, origin);
                 return trail.tellDelivery(story, origin, site);
@@ -111,13 +112,17 @@ export function messagesOf(context: KafkaContext): Messages {
 
     commitOf(message, service) {
       const { commit } = trailOf(message, service);
-      return commit && { origin: commit, tell: (story) => tellCommit(story, commit) };
+      return commit && commitOf(context, commit);
     },
 
     tellResumed: (story, message, service) => void trailOf(message, service).tellResumed(story),
 
     tellMissed(story, message, service) {
       const trail = trailOf(message, service);
+      if (trail.commit?.is === 'archival') {
+        story.blame(tellCommit(story, trail.commit));
+        return 'delivery-limit';
+      }
       const resumed = trail.tellResumed(story);
       for (const other of servicesOf().filter((one) => one !== service)) {
         const { commit, deliveries } = trailOf(message, other);
@@ -149,6 +154,14 @@ export function messagesOf(context: KafkaContext): Messages {
         const late = context
           .disturbances(0, span.atUs)
           .find(({ kind, machines }) => kind === 'late-start' && machines[0] === machine);
+        const [group = ''] = span.groups;
+        if (span.client.groups.get(group)?.isShared) {
+          if (late && before === undefined) story.fault(late);
+          story.blame(
+            tellSetting(story, machine, span.atUs, { setting: 'share-reset', value: group }),
+          );
+          return 'share-reset';
+        }
         if (before?.end && before.end.atUs <= span.atUs) story.end(before);
         else if (late && before === undefined) story.fault(late);
         trail.tellExpiry(story, span.atUs);

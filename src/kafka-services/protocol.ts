@@ -8,11 +8,18 @@ import { errorAnswer } from '../kafka/rpc/error-answers.ts';
 import type { Protocol, RequestFrame } from '../services/effects/protocol.ts';
 import type { EffectKind } from '../services/explore/point.ts';
 import { contentsOf } from './observe/produces.ts';
+import type { ShareRequest } from './observe/share-fetches.ts';
 
 type Handling = readonly [effect: EffectKind | null, retriable: number, fatal: number];
 
 const { notCoordinator, groupAuthorizationFailed, transactionalIdAuthorizationFailed } = errorCode;
 const transaction: Handling = ['transaction', notCoordinator, transactionalIdAuthorizationFailed];
+/** The broker never gets a failed request, so the client must open its share session again. */
+const acknowledging: Handling = [
+  'offset-commit',
+  errorCode.invalidShareSessionEpoch,
+  groupAuthorizationFailed,
+];
 
 const handlings: Readonly<Record<string, Handling>> = {
   Produce: ['produce', errorCode.notEnoughReplicas, errorCode.topicAuthorizationFailed],
@@ -24,6 +31,9 @@ const handlings: Readonly<Record<string, Handling>> = {
   EndTxn: transaction,
   Heartbeat: [null, errorCode.rebalanceInProgress, groupAuthorizationFailed],
   ConsumerGroupHeartbeat: [null, errorCode.fencedMemberEpoch, groupAuthorizationFailed],
+  ShareGroupHeartbeat: [null, errorCode.fencedMemberEpoch, groupAuthorizationFailed],
+  ShareFetch: acknowledging,
+  ShareAcknowledge: acknowledging,
 };
 
 /** A producer without transactions has no coordinator. kafka-python would look for one for ever. */
@@ -34,6 +44,10 @@ const idempotence: Handling = [
 ];
 
 const fetching = { effect: 'fetch', operation: 'Fetch' } as const;
+const shareFetching = { effect: 'fetch', operation: 'ShareFetch' } as const;
+
+const acknowledges = ({ topics }: ShareRequest): boolean =>
+  topics.some(({ partitions }) => partitions.some((one) => one.acknowledgementBatches.length > 0));
 
 function frameOf(bytes: Buffer): Buffer | null {
   if (bytes.length < 4) return null;
@@ -70,6 +84,8 @@ function requestOf(frame: Buffer, nameOf: NameOf): RequestFrame {
   const [version, id] = [frame.readInt16BE(6), frame.readInt32BE(8)];
   if (version < api.minVersion || version > api.maxVersion) return { length, id: null };
   const decode = () => decodeRequest(api, version, frame, 4);
+  if (handling === acknowledging && !acknowledges(decode().body as ShareRequest))
+    return { length, id, effect: api.name === 'ShareFetch' ? shareFetching : undefined };
   const isIdempotent =
     api.name === 'InitProducerId' &&
     !(decode().body as { transactionalId: unknown }).transactionalId;
@@ -81,7 +97,9 @@ function requestOf(frame: Buffer, nameOf: NameOf): RequestFrame {
     committed,
   } = (hasDetails ? decode().body : {}) as Partial<ProduceRequest & { committed: boolean }>;
   const details = committed === false ? ['abort'] : topicData.map(nameOf).sort();
-  const operation = [api.name, ...details].join(' ').trim().slice(0, 300);
+  // Timing decides which of the two requests carries an acknowledgement.
+  const name = handling === acknowledging ? 'ShareAcknowledge' : api.name;
+  const operation = [name, ...details].join(' ').trim().slice(0, 300);
   return {
     length,
     id: acks === 0 ? null : id,

@@ -4,12 +4,19 @@ import type { Micros, Offset } from '../base/ids.ts';
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
 import type { EventOrigin } from '../services/effects/effects.ts';
 import { isSameProcess } from '../services/effects/effects.ts';
+import type { Commit } from '../services/messaging.ts';
 import { addRecord } from '../services/story/record.ts';
 import type { StoryStep } from '../services/story/steps.ts';
 import type { Story } from '../services/story/story.ts';
 import type { KafkaContext } from './context.ts';
-import type { CommitEvent, DeliveryEvent, ProduceEvent } from './observe/observed.ts';
+import {
+  type CommitEvent,
+  covers,
+  type DeliveryEvent,
+  type ProduceEvent,
+} from './observe/observed.ts';
 import type { KafkaProcess } from './observe/process-state.ts';
+import type { Completion } from './observe/share-partition.ts';
 import type { KafkaFacts, WriteFate } from './steps.ts';
 
 const joinsWithinUs = 100_000;
@@ -30,12 +37,13 @@ export function tookEffect({ observer }: KafkaContext, commit: CommitEvent): boo
 
 export class RecordTrail {
   readonly deliveries: DeliveryEvent[];
-  /** The first delivery of later offsets that does not include the record. */
+  /** The first delivery of later offsets that does not include the record. Not in a share group. */
   readonly resumed: DeliveryEvent | undefined;
-  /** The first commit of a later offset, by any service in its group. */
-  readonly commit: CommitEvent | undefined;
+  /** The first commit of a later offset, by any service in its group, or its completion. */
+  readonly commit: Completion | undefined;
   readonly #context: KafkaContext;
   readonly #commits: CommitEvent[];
+  readonly #acknowledgements: CommitEvent[];
   readonly #partition: string;
   readonly #offset: Offset;
 
@@ -55,10 +63,20 @@ export class RecordTrail {
     this.deliveries = all.filter(({ from, to }) => from <= offset && offset < to);
     const last = this.deliveries.at(-1);
     this.resumed = all.find(
-      (one) => one.from > offset && (!last || (one.atUs > last.atUs && !isSameProcess(one, last))),
+      (one) =>
+        one.group === undefined &&
+        one.from > offset &&
+        (!last || (one.atUs > last.atUs && !isSameProcess(one, last))),
     );
-    this.#commits = observed.of('commit').filter((one) => isIts(one) || isOfPeer(one));
-    this.commit = this.#commits.find((one) => one.offset > offset && tookEffect(context, one));
+    const commits = observed.of('commit').filter((one) => isIts(one) || isOfPeer(one));
+    this.#commits = commits.filter((one) => !one.acknowledgement);
+    this.#acknowledgements = commits.filter((one) => one.acknowledgement && covers(one, offset));
+    const [completion] = own
+      .flatMap(({ groups }) => [...groups].filter(([, { isShared }]) => isShared))
+      .flatMap(([group]) => context.observer.shares.of(group, partition).completionOf(offset) ?? [])
+      .filter((one) => this.processOf(one));
+    this.commit =
+      completion ?? this.#commits.find((one) => one.offset > offset && tookEffect(context, one));
   }
 
   processOf(event: EventOrigin): KafkaProcess | undefined {
@@ -78,8 +96,14 @@ export class RecordTrail {
   ): StoryStep | undefined {
     if (delivery === undefined) return undefined;
     const times = this.deliveries.indexOf(delivery) + 1;
-    story.details(() => this.#tellRebalance(story, delivery));
-    const facts = { partition: this.#partition, offset: this.#offset, times };
+    const { deliveryCount } = delivery;
+    if (!deliveryCount) story.details(() => this.#tellRebalance(story, delivery));
+    const facts = {
+      partition: this.#partition,
+      offset: this.#offset,
+      times,
+      ...(deliveryCount && { deliveryCount }),
+    };
     return story.add<KafkaFacts>({ ...delivery, site }, { did: 'receive', ...facts });
   }
 
@@ -110,7 +134,7 @@ export class RecordTrail {
       tell(given);
     // A client commits when its partitions are revoked, just before it joins again.
     const { commit } = this;
-    if (commit === undefined || delivery !== this.deliveryBefore(commit)) return;
+    if (commit?.is !== 'commit' || delivery !== this.deliveryBefore(commit)) return;
     const join = this.#context.history.observed
       .of('join')
       .find(
@@ -123,10 +147,17 @@ export class RecordTrail {
 
   /** Adds the last commit between the first delivery and a later one. */
   tellCommitBefore(story: Story, again: DeliveryEvent): void {
+    this.tellAcknowledgement(story, again.atUs);
     const commit = this.#commits.findLast(
       (one) => one.atUs < again.atUs && tookEffect(this.#context, one),
     );
     if (commit !== undefined && commit.atUs > this.deliveries[0]!.atUs) tellCommit(story, commit);
+  }
+
+  /** Adds the last acknowledgement of the record until then, such as a release. */
+  tellAcknowledgement(story: Story, untilUs: Micros): void {
+    const last = this.#acknowledgements.findLast(({ atUs }) => atUs <= untilUs);
+    if (last !== undefined) tellCommit(story, last);
   }
 
   /** Adds the last commit, if it went back to the record from `end` and no delivery followed. */
@@ -202,9 +233,32 @@ export function tellProduce(
   return story.add<KafkaFacts>(write, { did: 'produce', ...facts });
 }
 
-export function tellCommit(story: Story, event: CommitEvent): StoryStep {
+export function tellCommit(story: Story, event: Completion): StoryStep {
   const { group, partition, offset } = event;
-  return story.add<KafkaFacts>(event, { did: 'commit', group, partition, offset });
+  if (event.is === 'archival') {
+    const { broker: machine, atUs, deliveryCount } = event;
+    return story.add<KafkaFacts>(
+      { machine, atUs },
+      { did: 'archive', group, partition, offset, deliveryCount },
+    );
+  }
+  const { acknowledgement, error } = event;
+  const shared = acknowledgement && { acknowledgement, error };
+  return story.add<KafkaFacts>(event, { did: 'commit', group, partition, offset, ...shared });
+}
+
+export function commitOf(context: KafkaContext, origin: Completion): Commit {
+  const tell: Commit['tell'] = (story) => {
+    if (origin.is === 'archival') {
+      const { service = '' } = context.processes.of(origin) ?? {};
+      const trail = new RecordTrail(context, service, origin.partition, origin.offset);
+      trail.tellAcknowledgement(story, origin.atUs);
+    }
+    return tellCommit(story, origin);
+  };
+  if (origin.is === 'archival') return { origin, tell, ending: 'delivery-limit' };
+  const { type } = origin.acknowledgement ?? {};
+  return { origin, tell, ending: type && (type === 'accept' ? 'accepted' : 'rejected') };
 }
 
 /** Tells the oldest delivered record that is not committed. Returns the time of its delivery. */
@@ -217,7 +271,13 @@ export function tellUnfinished(
   const pending = [...failed.positions.keys()].flatMap((partition) => {
     const committed = [...failed.groups.keys()].map((group) => committedOffset(group, partition));
     const from = Math.max(...committed, failed.positionOf(partition)!.offset);
-    const record = observer.topics.read(partition).records.find(({ offset }) => offset >= from);
+    const shares = [...failed.groups].flatMap(([group, { isShared }]) =>
+      isShared ? observer.shares.of(group, partition) : [],
+    );
+    const isUnfinished = ({ offset }: { offset: Offset }): boolean =>
+      offset >= from &&
+      shares.every((one) => one.wasInFlight(offset, failed.end?.atUs ?? Infinity));
+    const record = observer.topics.read(partition).records.find(isUnfinished);
     if (record === undefined) return [];
     const trail = new RecordTrail(context, failed.service, partition, record.offset);
     const delivery = trail.deliveries.findLast((one) => trail.processOf(one) === failed);

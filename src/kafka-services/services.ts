@@ -19,6 +19,7 @@ import type { DeclaredEnd } from '../services/flow/ends.ts';
 import { endsOf } from '../services/flow/ends.ts';
 import { instancesOf } from '../services/machines/schema.ts';
 import { Services } from '../services/services.ts';
+import { noteArchived } from './checks/archived.ts';
 import { noteRestores, withoutChangelogs } from './checks/changelogs.ts';
 import { checkCommits } from './checks/commits.ts';
 import { checkLag } from './checks/lag.ts';
@@ -150,7 +151,13 @@ export class KafkaServices extends Services<KafkaContext> {
       return false;
     const partitions = needed.flatMap((topic) => observer.topics.partitionsOf(topic));
     const isFetched = (one: string): boolean => running.some(({ positions }) => positions.has(one));
-    return partitions.every(isFetched) && !running.some(({ isJoining }) => isJoining);
+    const hasStarted = ({ isShared, group, partitions: own }: Reader): boolean =>
+      !isShared || own.every((one) => observer.shares.of(group!, one).hasStarted);
+    return (
+      partitions.every(isFetched) &&
+      readersOf(this.context, this.completed).every(hasStarted) &&
+      !running.some(({ isJoining }) => isJoining)
+    );
   }
 
   get isLagging(): boolean {
@@ -229,6 +236,7 @@ export class KafkaServices extends Services<KafkaContext> {
       const readers = readersOf(context, this.completed);
       noteReplacedGroups(context, readers, logs);
       noteRestores(context, readers);
+      for (const reader of readers) noteArchived(context, reader);
     });
     for (const flow of this.flows) isolated(flow, () => flow.conclude(isBlocked));
     const flows = this.flows.filter(

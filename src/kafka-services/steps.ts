@@ -3,6 +3,7 @@
 import type { Offset } from '../base/ids.ts';
 import type { DependencyFacts } from '../dependencies/events.ts';
 import { isMarked, type ProcessFacts, type StoryStep } from '../services/story/steps.ts';
+import type { Acknowledgement } from './observe/observed.ts';
 
 /** What became of a produced batch. `not-stored`: no leader appended it. */
 export type WriteFate = 'committed' | 'open' | 'aborted' | 'lost' | 'not-stored';
@@ -25,19 +26,38 @@ export type KafkaFacts =
       readonly partition: string;
       readonly offset: Offset;
       readonly times: number;
+      /** In a share group, the broker's own count. */
+      readonly deliveryCount?: number;
     }
   | {
       readonly did: 'commit';
       readonly group: string;
       readonly partition: string;
       readonly offset: Offset;
+      /** Both only in a share group. */
+      readonly acknowledgement?: Acknowledgement;
+      readonly error?: string | null;
+    }
+  /** The record has reached the delivery limit of a share group. */
+  | {
+      readonly did: 'archive';
+      readonly group: string;
+      readonly partition: string;
+      readonly offset: Offset;
+      readonly deliveryCount: number;
     }
   /** The process reads on at `offset`, which is after the record. */
   | { readonly did: 'resume'; readonly partition: string; readonly offset: Offset }
-  /** What the brokers see of a client's configuration. `reset` has the group as its value. */
+  /** What the brokers see of a client's configuration. A reset has the group as its value. */
   | {
       readonly did: 'setting';
-      readonly setting: 'acks' | 'idempotence' | 'reset' | 'group' | 'transactional-id';
+      readonly setting:
+        | 'acks'
+        | 'idempotence'
+        | 'reset'
+        | 'share-reset'
+        | 'group'
+        | 'transactional-id';
       readonly value: string;
       readonly sharedWith?: string;
     }

@@ -33,7 +33,7 @@ export interface Messaging extends FormerMessaging {
   receipts(message: Position): Receipt[];
   topicsReadBy(service: string): string[];
   /** The first commit of the service's group that covered the message, whoever sent it. */
-  commitOf(message: Position, service: string): Tellable | undefined;
+  commitOf(message: Position, service: string): Commit | undefined;
   /** Adds how a service came to read on without the message, and returns why. */
   tellMissed(story: Story, message: Position, service: string): Missed;
   /** Adds where the next process of the service began, after the message. */
@@ -92,7 +92,16 @@ export interface SentMessage extends Position {
   tell(story: Story, label: string): StoryStep;
 }
 
+/** What became of a record in a share group. */
+export type Ending = 'accepted' | 'rejected' | 'delivery-limit';
+
+export interface Commit extends Tellable {
+  readonly ending?: Ending | undefined;
+}
+
 export interface Receipt extends Tellable {
+  /** It came through a share group, which keeps no order. */
+  readonly isShared?: boolean;
   /** The groups of the receiving process that read the topic. */
   readonly groups: readonly string[];
   /** `site` is where its handling began. */
@@ -100,7 +109,13 @@ export interface Receipt extends Tellable {
 }
 
 /** `skipped`: the service read on after the message, for an unknown reason. */
-export type Missed = 'unread' | 'skipped' | 'reset-to-latest' | 'shared-group';
+export type Missed =
+  | 'unread'
+  | 'skipped'
+  | 'reset-to-latest'
+  | 'shared-group'
+  | 'share-reset'
+  | 'delivery-limit';
 
 /** @deprecated Ordeal no longer calls these. A custom dependency can reach them. */
 export interface FormerMessaging {

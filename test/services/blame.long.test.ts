@@ -83,12 +83,12 @@ it('takes no gap in the probe for a cause', async () => {
   expect((await runPoller('hidden', '3')).about.cause).toBe('dropped');
 });
 
-it('names share groups only for a service that looks for a group and cannot join', async () => {
+it('names streams groups only for a service that looks for a group and cannot join', async () => {
   const seeks = program(async ({ host }) => {
     const broker = host.network.connect({ host: 'b1', port: 9092 }, { onData() {}, onClose() {} });
     broker.write(encodeRequest(findCoordinatorApi, 0, 1, 'billing', { key: 'billing' }));
   });
-  const named = { verdict: 'inconclusive', reason: expect.stringContaining('share group') };
+  const named = { verdict: 'inconclusive', reason: expect.stringContaining('streams group') };
   expect(await run(seeks, { expect: paid() })).toMatchObject(named);
   expect(await run(seeks)).toMatchObject(named);
   const idle = program(async () => {});

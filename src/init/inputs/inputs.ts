@@ -154,6 +154,11 @@ async function choose(session: Session, candidates: readonly Candidate[]): Promi
     session.draft.flows.push(...flowsOf(series, places, reads).filter(isRead));
   }
   session.draft.flows.splice(20);
+  // A share group keeps no order.
+  const sharing = session.services.readers.flatMap((one) => (one.isShared ? one.service : []));
+  for (const [at, flow] of session.draft.flows.entries())
+    if (sharing.includes(flow.consumer?.service ?? ''))
+      session.draft.flows[at] = { ...flow, isOrdered: false };
   return chosen;
 }
 
@@ -195,6 +200,7 @@ function unfedTopics(session: Session): string[] {
 function hasFailedOn({ experiment, learnedUs }: Session, topic: string): boolean {
   const isCommitted = experiment.history.observed
     .of('commit')
+    .filter(({ acknowledgement }) => (acknowledgement?.type ?? 'accept') === 'accept')
     .some(({ partition, offset }) => topicOf(partition) === topic && offset > 0);
   const readers = experiment.observer.processes.all.filter(({ positions }) =>
     [...positions.keys()].some((partition) => topicOf(partition) === topic),

@@ -1,6 +1,7 @@
 /** What the last session shows about the topics and the services. */
 
 import { signsOf } from '../../dependencies/registry.ts';
+import { isFinal } from '../../kafka-services/observe/observed.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import { failingOperations, unreachedBy } from '../../services/checks/works.ts';
 import type { ServiceContext } from '../../services/context.ts';
@@ -71,6 +72,7 @@ export function conclude(session: Session): void {
     // A service that goes on has handled it, as an outcome such as a failed payment.
     const goesOn = experiment.history.observed
       .of('commit')
+      .filter(isFinal)
       .some(({ machine, atUs }) => machine === name && atUs > session.learnedUs);
     if (error !== null && (!goesOn || draft.flows.length === 0))
       addObstacle(

@@ -130,6 +130,10 @@ function whyUnhandled(
   if (refused)
     return `its last call to ${serverOf(refused)} was ${refused.outcome === 'unknown' ? 'left open' : refused.outcome}`;
   if (caused.some(({ isDeadLetter }) => isDeadLetter)) return 'it went to the dead letters';
+  const archived = context.findings.warnings.all.find(
+    ({ rule }) => rule === 'record-rejected' || rule === 'delivery-limit-reached',
+  );
+  if (archived) return archived.message;
   const isRead = flows.some(
     (one) =>
       one instanceof FlowCheck && one.outputs.some(({ end, ids }) => end.read && ids.length > 0),

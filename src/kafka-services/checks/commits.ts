@@ -44,7 +44,8 @@ export function checkCommits(context: KafkaContext): void {
       lastDeliveries.set(key, event);
       continue; // no case
     }
-    if (!isStored(event) || reported.has(service)) continue; // no case
+    // A broker refuses the acknowledgement of a record that the member has not acquired.
+    if (event.acknowledgement || !isStored(event) || reported.has(service)) continue; // no case
     if (fetched.has(key)) atRisk(serviceCommitsDelivered);
     const end = limits.get(key) ?? 0;
     if (event.offset <= end) continue; // holds

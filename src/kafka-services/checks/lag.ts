@@ -14,7 +14,7 @@ import { faultsReaching } from '../../services/faults/reach.ts';
 import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
-import type { CommitEvent } from '../observe/observed.ts';
+import { type CommitEvent, isFinal } from '../observe/observed.ts';
 import type { LoggedRecord, PartitionLog } from '../observe/topic-logs.ts';
 import { isStored, tellCommit, tellProduce } from '../record-trail.ts';
 import type { Targets } from './progress.ts';
@@ -73,7 +73,9 @@ export function checkLag(
     ({ toUs }) => toUs + settleUs,
   );
   const quietUs = Math.max(rebalances.at(-1)?.atUs ?? 0, ...faults);
-  const commits = observed.of('commit').filter((one) => one.group === group && isStored(one));
+  const commits = observed
+    .of('commit')
+    .filter((one) => one.group === group && isStored(one) && isFinal(one));
   const growing = reader.partitions.flatMap((partition) => {
     const log = targets(partition);
     const own = commits.filter((one) => one.partition === partition && one.atUs >= quietUs);

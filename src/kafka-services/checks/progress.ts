@@ -13,6 +13,7 @@ import { callsOfStuck } from '../../services/story/calls.ts';
 import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
+import { isFinal } from '../observe/observed.ts';
 import type { KafkaProcess } from '../observe/process-state.ts';
 import type { LoggedRecord, PartitionLog } from '../observe/topic-logs.ts';
 import { RecordTrail, tellEviction, tellProduce } from '../record-trail.ts';
@@ -42,6 +43,13 @@ export function behindOf(context: KafkaContext, reader: Reader, targets: Targets
   return reader.partitions.flatMap((partition) => {
     const log = targets(partition);
     if (log.readableEnd > 0) atRisk(serviceMakesProgress);
+    if (reader.isShared) {
+      const share = context.observer.shares.of(reader.group!, partition);
+      const record = log.records.find(
+        ({ offset }) => offset >= log.start && !share.hasPassed(offset),
+      );
+      return record && record.offset < log.readableEnd ? [{ reader, log, record }] : [];
+    }
     const position = Math.max(positionOf(context, reader, partition), log.start);
     if (position >= log.readableEnd) return [];
     // A client may have fetched further than its handler has come.
@@ -191,6 +199,7 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
   trail.tellDelivery(story, deliveries[0]);
   trail.tellDelivery(story, delivery);
   trail.tellDelivery(story, deliveries.at(-1));
+  trail.tellAcknowledgement(story, nowUs);
   const rewind = trail.tellRewind(story, log.readableEnd);
   if (rewind !== undefined) {
     story.blame(rewind);
@@ -230,6 +239,7 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
   else story.blame(thrown, waited, call, left, evicted);
   story.output(holder, sinceUs);
   if (left !== undefined) return 'left-group';
+  if (reader.isShared && delivery && !wasStopped) return 'not-accepted';
   if (isRepeating) return evicted ? 'evicted' : 'redelivered';
   return 'stopped-reading';
 }
@@ -247,10 +257,12 @@ function isAdvancing(
   const { reader, log, record } = behind;
   const recentUs = context.now() - finishedWithinUs;
   const commits = context.history.observed.of('commit');
-  const reached = commits.find(
-    ({ group, partition, offset, error }) =>
-      group === reader.group && partition === log.partition && offset >= record.offset && !error,
-  );
+  const reached = commits
+    .filter(isFinal)
+    .find(
+      ({ group, partition, offset, error }) =>
+        group === reader.group && partition === log.partition && offset >= record.offset && !error,
+    );
   const owner = ownerOf(reader, log.partition);
   const isWorking =
     !onlyPolls && trail.deliveries.length === 1 && (owner?.workedUs ?? -1) > recentUs;

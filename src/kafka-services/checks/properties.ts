@@ -4,6 +4,7 @@ import { fromLoss, property } from '../../kafka-suite/checks/property.ts';
 import { serviceAssertions, serviceRuns, serviceStops } from '../../services/checks/properties.ts';
 import type { Blamed } from '../../services/checks/property.ts';
 import { others, seconds, times } from '../../services/checks/property.ts';
+import { lossInWords } from '../../services/story/flows/causes.ts';
 
 export { sqlInvariant } from '../../dependencies/registry.ts';
 export * from '../../services/checks/properties.ts';
@@ -23,6 +24,7 @@ const stuckBecause: Readonly<Record<string, string>> = {
   exits: 'The process exits each time it gets the record',
   evicted: 'The consumer is evicted from the group before it commits',
   redelivered: 'The consumer fetches the record again and again',
+  'not-accepted': 'No member accepted or rejected the record while it had the lock',
   'left-group': 'The consumer left the group, and its process lives on',
   'commit-moved-back': 'The group had committed the end, and a later commit moved its offset back',
   'stopped-reading': 'The consumer has stopped reading',
@@ -108,6 +110,7 @@ type Skipped = Blamed & {
   last: number;
   resumed: number;
   isNewProcess: boolean;
+  isShared?: boolean;
   count: number;
 };
 
@@ -126,8 +129,11 @@ export const serviceReceivesRecords = property({
   say: (c: Skipped) =>
     `group ${c.group} was never delivered ` +
     (c.last === c.offset ? `offset ${c.offset}` : `offsets ${c.offset} to ${c.last}`) +
-    ` of ${c.partition}${others(c.count)}: ${c.isNewProcess ? 'a new process of ' : ''}` +
-    `${c.machine} ${resetBecause[c.cause]}, and reset to the end of the log, offset ${c.resumed}`,
+    ` of ${c.partition}${others(c.count)}: ` +
+    (c.isShared
+      ? `${c.service} ${lossInWords('share-reset')}`
+      : `${c.isNewProcess ? 'a new process of ' : ''}${c.machine} ${resetBecause[c.cause]}, ` +
+        `and reset to the end of the log, offset ${c.resumed}`),
 });
 
 export const inputHandled = property({
@@ -138,7 +144,10 @@ export const inputHandled = property({
   risk: 'an input of `handled` causes a write',
   follows: ['flow-at-least-once'],
   say: (c: Blamed & { from: string; input: string; to: string; count: number }) =>
-    `${c.service} acknowledged ${c.input} from ${c.from}, and its write to ${c.to} is missing${others(c.count)}`,
+    (c.cause === 'delivery-limit'
+      ? `${c.input} from ${c.from} reached its delivery limit in ${c.service}`
+      : `${c.service} ${c.cause === 'rejected' ? c.cause : 'acknowledged'} ${c.input} from ${c.from}`) +
+    `, and its write to ${c.to} is missing${others(c.count)}`,
 });
 
 export type WrongResult = Blamed & {

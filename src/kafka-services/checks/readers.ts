@@ -1,7 +1,8 @@
 /**
  * Who must read which partitions: each group that a service joined, and each consumer without a
  * group. A reader has caught up when its group has committed up to the target, or when a running
- * process has asked for the offset there and its commits are no further behind than usual.
+ * process has asked for the offset there and its commits are no further behind than usual. A share
+ * group has caught up when each record up to the target is accepted or archived.
  *
  * A group needs no reader any more if a later process replaced it with a new group (a random group
  * id), or if its machines ran to completion.
@@ -22,6 +23,8 @@ export interface Reader {
   readonly partitions: readonly string[];
   /** A later process of its machine reads the same topics in a new group. */
   readonly isReplaced?: boolean;
+  /** Its group is a share group. */
+  readonly isShared?: boolean;
 }
 
 export const nameOfReader = ({ group, processes }: Reader): string =>
@@ -47,7 +50,8 @@ export function readersOf(context: KafkaContext, completed: ReadonlySet<string>)
     const names = new Set(current.flatMap((one) => [...one.groups.get(group)!.topics]));
     const partitions = [...names].flatMap((topic) => topics.partitionsOf(topic));
     const reader = { service: all.at(-1)!.service, group, processes: all, partitions };
-    return { ...reader, isReplaced: isReplaced(group, all, members) };
+    const { isShared = false } = all.at(-1)!.groups.get(group)!;
+    return { ...reader, isShared, isReplaced: isReplaced(group, all, members) };
   });
   const others = [...alone.values()].map(({ processes: all, partitions }): Reader => {
     return { service: all[0]!.service, group: null, processes: all, partitions: [...partitions] };
@@ -65,7 +69,7 @@ export function noteUnjoined({ observer, machines, findings }: KafkaContext): vo
     findings.lacks.set(
       service,
       `${service} asked for a group's coordinator, but never joined or fetched. It may use a ` +
-        "share group or a streams group, which Ordeal's brokers do not serve: use a consumer group",
+        "streams group, which Ordeal's brokers do not serve: use a consumer group",
     );
   }
 }
@@ -120,9 +124,11 @@ export function positionOf(context: KafkaContext, reader: Reader, partition: str
   // A Fetch request names no group. If a process reads a partition in several groups, the slowest
   // of its most recent connections counts.
   const readers = [...owner.groups.values()].filter(
-    ({ assigned, leftUs }) => leftUs === null && assigned.includes(partition),
+    ({ assigned, leftUs, isShared }) =>
+      !isShared && leftUs === null && assigned.includes(partition),
   );
   const recent = [...(owner.positions.get(partition)?.values() ?? [])]
+    .filter(({ offset }) => offset >= 0)
     .sort((a, b) => b.atUs - a.atUs)
     .slice(0, Math.max(1, readers.length));
   if (recent.length < Math.max(1, readers.length)) return committed;

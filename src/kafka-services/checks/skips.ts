@@ -196,6 +196,7 @@ function report(context: KafkaContext, options: SkipOptions, skips: readonly Ski
     resumed: span.from,
     isNewProcess: before !== undefined && startedUs > before.atUs,
     count: skips.length,
+    ...(span.client.groups.get(group)?.isShared && { isShared: true }),
   };
   const sameLoss = context.findings.tolerated.find(
     (one) => one.service === service && serviceReceivesRecords.follows?.includes(one.name),

@@ -29,6 +29,7 @@ import {
   endDuring,
   hasError,
   interruptionOf,
+  isArchived,
   shutdownOf,
   skippedAfterError,
 } from './interruption.ts';
@@ -192,7 +193,7 @@ export class HandledCheck {
       const count = lost.filter((one) => one.missing.to === missing.to).length;
       const about = {
         service,
-        cause,
+        cause: isArchived(input) ? input.release!.ending! : cause,
         from: this.#from,
         input: input.label,
         to: missing.to!,

@@ -10,10 +10,11 @@ import { type InputKeys, inputsOf } from '../../services/effects/table/inputs.ts
 import { type EffectRow, isKept } from '../../services/effects/table/row.ts';
 import { hasWord, idFinder, ownersOf } from '../../services/effects/table/words.ts';
 import type { Tellable } from '../../services/flow/end.ts';
+import type { Commit } from '../../services/messaging.ts';
 import type { Subject } from '../../services/story/record.ts';
 import { labelOf } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
-import { tellCommit, tookEffect } from '../record-trail.ts';
+import { commitOf, tookEffect } from '../record-trail.ts';
 import { flowRecordOf } from '../topic-end.ts';
 
 /** One input for one service, with its copies and retries. */
@@ -35,7 +36,7 @@ export interface Input {
   /** Writes that nothing ties to any input, made while its process had this one. */
   unmatched?: EffectRow[];
   /** The commit or the response after which it does not come again. */
-  release?: Tellable | undefined;
+  release?: Commit | undefined;
   readonly subject: Subject;
 }
 
@@ -94,13 +95,18 @@ export function recordsOf(
       if (event.is === 'delivery') {
         for (let at = indexOf(event.from), end = indexOf(event.to); at < end; at++) {
           const { write, content, offset } = records[at]!;
-          if (!messaging.spoiled(flowRecordOf(write, content, offset), write.atUs))
-            getOrCreate(byIndex, at, () => inputAt(at)).receipts.push(event);
+          if (messaging.spoiled(flowRecordOf(write, content, offset), write.atUs)) continue;
+          const input = getOrCreate(byIndex, at, () => inputAt(at));
+          input.receipts.push(event);
+          const last =
+            event.group && observer.shares.of(event.group, partition).completionOf(offset);
+          if (last && processes.of(last)?.service === service)
+            input.release ??= commitOf(context, last);
         }
-      } else if (tookEffect(context, event)) {
+      } else if (!event.acknowledgement && tookEffect(context, event)) {
         for (const end = indexOf(event.offset); released < end; released++) {
           const input = byIndex.get(released);
-          if (input) input.release ??= { origin: event, tell: (story) => tellCommit(story, event) };
+          if (input) input.release ??= commitOf(context, event);
         }
       }
     }

@@ -25,10 +25,15 @@ export const isError = ({ did }: WorkStep): boolean => did === 'throw' || did ==
 export const hasError = (input: Input): boolean =>
   input.attempts.some((one) => !isKept(one) || one.call?.isFailed) || stepsOf(input).some(isError);
 
+/** A share group gave it up without an acceptance. */
+export const isArchived = ({ release }: Input): boolean =>
+  release?.ending === 'rejected' || release?.ending === 'delivery-limit';
+
 /** It was delivered again, but had no error, and left no await unfinished. */
 export const wasOnlyRepeated = (input: Input): boolean =>
   input.receipts.length > 1 &&
   !hasError(input) &&
+  !isArchived(input) &&
   !stepsOf(input).some(({ did, endUs }) => did === 'await' && endUs === Infinity);
 
 /** The longest time by which a write to `to` followed its input's release; negative if none did. */
@@ -49,6 +54,7 @@ export function interruptionOf(
   cutoffUs: Micros,
 ): Interruption | null {
   const { receipts, attempts, handlings } = input;
+  if (isArchived(input)) return 'error';
   const releaseUs = input.release!.origin.atUs;
   const done = attempts.filter(isKept).map(({ origin }) => origin);
   const holders = [...new Set([...receipts, ...done].map((one) => context.processes.of(one)!))];

@@ -5,7 +5,7 @@ import { faultsReaching } from '../../services/faults/reach.ts';
 import { addRecord } from '../../services/story/record.ts';
 import { Story } from '../../services/story/story.ts';
 import type { Difference } from './differences.ts';
-import { hasError } from './interruption.ts';
+import { hasError, isArchived } from './interruption.ts';
 
 const mostAttempts = 6;
 
@@ -24,7 +24,7 @@ export function storyOf(
       faultsReaching(context, [origin.machine], input.receipts[0]!.atUs, toUs);
     // An input without any attempt was skipped because of an earlier fault.
     const earlier = faultsReaching(context, [origin.machine], 0, input.receipts[0]!.atUs).at(-1);
-    const isSkipped = input.attempts.length === 0 && !hasError(input);
+    const isSkipped = input.attempts.length === 0 && !hasError(input) && !isArchived(input);
     // A write can fail, or be undone, after its input was released.
     const fault = (isSkipped && earlier) || (until(origin.atUs).at(-1) ?? until(context.now())[0]);
     if (fault !== undefined) story.fault(fault);

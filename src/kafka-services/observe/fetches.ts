@@ -68,13 +68,17 @@ export function observeFetches(
 }
 
 /** A response starts with a whole batch, which may begin below the offset that was asked for. */
-function rangeOf(records: Uint8Array, asked: Offset): { from: Offset; to: Offset; count: number } {
+export function rangeOf(
+  records: Uint8Array,
+  asked: Offset,
+  end: Offset = Infinity,
+): { from: Offset; to: Offset; count: number } {
   const range = { from: -1, to: -1, count: 0 };
   try {
     forEachBatch(records, (bytes, position) => {
       const first = Math.max(baseOffset(bytes, position), asked);
       if (range.from < 0) range.from = first;
-      range.to = lastOffset(bytes, position) + 1;
+      range.to = Math.min(lastOffset(bytes, position) + 1, end);
       if (!isControl(bytes, position))
         range.count += Math.max(0, Math.min(recordCount(bytes, position), range.to - first));
     });

@@ -1,4 +1,4 @@
-/** Records how clients join and leave groups, and what they are assigned, under both protocols. */
+/** Records how clients join and leave groups, and what they are assigned, under all protocols. */
 
 import {
   decodeAssignment,
@@ -16,14 +16,30 @@ import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
 } from '../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
+import type { shareGroupHeartbeatApi } from '../../kafka/protocol/apis/76-share-group-heartbeat.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
+import type { RequestOf } from '../../kafka/protocol/schema.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { Membership } from './process-state.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
+import type { ShareGroups } from './share-groups.ts';
 
 type OfGroup = ClientRequest<{ readonly groupId: string }>;
 
-export function observeGroups(recorder: Recorder, consumerSessionMs: number): RequestHandlers {
+export function observeGroups(
+  recorder: Recorder,
+  consumerSessionMs: number,
+  shares: ShareGroups,
+): RequestHandlers {
+  function onHeartbeat(request: OfGroup, response: ConsumerGroupHeartbeatResponse): void {
+    noteAdmission(recorder, request, response.errorCode);
+    noteEviction(recorder, request, response.errorCode);
+    const partitions = response.assignment?.topicPartitions.flatMap((topic) =>
+      topic.partitions.map((index) => recorder.partitionOf(topic, index)),
+    );
+    if (partitions) isAssigned(recorder, request, response.memberEpoch, partitions);
+  }
+
   return {
     onRequest: {
       JoinGroup(request: ClientRequest<JoinGroupRequest>) {
@@ -48,6 +64,14 @@ export function observeGroups(recorder: Recorder, consumerSessionMs: number): Re
         membership.sessionTimeoutMs = consumerSessionMs;
         membership.rebalanceTimeoutMs = Math.max(0, rebalanceTimeoutMs ?? 0);
         membership.instanceId = instanceId ?? null;
+      },
+      ShareGroupHeartbeat(request: ClientRequest<RequestOf<typeof shareGroupHeartbeatApi>>) {
+        const { groupId, memberEpoch, subscribedTopicNames: topics } = request.body;
+        if (memberEpoch < 0) leaves(recorder, request);
+        const membership = memberEpoch === 0 && joins(recorder, request, topics ?? []);
+        if (!membership) return;
+        membership.sessionTimeoutMs = shares.sessionTimeoutMs(groupId);
+        membership.isShared = true;
       },
     },
     onResponse: {
@@ -74,14 +98,8 @@ export function observeGroups(recorder: Recorder, consumerSessionMs: number): Re
       Heartbeat(request: OfGroup, response: { errorCode: number }) {
         noteEviction(recorder, request, response.errorCode);
       },
-      ConsumerGroupHeartbeat(request: OfGroup, response: ConsumerGroupHeartbeatResponse) {
-        noteAdmission(recorder, request, response.errorCode);
-        noteEviction(recorder, request, response.errorCode);
-        const partitions = response.assignment?.topicPartitions.flatMap((topic) =>
-          topic.partitions.map((index) => recorder.partitionOf(topic, index)),
-        );
-        if (partitions) isAssigned(recorder, request, response.memberEpoch, partitions);
-      },
+      ConsumerGroupHeartbeat: onHeartbeat,
+      ShareGroupHeartbeat: onHeartbeat,
     },
   };
 }

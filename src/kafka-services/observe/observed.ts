@@ -48,7 +48,10 @@ export interface ProduceEvent extends Request {
   offset: Offset;
 }
 
-/** A Fetch response carried the offsets from `from` up to, but not including, `to`. */
+/**
+ * A Fetch response carried the offsets from `from` up to, but not including, `to`, or a ShareFetch
+ * response acquired them.
+ */
 export interface DeliveryEvent extends EventOrigin {
   readonly is: 'delivery';
   readonly topic: string;
@@ -57,6 +60,15 @@ export interface DeliveryEvent extends EventOrigin {
   readonly to: Offset;
   /** Records in that range, without transaction markers. */
   readonly count: number;
+  /** Only in a share group: its id, and how often it has acquired these records. */
+  readonly group?: string;
+  readonly deliveryCount?: number;
+}
+
+/** It covers the offsets from `from` up to, but not including, the `offset` of its commit. */
+export interface Acknowledgement {
+  readonly type: 'accept' | 'release' | 'reject' | 'renew';
+  readonly from: Offset;
 }
 
 export interface CommitEvent extends Request {
@@ -68,7 +80,16 @@ export interface CommitEvent extends Request {
   readonly offset: Offset;
   /** Set if the commit is part of a transaction. */
   readonly transactionalId: string | null;
+  /** Only in a share group, where a commit says nothing about the offsets outside its range. */
+  readonly acknowledgement?: Acknowledgement;
 }
+
+/** False for a release or a renewal, after which the records can come again. */
+export const isFinal = ({ acknowledgement }: CommitEvent): boolean =>
+  acknowledgement?.type !== 'release' && acknowledgement?.type !== 'renew';
+
+export const covers = (commit: CommitEvent, offset: Offset): boolean =>
+  (commit.acknowledgement?.from ?? 0) <= offset && offset < commit.offset;
 
 /** `evicted`: the coordinator told the member that it is no longer in the group. */
 export interface MembershipEvent extends EventOrigin {

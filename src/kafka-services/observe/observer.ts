@@ -9,6 +9,7 @@ import type { Observation } from '../../kafka/observation.ts';
 import type { MetadataResponse } from '../../kafka/protocol/apis/03-metadata.ts';
 import { errorCode } from '../../kafka/protocol/errors.ts';
 import type { Said } from '../../kafka/rpc/tap.ts';
+import type { ShareSettings } from '../../kafka/share/settings.ts';
 import type { ClusterLogs } from '../../kafka-suite/model/partition-logs.ts';
 import { Effects, type EventOrigin, recorded } from '../../services/effects/effects.ts';
 import type { RecordCodec } from '../../services/load/record-codec.ts';
@@ -25,6 +26,8 @@ import type { KafkaProcess } from './process-state.ts';
 import { observeProduces } from './produces.ts';
 import { ReadSpans } from './read-spans.ts';
 import { type ClientRequest, Recorder, type RequestHandlers } from './recorder.ts';
+import { observeShareFetches } from './share-fetches.ts';
+import { ShareGroups } from './share-groups.ts';
 import { TopicLogs } from './topic-logs.ts';
 import { TransactionObserver } from './transactions.ts';
 
@@ -40,6 +43,7 @@ export interface ObserverOptions extends AdminOptions {
   readonly keepsRecords: boolean;
   /** Under KIP-848, the broker sets the session timeout. */
   readonly groupConsumerSessionTimeoutMs: number;
+  readonly shareSettings: ShareSettings;
 }
 
 /** Requests that count as work of a service. */
@@ -56,6 +60,7 @@ export class Observer {
   readonly topics: TopicLogs;
   readonly transactions: TransactionObserver;
   readonly spans: ReadSpans;
+  readonly shares: ShareGroups;
   readonly startOffsets: StartOffset[] = [];
   /** The committed offsets that coordinators have deleted because of their age. */
   readonly expiries: { machine: string; atUs: number; group: string; partition: string }[] = [];
@@ -81,6 +86,7 @@ export class Observer {
     this.recorder = new Recorder(world, history, this.processes, (name) => own.includes(name));
     this.spans = new ReadSpans(this.recorder);
     this.topics = new TopicLogs(logs, view);
+    this.shares = new ShareGroups(this, options.shareSettings);
     history.isWrittenByOthers = (partition, { offset, value }) =>
       own.includes(this.topics.writerOf(partition, offset, value) ?? '');
     this.transactions = new TransactionObserver(this.recorder);
@@ -92,17 +98,20 @@ export class Observer {
     const all: RequestHandlers[] = [
       observeProduces(this.recorder, keepsRecords ? this.topics : null, this),
       observeFetches(this.recorder, this.spans, keepsRecords),
-      observeGroups(this.recorder, this.#options.groupConsumerSessionTimeoutMs),
+      observeGroups(this.recorder, this.#options.groupConsumerSessionTimeoutMs, this.shares),
       observeCommits(this.recorder, this.startOffsets),
       this.transactions,
       ...(keepsRecords
         ? [
             this.spans,
+            observeShareFetches(this.recorder, this.shares),
             this.#otherRequests(),
             observeAdmin(this.recorder, this.#options, this.requestedTopics),
           ]
         : []),
     ];
+    if (keepsRecords)
+      for (const [api, show] of Object.entries(this.shares.onResponse)) read('response', api, show);
     for (const { onRequest = {}, onResponse = {} } of all) {
       for (const [when, handlers] of [
         ['request', onRequest],

@@ -28,9 +28,12 @@ export interface Membership {
   isSyncing: boolean;
   /** Null while it has not left the group, or has joined again. */
   leftUs: Micros | null;
+  /** It is a member of a share group. */
+  isShared?: boolean;
 }
 
 export interface Position {
+  /** -1 in a share group, whose members ask for no offset. */
   readonly offset: Offset;
   readonly atUs: Micros;
 }
@@ -57,10 +60,10 @@ export class KafkaProcess extends ServiceProcess {
     return this.groups.size > 0 || this.positions.size > 0;
   }
 
-  /** A member that was assigned no partition has nothing to fetch. */
+  /** A member that was assigned no partition has nothing to fetch. Share groups have none such. */
   override get isReady(): boolean {
-    const isSpare = ({ wasAdmitted, isJoining, isSyncing, assigned }: Membership): boolean =>
-      wasAdmitted && !isJoining && !isSyncing && assigned.length === 0;
+    const isSpare = (one: Membership): boolean =>
+      one.wasAdmitted && !one.isJoining && !one.isSyncing && !one.isShared && !one.assigned[0];
     return super.isReady || this.positions.size > 0 || [...this.groups.values()].some(isSpare);
   }
 

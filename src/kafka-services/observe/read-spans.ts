@@ -93,7 +93,7 @@ export class ReadSpans implements RequestHandlers {
     const reader = this.#readerOf(client, partition);
     const groups = [...client.groups]
       .filter(([, { assigned, leftUs }]) => leftUs === null && assigned.includes(partition))
-      .map(([group]) => group);
+      .flatMap(([group, { isShared }]) => (isShared ? [] : group));
     const reset = resetOf(reader.lookup, groups, offset);
     reader.lookup = null;
     const last = reader.spans.at(-1);

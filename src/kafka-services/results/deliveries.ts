@@ -4,7 +4,7 @@ import { prefixLength } from '../../base/collections.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { Targets } from '../checks/progress.ts';
 import type { KafkaContext } from '../context.ts';
-import type { CommitEvent } from '../observe/observed.ts';
+import { type CommitEvent, covers, isFinal } from '../observe/observed.ts';
 import { groupsOf, type Input } from './model.ts';
 
 export class Deliveries {
@@ -28,7 +28,7 @@ export class Deliveries {
     }
     const commits = history.observed
       .of('commit')
-      .filter((one) => one.outcome === 'acknowledged' && serviceOf(one));
+      .filter((one) => one.outcome === 'acknowledged' && isFinal(one) && serviceOf(one));
     for (const [partition, own] of groupsOf(commits, (one) => one.partition))
       this.#commits.set(partition, [...groupsOf(own, ({ group }) => group).values()]);
   }
@@ -38,7 +38,7 @@ export class Deliveries {
     if (delivered === undefined) return { doneUs: Infinity, redeliveries: 0 };
     const times = this.#commits.get(partition)?.map((commits) => {
       let at = prefixLength(commits, ({ atUs }) => atUs < delivered.lastUs);
-      while (at < commits.length && commits[at]!.offset <= offset) at++;
+      while (at < commits.length && !covers(commits[at]!, offset)) at++;
       return commits[at]?.respondedUs ?? Infinity;
     });
     return {

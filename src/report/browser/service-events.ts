@@ -3,6 +3,7 @@
 import type { ObservedOf } from '../../kafka-services/observe/observed.ts';
 import { eventOf, type ObservedRecord } from '../cluster/service.ts';
 import { counted } from '../format.ts';
+import { commitInWords } from '../text/service-words.ts';
 import type { ClientRecord } from './record.ts';
 
 /** A bar at the bottom of a lane. */
@@ -40,7 +41,7 @@ export function observedInWords(record: ObservedRecord): string {
       return `receives ${offsets} of ${partition}`;
     }
     case 'commit':
-      return `commits offset ${event.offset} of ${event.partition} for group ${event.group}: ${outcomeOf(event)}`;
+      return `${commitInWords(event)}: ${outcomeOf(event)}`;
     case 'join':
       return `joins group ${event.group}`;
     case 'leave':

@@ -17,7 +17,7 @@ function arrowOf(step: ServiceStep): Arrow {
     case 'resume':
       return [topic, machine, `offset ${step.offset}`];
     case 'commit':
-      return [machine, topic, `commit ${step.offset}`];
+      return [machine, topic, step.acknowledgement?.type ?? `commit ${step.offset}`];
     case 'call':
       return [machine, step.server, `${step.text} → ${step.reply ?? 'no response'}`];
     case 'mention':

@@ -43,8 +43,20 @@ function settingInWords({ machine, setting, value, sharedWith }: Of<'setting'>):
     return `${machine} produces without idempotence, so a broker does not keep retries in order or remove their duplicates`;
   if (setting === 'reset')
     return `${machine} finds no committed offset for group ${value}, and resets to the latest`;
+  if (setting === 'share-reset')
+    return `${machine} fetches, and share group ${value} starts at the end of the partition`;
   const name = setting === 'group' ? 'group' : 'transactional';
   return `${machine} has the ${name} id ${value}, and so has ${sharedWith}`;
+}
+
+export function commitInWords(
+  commit: Pick<Of<'commit'>, 'group' | 'partition' | 'offset' | 'acknowledgement'>,
+): string {
+  const { group, partition, offset, acknowledgement } = commit;
+  if (!acknowledgement) return `commits offset ${offset} of ${partition} for group ${group}`;
+  const { type, from } = acknowledgement;
+  const offsets = offset - from === 1 ? `offset ${from}` : `offsets ${from} to ${offset - 1}`;
+  return `${type}s ${offsets} of ${partition} in share group ${group}`;
 }
 
 const seconds = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${Math.round(ms / 100) / 10} s`);
@@ -67,11 +79,18 @@ export function withoutSite(step: ServiceStep): string {
     case 'row-lost':
       return sqlInWords(step);
     case 'receive': {
-      const again = step.times > 1 ? ` again (delivery ${step.times})` : '';
+      const { times, deliveryCount = 0 } = step;
+      const nth = deliveryCount > 0 ? `delivery count ${deliveryCount}` : `delivery ${times}`;
+      const again = times > 1 ? ` again (${nth})` : '';
       return `${machine} receives offset ${step.offset} of ${step.partition}${again}`;
     }
     case 'commit':
-      return `${machine} commits offset ${step.offset} of ${step.partition} for group ${step.group}`;
+      return `${machine} ${commitInWords(step)}${step.error ? `: ${step.error}` : ''}`;
+    case 'archive':
+      return (
+        `${machine} archives offset ${step.offset} of ${step.partition}, which has reached ` +
+        `the delivery limit of share group ${step.group} (delivery count ${step.deliveryCount})`
+      );
     case 'resume':
       return `${machine} resumes ${step.partition} at offset ${step.offset}, after the record`;
     case 'leave':

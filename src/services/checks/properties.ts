@@ -1,5 +1,6 @@
 /** Properties of every service. */
 
+import type { Ending } from '../messaging.ts';
 import {
   lossInWords,
   type Release,
@@ -54,7 +55,7 @@ export const flowAtLeastOnce = serviceProperty({
   headline: 'An input has no output',
   sentence: 'an input of a flow has no output',
   risk: 'an at-least-once or exactly-once flow has an input',
-  say: (c: OfFlow<string> & { release?: Release; writesSeen?: string }) =>
+  say: (c: OfFlow<string> & { release?: Release | Ending; writesSeen?: string }) =>
     `${c.id} never reached ${c.to}${others(c.count)}: ` +
     `${c.service} ${lossInWords(c.cause, c.release)}` +
     (c.writesSeen ? `. No output at all arrived there. Writes seen: ${c.writesSeen}` : ''),

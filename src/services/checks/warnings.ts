@@ -46,6 +46,8 @@ const kinds = {
   'outside-flows': 'warning',
   'writer-unknown': 'warning',
   'shared-group': 'warning',
+  'delivery-limit-reached': 'warning',
+  'record-rejected': 'warning',
   'unexplained-exit': 'warning',
   'error-at-shutdown': 'warning',
   'uncommitted-offsets': 'warning',

@@ -21,6 +21,7 @@ export const withoutKafka = {
   limp: 'none',
   swarm: false,
   security: undefined,
+  groupConfigs: undefined,
   requires: undefined,
   brokerChecks: undefined,
 } satisfies Partial<Scenario>;

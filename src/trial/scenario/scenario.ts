@@ -131,6 +131,8 @@ export const scenarioSchema = z.strictObject({
     .optional(),
   /** Outside HTTP services by URL: `{ status, headers, body }`, or a function that returns that. */
   stubs: z.record(urlSchema, stubSchema).optional(),
+  /** By group id, the settings that Kafka keeps for a group, such as `share.auto.offset.reset`. */
+  groupConfigs: z.record(z.string().min(1).max(249), z.record(z.string(), z.string())).optional(),
   /** Credentials, ACLs and quotas for the `machines`. Without it, any credentials are accepted. */
   security: securitySchema.optional(),
   /** Records or HTTP requests at a steady rate. It turns the built-in workload off by default. */

@@ -1,11 +1,13 @@
 /** How `load` and `expect` change the defaults of a scenario, and what they must agree with. */
 
 import { databasesOf } from '../../dependencies/registry.ts';
+import { groupConfigProblem } from '../../kafka/metadata/group-configs.ts';
 import { recordsOfFile } from '../../kafka-services/load/file.ts';
 import { fieldsOnlyFor, loadMachine } from '../../kafka-services/load/load.ts';
 import { endsOfExpected, isFlow, isHandled } from '../../kafka-services/results/declare.ts';
 import { resultProblems } from '../../kafka-services/results/schema.ts';
 import { groupsOf } from '../../kafka-suite/config/group.ts';
+import { nodeSettings } from '../../kafka-suite/config/settings.ts';
 import { commandProblems } from '../../services/commands/problems.ts';
 import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
 import { dependenciesOf, hasCommands, ownMachinesOf } from '../../services/machines/schema.ts';
@@ -72,6 +74,7 @@ export function serviceProblems(scenario: Scenario): string[] {
     ...flowProblems(scenario),
     ...addressProblems(scenario),
     ...commandProblems(scenario),
+    ...groupProblems(scenario),
   ];
   const { service, script } = scenario.faults;
   const deploys = service !== undefined || script.some(({ kind }) => kind === 'rolling-restart');
@@ -83,6 +86,16 @@ export function serviceProblems(scenario: Scenario): string[] {
   if (scenario.swarm && scenario.load.length + scenario.expect.length > 0)
     problems.push('swarm: it replaces the topics that load and expect name: remove it');
   return problems;
+}
+
+function groupProblems({ groupConfigs = {}, machines, cluster }: Scenario): string[] {
+  return Object.entries(groupConfigs).flatMap(([group, configs]) => {
+    const field = `groupConfigs.${group}`;
+    if (Object.keys(machines).length === 0) return `${field}: it is for a service: add machines`;
+    const values = new Map(Object.entries(configs));
+    const problem = groupConfigProblem(values, nodeSettings(cluster.settings));
+    return problem === null ? [] : `${field}: ${problem}: see \`ordeal docs settings\``;
+  });
 }
 
 function topicProblem({ topics }: Scenario, field: string, topic: string): string[] {

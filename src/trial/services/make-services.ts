@@ -33,13 +33,13 @@ import { hasServices } from '../scenario/service-fields.ts';
 
 export function observerOf(experiment: Setting): Observer {
   const { world, history, model, view, cluster, scenario, guarantees } = experiment;
-  const { numPartitions, autoCreateTopicsEnable, groupConsumerSessionTimeoutMs } = nodeSettings(
-    scenario.cluster.settings,
-  );
+  const settings = nodeSettings(scenario.cluster.settings);
+  const { numPartitions, autoCreateTopicsEnable, groupConsumerSessionTimeoutMs } = settings;
   const own = [...instancesOf(scenario).values()].flat();
   return new Observer({
     ...{ world, history, view, guarantees, numPartitions, autoCreateTopicsEnable },
     groupConsumerSessionTimeoutMs,
+    shareSettings: settings,
     logs: model.logs,
     nodes: new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId])),
     workload: cluster.roster.clients.filter((name) => !own.includes(name)),

@@ -23,6 +23,7 @@ import { pollWhile } from '../../services/machines/poll.ts';
 import type { Experiment } from '../run/experiment.ts';
 import { wiringOf } from '../run/real-time.ts';
 import { endpointsOf } from '../scenario/addresses.ts';
+import { configureGroups, noteUnusedConfigs } from './group-configs.ts';
 import { preload, startLoad } from './start-load.ts';
 import { surroundingsOf } from './surroundings.ts';
 
@@ -39,6 +40,7 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
   const { services, scenario } = experiment;
   if (services === null) return;
   experiment.history.othersWrite = true;
+  await configureGroups(experiment);
   const spoiled = new SpoiledRecords(services.context);
   for (const [name, ends] of endpointsOf(scenario))
     startEndpoint(experiment.world, services.context, name, ends, (body) =>
@@ -99,6 +101,7 @@ export async function finishServices(
   if (isHealthy) {
     await catchUp(experiment, services, shortWait);
     services.checkPace(loadEndUs);
+    noteUnusedConfigs(experiment, context);
   }
   await stopOwnMachines(experiment, services, isHealthy);
   const leftOpen = (): ObservedTransaction[] =>

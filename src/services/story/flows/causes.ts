@@ -1,13 +1,18 @@
 /** The causes that a story of a flow can name, and their words. */
 
+import type { Ending } from '../../messaging.ts';
+
 /** How a service gave the record up. `row`: it stored the input of the flow itself. */
 export type Release = 'commit' | 'response' | 'read' | 'row';
 
-const released: Readonly<Record<Release, string>> = {
+const released: Readonly<Record<Release | Ending, string>> = {
   commit: 'committed the offset',
   response: 'responded with success',
   read: 'took the record from a table or queue',
   row: 'stored the input',
+  accepted: 'accepted the record',
+  rejected: 'rejected the record',
+  'delivery-limit': 'had not accepted the record when it reached its delivery limit',
 };
 
 const unexplained = 'is involved, but Ordeal failed to explain how';
@@ -16,7 +21,7 @@ const unexplained = 'is involved, but Ordeal failed to explain how';
 const lostBecause = {
   'commit-before-output': 'commits an offset before it sends the output',
   'commit-before-ack': 'commits an offset without waiting for the output to be acknowledged',
-  'committed-unhandled': 'committed the offset before its code was given the record',
+  'committed-unhandled': '% before its code was given the record',
   'ended-before-output': '% before its output was stored. The process ended first',
   'released-before-output': '% before its output was stored. The send then failed',
   'left-in-timer': '%, while the work waited for a timer. The process ended first',
@@ -41,6 +46,11 @@ const lostBecause = {
   'shared-group':
     'shares its group with another service, which received the record and committed it',
   'reset-to-latest': 'had no committed offset, and began to read at the end of the log',
+  'share-reset':
+    'is in a share group that began to read the partition at the end of the log. Set ' +
+    "share.auto.offset.reset to earliest, in the scenario's groupConfigs and on your cluster",
+  rejected: '%, so the broker archived it',
+  'delivery-limit': `${released['delivery-limit']}, so the broker archived it`,
   'committed-out-of-order':
     'never read the row, which was committed after a poll had returned a later one',
   'row-deleted': 'committed the row, and a later transaction removed it',
@@ -65,9 +75,11 @@ export type LossCause = ProvenLoss | keyof typeof lastSeen;
 export const isProvenLoss = (cause: string): boolean => Object.hasOwn(lostBecause, cause);
 
 /** A custom end can give a cause of its own. */
-export function lossInWords(cause: string, release: Release = 'commit'): string {
+export function lossInWords(cause: string, release: Release | Ending = 'commit'): string {
   const words = new Map<string, string>(Object.entries({ ...lostBecause, ...lastSeen }));
-  return words.get(cause)?.replace('%', released[release]) ?? `produced no output for it: ${cause}`;
+  const text = words.get(cause)?.replace('%', released[release]);
+  if (text === undefined) return `produced no output for it: ${cause}`;
+  return release === 'accepted' ? text.replace('commits an offset', 'accepts a record') : text;
 }
 
 export const repeatedBecause = {
@@ -92,6 +104,7 @@ export const reorderedBecause = {
     'wrote the two records to different partitions, which do not keep their order',
   'reordered-on-the-way': 'wrote the outputs. The history does not show where their order changed',
   'reordered-from-store': 'passed the records on in another order than they were stored in',
+  'share-group': 'received the records through a share group, which does not keep their order',
   'two-processes': 'handled the two records in different processes',
   unexplained,
 } as const;

@@ -1,6 +1,7 @@
 /** What the last service that received a lost record did with it. */
 
 import { isSameProcess } from '../../effects/effects.ts';
+import type { Ending } from '../../messaging.ts';
 import { isReadOf } from '../calls.ts';
 import { tellInterruption } from '../interruption.ts';
 import { positionOf, seesMessages } from '../journey/arrivals.ts';
@@ -49,13 +50,14 @@ export function lostIn(
   stop: Hop,
   attempts: readonly Attempt[],
   isOnRoute: boolean,
-): { cause: LossCause | (string & {}); release?: Release } {
+): { cause: LossCause | (string & {}); release?: Release | Ending } {
   const { story, journey } = builder;
   const { given } = journey;
   const { context } = given;
   const { messaging, processes } = context;
   const position = positionOf(stop.effect);
-  const commit = position && messaging.commitOf(position, attempts[0]!.service)?.origin;
+  const { origin: commit, ending } =
+    (position && messaging.commitOf(position, attempts[0]!.service)) ?? {};
   const before = attempts.filter(({ origin }) => !commit || origin.atUs <= commit.atUs);
   const own = before.filter(({ origin }) => !commit || isSameProcess(origin, commit));
   const attempt =
@@ -93,8 +95,12 @@ export function lostIn(
   const isHidden =
     (!isOnRoute && !isAlone) ||
     attempt.unclear.some(({ place }) => routesOf(given).has(place ?? ''));
-  const found =
-    isHidden && release && !failed ? undefined : (proofOf(loss) ?? proofForProcess(loss));
+  const isArchived = ending === 'rejected' || ending === 'delivery-limit';
+  const found: Proof | undefined = isArchived
+    ? { cause: ending, mark: outcome.error ?? release?.step }
+    : isHidden && release && !failed
+      ? undefined
+      : (proofOf(loss) ?? proofForProcess(loss));
   // A read that removes nothing gives nothing up.
   const proof = found?.cause === tooEarly.read && !release!.isOwn ? undefined : found;
   // The client's settings decide when it commits on its own.
@@ -130,7 +136,7 @@ export function lostIn(
     : mark && 'effect' in mark
       ? builder.hop(mark)
       : (mark as StoryStep | undefined);
-  const released = release && { release: release.kind };
+  const released = release && { release: ending ?? release.kind };
   if (proof !== undefined) {
     story.blame(step);
     return { cause: proof.cause, ...released };
@@ -170,6 +176,8 @@ function tellEnd({ story }: StoryBuilder, loss: Loss, proof?: Proof): void {
     (/^commit/.test(proof?.cause ?? 'commit') ||
       (holder.log !== null && /failed$/.test(proof!.cause)));
   const wasOpen = outcome.open.length > 0 || proof?.cause === 'ended-before-output';
+  if (proof?.cause === 'delivery-limit')
+    tellInterruption(context, story, attempt.origin, release!.step.atUs);
   // Without a recorded handling, only a later output shows that the process went on.
   if (wasOpen || (isUnknown && !isFinal && !hasGoneOn(loss))) {
     story.end(holder);

@@ -3,6 +3,7 @@
 import type { Item } from '../../flow/end.ts';
 import { nameOfEnds } from '../../flow/ends.ts';
 import { lastHopOf } from '../../flow/whereabouts.ts';
+import type { Ending } from '../../messaging.ts';
 import { callsIn, isReadOf } from '../calls.ts';
 import { tellFault } from '../interruption.ts';
 import { positionOf } from '../journey/arrivals.ts';
@@ -15,7 +16,9 @@ import type { FlowStory } from './flow-story.ts';
 import { lostIn } from './last-hop.ts';
 
 /** A custom end can give a cause of its own. */
-export type LossStory = FlowStory<LossCause | (string & {})> & { readonly release?: Release };
+export type LossStory = FlowStory<LossCause | (string & {})> & {
+  readonly release?: Release | Ending;
+};
 
 export function lossStory(given: FlowCase, input: Item, id: string, into?: Story): LossStory {
   const { context } = given;

@@ -73,6 +73,15 @@ export function orderStory(
     (output !== late || output.effect.origin.atUs <= overtaker.effect.origin.atUs)
   )
     return told('different-partitions');
+  const input = positionOf(attempt.hop.effect);
+  const isApart =
+    other.origin.atUs < attempt.origin.atUs || !isSameProcess(attempt.origin, other.origin);
+  if (
+    isApart &&
+    input &&
+    context.messaging.receipts(input).some((one) => one.isShared && one.origin === attempt.origin)
+  )
+    return told('share-group');
   if (!isSameProcess(attempt.origin, other.origin)) {
     tellInterruption(context, story, attempt.origin, output.effect.origin.atUs);
     return told('two-processes');
