@@ -68,8 +68,10 @@ export function observeGroups(
       ShareGroupHeartbeat(request: ClientRequest<RequestOf<typeof shareGroupHeartbeatApi>>) {
         const { groupId, memberEpoch, subscribedTopicNames: topics } = request.body;
         if (memberEpoch < 0) leaves(recorder, request);
-        const membership = memberEpoch === 0 && joins(recorder, request, topics ?? []);
-        if (!membership) return;
+        const membership = memberEpoch === 0 ? joins(recorder, request, []) : membershipOf(request);
+        if (membership === undefined || memberEpoch < 0) return;
+        if (topics?.length) membership.topics.clear();
+        for (const topic of topics ?? []) subscribes(membership, topic);
         membership.sessionTimeoutMs = shares.sessionTimeoutMs(groupId);
         membership.isShared = true;
       },

@@ -12,7 +12,7 @@ const released: Readonly<Record<Release | Ending, string>> = {
   row: 'stored the input',
   accepted: 'accepted the record',
   rejected: 'rejected the record',
-  'delivery-limit': 'had not accepted the record when it reached its delivery limit',
+  'delivery-limit': 'did not complete the record within its delivery limit',
 };
 
 const unexplained = 'is involved, but Ordeal failed to explain how';
