@@ -20,7 +20,8 @@ export const kafkaPoints = {
   'flush-finished': 'after a flush completes and before its waiters are notified',
   'heartbeat-handled': 'after a heartbeat response arrives and before the broker processes it',
   'segment-closed': 'after a segment rolls and before it is flushed',
-  'offsets-loaded': 'after a group coordinator loads its partition and before it serves requests',
+  'offsets-loaded':
+    'after a group or share coordinator loads its partition and before it serves requests',
   'commit-acknowledged': 'after an offset commit is replicated and before its response is sent',
   'group-unloaded': 'after a group partition changes leader and before its groups are unloaded',
   'transactions-loaded':

@@ -127,7 +127,7 @@ describe.each(['2ca8315d', '2ca0dccc'])('a data directory of %s', (commit) => {
         files[`b${node}/${path.slice('data/'.length)}`] = Buffer.from(bytes).toString('latin1');
     }
     expect(Object.keys(files).filter((name) => name.endsWith('.checkpoint'))).toHaveLength(3);
-    expect(files['b1/format.json']).toBe('{"version":3}\n');
+    expect(files['b1/format.json']).toBe('{"version":4}\n');
     const restarted = clusterOn({ ...data, files }, 3_630_000);
     await restarted.run(25);
     const loaded = restarted.observations.filter(({ kind }) => kind === 'snapshot-loaded');
@@ -214,7 +214,7 @@ describe.each(endings)('the upgrade of a directory of 2ca8315d (%s)', (ending) =
     const whole = await new Node(data).installed();
     await whole.upgrade();
     const expected = whole.files;
-    expect(expected['data/format.json']).toBe('{"version":3}\n');
+    expect(expected['data/format.json']).toBe('{"version":4}\n');
     let step = 0;
     for (let isFinished = false; !isFinished; step++) {
       for (const failure of ['crash', 'powerLoss'] as const) {
@@ -250,7 +250,7 @@ describe('a directory that is refused', () => {
   });
 
   it.each([
-    ['b1/format.json', '{"version":4}', /format version 4.*up to 3\. Upgrade Ordeal/],
+    ['b1/format.json', '{"version":5}', /format version 5.*up to 4\. Upgrade Ordeal/],
     ['b1/format.json', '{"vers', /format\.json is damaged/],
     ['b1/meta.properties', data.files['b2/meta.properties']!, /node\.id=2/],
   ])('stays as it is: %s', async (path, text, message) => {

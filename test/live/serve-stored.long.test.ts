@@ -1,4 +1,6 @@
-/** `serve` and `cluster()` on directories of other releases. For the fixtures see released-data.ts. */
+/**
+ * `serve` and `cluster()` on directories of other releases. For the fixtures see released-data.ts.
+ */
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -28,7 +30,7 @@ const modified = (): [string, number][] =>
 
 it.each([
   ['cluster.json', { ...stored, version: 3, regions: [] }, 'format version 3'],
-  ['b3/format.json', { version: 4 }, 'format version 4'],
+  ['b3/format.json', { version: 5 }, 'format version 5'],
 ])('serve refuses a newer %s and starts no node', async (name, content, message) => {
   writeFileSync(join(data, name), JSON.stringify(content));
   const before = modified();
@@ -67,7 +69,7 @@ it('cluster() upgrades real files, uses all log directories and locks the nodes'
   }
   const text = (path: string): string => readFileSync(join(data, path), 'latin1');
   expect(JSON.parse(text('cluster.json'))).toEqual({ ...stored, version: 2, logDirectories: 2 });
-  expect(JSON.parse(text('b1/format.json'))).toEqual({ version: 3 });
+  expect(JSON.parse(text('b1/format.json'))).toEqual({ version: 4 });
   expect(text('b1/disk2/meta.properties')).toContain('node.id=1');
   const segment = 'b1/orders-0/00000000000000000000.log';
   expect(text(segment)).toBe(fixture.files[segment]);

@@ -93,7 +93,7 @@ const formatsByRelease: Readonly<Record<string, readonly string[]>> = {
     'blobVersion 3',
     'clusterFileVersion 2',
     'corpusVersion 1',
-    'dataFormatVersion 3',
+    'dataFormatVersion 4',
     'explorationVersion 1',
     'formatVersion 1',
     'historyVersion 3',

@@ -59,9 +59,17 @@ import { servedConsumerGroupHeartbeat } from './handlers/68-consumer-group-heart
 import { servedConsumerGroupDescribe } from './handlers/69-consumer-group-describe.ts';
 import { servedListConfigResources } from './handlers/74-list-config-resources.ts';
 import { servedDescribeTopicPartitions } from './handlers/75-describe-topic-partitions.ts';
+import { servedShareGroupHeartbeat } from './handlers/76-share-group-heartbeat.ts';
+import { servedShareGroupDescribe } from './handlers/77-share-group-describe.ts';
+import { servedShareFetch } from './handlers/78-share-fetch.ts';
+import { servedShareAcknowledge } from './handlers/79-share-acknowledge.ts';
 import { servedAddRaftVoter } from './handlers/80-add-raft-voter.ts';
 import { servedRemoveRaftVoter } from './handlers/81-remove-raft-voter.ts';
+import { servedDescribeShareGroupOffsets } from './handlers/90-describe-share-group-offsets.ts';
+import { servedAlterShareGroupOffsets } from './handlers/91-alter-share-group-offsets.ts';
+import { servedDeleteShareGroupOffsets } from './handlers/92-delete-share-group-offsets.ts';
 import { securityHandlers } from './handlers/security.ts';
+import { shareStateHandlers } from './handlers/share-state.ts';
 
 const brokerHandlers: readonly BrokerApi[] = [
   servedProduce,
@@ -112,6 +120,14 @@ const brokerHandlers: readonly BrokerApi[] = [
   ...securityHandlers,
   servedAddRaftVoter,
   servedRemoveRaftVoter,
+  servedShareGroupHeartbeat,
+  servedShareGroupDescribe,
+  servedShareFetch,
+  servedShareAcknowledge,
+  ...shareStateHandlers,
+  servedDescribeShareGroupOffsets,
+  servedAlterShareGroupOffsets,
+  servedDeleteShareGroupOffsets,
 ];
 
 /** An admin client that bootstraps from the controllers reads these there (KIP-919). */

@@ -30,6 +30,8 @@ import { AutoCreation } from './auto-creation.ts';
 import { ControllerChannel, type ControllerChannelOptions } from './controller-channel.ts';
 import { groupCoordinator } from './coordination/group-coordination.ts';
 import { ProducerIds } from './coordination/producer-ids.ts';
+import type { Shares } from './coordination/share-coordination.ts';
+import { createShares } from './coordination/share-coordination.ts';
 import { type Transactions, transactionsOf } from './coordination/transaction-coordination.ts';
 import { FetchSessions } from './fetch/fetch-sessions.ts';
 import { Forwarder } from './forwarder.ts';
@@ -75,6 +77,7 @@ export class BrokerRole {
   readonly #coordinating: ControllerChannel;
   readonly #replicas: ReplicaManager;
   readonly #groups: GroupCoordinator;
+  readonly #shares: Shares;
   readonly #producerIds: ProducerIds;
   readonly #transactions: Transactions;
   #server: Listeners | null = null;
@@ -135,7 +138,18 @@ export class BrokerRole {
     const { observe, publisher } = options;
     const { image } = publisher;
     const replicas = this.#replicas;
-    this.#groups = groupCoordinator({ host, config, rules, observe, image, topic, replicas });
+    const shares = createShares({ host, config, image, controller: this.#coordinating, replicas });
+    this.#shares = shares;
+    this.#groups = groupCoordinator({
+      host,
+      config,
+      rules,
+      observe,
+      image,
+      topic,
+      replicas,
+      shares,
+    });
     this.#replicas.onLeaderships(offsetsTopic, this.#groups);
     this.#producerIds = new ProducerIds(
       this.#forwarding,
@@ -231,6 +245,7 @@ export class BrokerRole {
     this.#server?.close();
     for (const channel of this.#channels) channel.close();
     this.#transactions.close();
+    this.#shares.channels.close();
     await this.#replicas.shutdown();
   }
 
@@ -248,6 +263,7 @@ export class BrokerRole {
       image: publisher.image,
       replicas: this.#replicas,
       groups: this.#groups,
+      shares: this.#shares,
       fetchSessions: new FetchSessions({
         slots: settings.maxIncrementalFetchSessionCacheSlots,
         nowUs: () => host.clock.monotonicUs(),
@@ -284,6 +300,10 @@ export class BrokerRole {
     });
     publisher.subscribe((_, delta) => this.#groups.onMetadata(delta));
     publisher.subscribe((_, delta) => this.#transactions.onMetadata(delta));
+    publisher.subscribe((_, delta) => {
+      this.#shares.channels.onMetadata(delta);
+      this.#shares.sessions.onMetadata();
+    });
     publisher.start();
   }
 

@@ -1,4 +1,5 @@
 /** What the handlers of a broker's requests share. */
+
 import type { Host } from '../../host/host.ts';
 import type { NodeConfig } from '../config.ts';
 import type { GroupCoordinator } from '../group/coordinator.ts';
@@ -10,6 +11,7 @@ import type { TransactionCoordinator } from '../transaction/coordinator.ts';
 import type { Verifier } from '../transaction/verifier.ts';
 import type { AutoCreation } from './auto-creation.ts';
 import type { ProducerIds } from './coordination/producer-ids.ts';
+import type { Shares } from './coordination/share-coordination.ts';
 import type { FetchSessions } from './fetch/fetch-sessions.ts';
 import type { Forwarder } from './forwarder.ts';
 
@@ -36,6 +38,7 @@ export interface BrokerContext {
   readonly forwarder: Forwarder;
   readonly producerIds: ProducerIds;
   readonly groups: GroupCoordinator;
+  readonly shares: Shares;
   readonly transactions: TransactionCoordinator;
   readonly verifier: Pick<Verifier, 'verify'>;
   readonly autoCreation: Pick<AutoCreation, 'create'>;

@@ -9,3 +9,6 @@ export const maxTopicsNamed = 50_000;
 
 /** Resources named in one DescribeConfigs request: each is told some thirty settings. */
 export const maxResourcesNamed = 10_000;
+
+/** Partitions in one share session, and in one response of DescribeShareGroupOffsets. */
+export const maxSharePartitions = 50_000;

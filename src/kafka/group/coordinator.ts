@@ -3,6 +3,7 @@
  * of leaderships and of deleted topics by subscription; requests find their group's shard here, or
  * the code with which its clients look for the coordinator again.
  */
+
 import type { LeaderEpoch } from '../../base/ids.ts';
 import { minutesToMs, msToMicros } from '../../base/time.ts';
 import type { Timer } from '../../host/timers.ts';
@@ -21,8 +22,10 @@ import { expiredRecords, recordsOfDeletedTopics, writeTombstones } from './expir
 import type { Group } from './group.ts';
 import type { StoredGroup } from './records.ts';
 import { type EndedTransaction, Shard, type ShardEnvironment } from './shard.ts';
+import { ShareMembers } from './share/members.ts';
+import type { ShareGroupRecord } from './share/records.ts';
 
-type ShardHooks = 'onConsumerRecord' | 'onDowngraded' | 'onLoaded' | 'onUnloaded';
+type ShardHooks = 'onConsumerRecord' | 'onShareRecord' | 'onDowngraded' | 'onLoaded' | 'onUnloaded';
 
 export interface CoordinatorOptions {
   readonly environment: Omit<ShardEnvironment, ShardHooks>;
@@ -30,6 +33,7 @@ export interface CoordinatorOptions {
   readonly topic: Pick<StateTopic, 'create'>;
   readonly newClassicGroup: (id: string) => ClassicGroupMachine;
   readonly newConsumerGroup: (id: string) => ConsumerGroup;
+  readonly newShareGroup: (shard: Shard, id: string) => ShareMembers;
 }
 
 type TopicChanges = Pick<MetadataDelta, 'createdTopics' | 'deletedTopics' | 'partitions'>;
@@ -50,6 +54,7 @@ export class GroupCoordinator implements LeadershipListener {
         if (members instanceof ConsumerMembers) members.apply(record);
         else this.#succeed(shard, group).apply(record);
       },
+      onShareRecord: (shard, group, record) => this.#applyShareRecord(shard, group, record),
       onDowngraded: (shard, group) => {
         const { members } = group;
         const { stored } = group;
@@ -63,7 +68,8 @@ export class GroupCoordinator implements LeadershipListener {
       },
       onLoaded: (shard) => {
         for (const group of [...shard.groups.values()]) {
-          if (group.members instanceof ConsumerMembers) group.members.restore();
+          if (group.members instanceof ConsumerMembers || group.members instanceof ShareMembers)
+            group.members.restore();
           else if (group.stored !== null) this.#membersOf(shard, group);
         }
         this.#checkLater(shard);
@@ -102,6 +108,8 @@ export class GroupCoordinator implements LeadershipListener {
     for (const shard of this.#shards.values()) {
       if (shard.problem === errorCode.none) {
         writeTombstones(shard, recordsOfDeletedTopics(shard, names, this.#options.image));
+        for (const { members } of shard.groups.values())
+          if (members instanceof ShareMembers) members.offsets.forgetDeleted(deletedTopics);
       }
     }
   }
@@ -133,6 +141,8 @@ export class GroupCoordinator implements LeadershipListener {
     if (typeof shard === 'number') return shard;
     const members = shard.groups.get(id)?.members ?? null;
     if (members instanceof ClassicMembers) return members;
+    if (members instanceof ShareMembers)
+      return mayCreate ? errorCode.inconsistentGroupProtocol : errorCode.unknownMemberId;
     if (members instanceof ConsumerMembers) {
       const isFree = mayCreate && members.isEmpty && this.#dissolve(shard, members);
       if (!isFree) return members.asClassic;
@@ -146,7 +156,7 @@ export class GroupCoordinator implements LeadershipListener {
     if (typeof shard === 'number') return shard;
     const members = shard.groups.get(id)?.members ?? null;
     if (members instanceof ConsumerMembers) return members;
-    if (!mayCreate) return errorCode.groupIdNotFound;
+    if (!mayCreate || members instanceof ShareMembers) return errorCode.groupIdNotFound;
     const group = shard.groupOf(id);
     const successor = this.#consumersOf(shard, group);
     if (members instanceof ClassicMembers && !members.isEmpty) {
@@ -158,6 +168,25 @@ export class GroupCoordinator implements LeadershipListener {
     }
     group.successor = successor;
     return successor;
+  }
+
+  /** A share group, or an error code. A new one exists only from its first record on. */
+  shareOf(id: string, mayCreate: boolean): ShareMembers | number {
+    const shard = id === '' ? errorCode.invalidGroupId : this.shardOf(id);
+    if (typeof shard === 'number') return shard;
+    const group = shard.groups.get(id);
+    if (group?.members instanceof ShareMembers) return group.members;
+    const isFree = group === undefined || (group.members === null && group.offsets.isGone);
+    return mayCreate && isFree ? this.#options.newShareGroup(shard, id) : errorCode.groupIdNotFound;
+  }
+
+  #applyShareRecord(shard: Shard, group: Group, record: ShareGroupRecord): void {
+    const members =
+      [group.members, group.successor].find((one) => one instanceof ShareMembers) ??
+      this.#options.newShareGroup(shard, group.id);
+    members.apply(record);
+    group.members = members.stored.isGone ? null : members;
+    if (group.members === null) members.end(errorCode.groupIdNotFound);
   }
 
   /** By metadata; null, and asked for, where the topic is not there yet. */

@@ -5,8 +5,11 @@ import { errorCode } from '../protocol/errors.ts';
 import { recordsOfDeletedGroup } from './expiry.ts';
 import type { GroupRecord } from './records.ts';
 import type { Shard } from './shard.ts';
+import { ShareMembers } from './share/members.ts';
 
-/** `shard` as `GroupCoordinator.shardOf` gives it: where the group is, or why it cannot be asked. */
+/**
+ * `shard` as `GroupCoordinator.shardOf` gives it: where the group is, or why it cannot be asked.
+ */
 export function deleteGroup(shard: Shard | number, id: string, done: (code: number) => void): void {
   if (typeof shard === 'number') {
     done(shard);
@@ -19,6 +22,7 @@ export function deleteGroup(shard: Shard | number, id: string, done: (code: numb
   }
   const problem = group.members?.deleteProblem() ?? errorCode.none;
   if (problem !== errorCode.none) done(problem);
+  else if (group.members instanceof ShareMembers) group.members.offsets.deleteGroup(done);
   else shard.delete(group, recordsOfDeletedGroup(group), (code) => done(toldOfAppend(code)));
 }
 
@@ -39,7 +43,7 @@ export function deleteOffsets(
     return;
   }
   const group = shard.groups.get(id);
-  if (group === undefined) {
+  if (group === undefined || group.members?.type === 'share') {
     done(errorCode.groupIdNotFound, noTopics);
     return;
   }

@@ -29,6 +29,8 @@ export interface Expiry {
 
 /** Tombstones for what has expired in this group, its own last where it is empty then. */
 export function expiredRecords(group: Group, expiry: Expiry): GroupRecord[] {
+  // As in Kafka, a share group stays until it is deleted.
+  if (group.members?.type === 'share') return [];
   const standing = standingOf(group);
   const records: GroupRecord[] = [];
   let left = 0;

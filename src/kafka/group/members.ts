@@ -7,7 +7,7 @@ import type { Committer, PartitionCommit } from './committer.ts';
 import type { GroupRecord } from './records.ts';
 
 export interface Members {
-  readonly type: 'classic' | 'consumer';
+  readonly type: 'classic' | 'consumer' | 'share';
   /** As Kafka calls it: Empty, PreparingRebalance, CompletingRebalance, Stable, Dead, … */
   readonly state: string;
   readonly protocolType: string;

@@ -30,6 +30,7 @@ export function observedOf(
   by: Committer | null,
   told: ObservedBy,
 ): ObservedGroupRecord | null {
+  if (record.kind === 'share') return null;
   if (record.kind === 'consumer') return observedOfConsumer(record.record, told);
   if (record.kind === 'group') return observedOfClassic(record.value);
   const { memberId, generation } = by ?? nobody;

@@ -24,6 +24,8 @@ import {
   offsetCommitKey,
   offsetCommitValue,
 } from './schemas.ts';
+import type { ShareGroupRecord } from './share/records.ts';
+import { decodeShareRecord, encodeShareRecord } from './share/records.ts';
 
 export interface CommittedOffset {
   readonly offset: Offset;
@@ -53,11 +55,13 @@ export type GroupRecord =
     }
   | { readonly kind: 'group'; readonly group: string; readonly value: StoredGroup | null }
   /** Of a group whose broker assigns (KIP-848). */
-  | { readonly kind: 'consumer'; readonly group: string; readonly record: ConsumerRecord };
+  | { readonly kind: 'consumer'; readonly group: string; readonly record: ConsumerRecord }
+  | { readonly kind: 'share'; readonly group: string; readonly record: ShareGroupRecord };
 
 export function encodeGroupRecord(record: GroupRecord): KeyAndValue {
   const { group, kind } = record;
   if (kind === 'consumer') return encodeConsumerRecord(group, record.record);
+  if (kind === 'share') return encodeShareRecord(group, record.record);
   if (kind === 'offset') {
     const { topic, partition, value } = record;
     const key = encodeVersioned(offsetCommitKey, 1, { group, topic, partition });
@@ -111,6 +115,8 @@ export function decodeGroupRecord(key: Uint8Array, value: Uint8Array | null): Gr
     const { group } = readVersioned(groupMetadataKey, key);
     return { kind: 'group', group, value: value === null ? null : readGroup(value) };
   }
+  const share = decodeShareRecord(key, value);
+  if (share !== null) return { kind: 'share', ...share };
   const decoded = decodeConsumerRecord(key, value);
   return decoded && { kind: 'consumer', group: decoded.groupId, record: decoded.record };
 }

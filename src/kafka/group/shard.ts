@@ -41,6 +41,7 @@ import {
   type GroupRecord,
 } from './records.ts';
 import type { GroupRules } from './rules.ts';
+import type { ShareGroupRecord } from './share/records.ts';
 
 export interface ShardEnvironment {
   readonly host: Host;
@@ -53,6 +54,7 @@ export interface ShardEnvironment {
   readonly topicName: (id: Uuid) => string;
   /** A record of a consumer group is in the log. */
   readonly onConsumerRecord: (shard: Shard, group: Group, record: ConsumerRecord) => void;
+  readonly onShareRecord: (shard: Shard, group: Group, record: ShareGroupRecord) => void;
   /** A group of whose consumers the last has gone is a classic one from here on. */
   readonly onDowngraded: (shard: Shard, group: Group) => void;
   /** A shard has loaded: its groups may begin to live. */
@@ -311,6 +313,10 @@ export class Shard {
     }
     if (record.kind === 'consumer') {
       this.#environment.onConsumerRecord(this, group, record.record);
+      return null;
+    }
+    if (record.kind === 'share') {
+      this.#environment.onShareRecord(this, group, record.record);
       return null;
     }
     group.stored = record.value;

@@ -3,7 +3,7 @@
  * them, so they are told with their defaults, and those that Kafka lets alter are kept.
  */
 import { type ConfigDef, type ConfigKind, configType } from './config-def.ts';
-import { anyList, anyText, boolean, int, long, short } from './config-kinds.ts';
+import { anyList, anyText, boolean, int, long } from './config-kinds.ts';
 
 type Row = readonly [name: string, kind: ConfigKind, fallback: string | null, altered?: 'dynamic'];
 type AbsentConfig = ConfigDef & { readonly dynamic: boolean };

@@ -26,10 +26,6 @@ const coordinators: ReadonlySet<string> = new Set([
 /** Topics in which coordinators keep their state, shown to clients as internal. */
 export const isInternalTopic = (name: string): boolean => coordinators.has(name);
 
-/** What coordinators keep, and how the topic of each is made. */
-export const isCoordinatorsOwn = (name: string): boolean =>
-  name === offsetsTopic || name === transactionsTopic;
-
 /**
  * How brokers call themselves where they ask the controller for their coordinators' topics. Who can
  * reach the controller's listener could call itself so, as it could call itself a broker.

@@ -47,18 +47,13 @@ import { describeTransactionsApi } from '../protocol/apis/65-describe-transactio
 import { consumerGroupDescribeApi } from '../protocol/apis/69-consumer-group-describe.ts';
 import { describeTopicPartitionsApi } from '../protocol/apis/75-describe-topic-partitions.ts';
 import { errorCode as codes } from '../protocol/errors.ts';
-import type { Api, RequestOf, ResponseInput } from '../protocol/schema.ts';
+import type { Api, RequestOf } from '../protocol/schema.ts';
+import type { ErrorRow } from './error-row.ts';
+import { row } from './error-row.ts';
+import { shareErrorRows } from './share-errors.ts';
 
-type Make = (body: unknown, code: number, version: number) => unknown;
-
-function row<A extends Api>(
-  api: A,
-  make: (body: RequestOf<A>, code: number, version: number) => ResponseInput<A> | null,
-): readonly [number, Make] {
-  return [api.key, make as Make];
-}
-
-const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
+const perThing: ReadonlyMap<number, ErrorRow[1]> = new Map([
+  ...shareErrorRows,
   // Without acknowledgement nobody reads an answer: only the end of the connection tells.
   row(produceApi, ({ acks, topicData }, errorCode) =>
     acks === 0

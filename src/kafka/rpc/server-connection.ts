@@ -149,6 +149,9 @@ export class ServerConnection implements ConnectionHandler, ConnectionControl, R
     this.#arrivals.leave(this);
     this.#arrivals.gone(this.#heldBytes);
     this.#onGone();
+    const listeners = this.session.closeListeners ?? [];
+    this.session.closeListeners = null;
+    for (const listener of listeners) listener();
   }
 
   reconsider(): void {

@@ -24,6 +24,8 @@ export interface Session {
   readonly requestBytes: number;
   /** Holds back the connection's next request. Call it before responding. */
   mute(durationUs: Micros): void;
+  /** Called when the connection closes. It is null from then on. */
+  readonly closeListeners?: Set<() => void> | null;
   /** Name of the sender, `host:port`. */
   readonly peer: string;
   /** As the request that is being handled says. */
@@ -45,6 +47,7 @@ export class ConnectionSession implements Session {
   principal: string = anonymous;
   access: Access | null = null;
   requestBytes = 0;
+  closeListeners: Set<() => void> | null = new Set();
   onMute: ((durationUs: Micros) => void) | null = null;
   #softwareName = '';
   #softwareVersion = '';

@@ -8,13 +8,15 @@
  *
  * 3: the metadata log may start at a snapshot, and may change the voters. A directory of format 2
  * is valid as it is.
+ *
+ * 4: the internal topics may hold share groups. A directory of format 3 is valid as it is.
  */
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import type { Disk } from '../../host/disk.ts';
 import { writeText } from '../../kafka/log/durable-file.ts';
 import { RefusalError } from '../../kafka/refusal.ts';
 
-export const dataFormatVersion = 3;
+export const dataFormatVersion = 4;
 export const formatFileName = 'format.json';
 
 /** `path` names the file in errors. Throws a RefusalError for a newer version or a damaged file. */

@@ -127,6 +127,7 @@ export function contextWith(parts: Partial<BrokerContext>): BrokerContext {
     forwarder: unused('forwarder'),
     producerIds: unused('producerIds'),
     groups: unused('groups'),
+    shares: unused('shares'),
     transactions: unused('transactions'),
     verifier: unused('verifier'),
     autoCreation: unused('autoCreation'),

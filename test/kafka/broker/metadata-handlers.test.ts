@@ -231,7 +231,7 @@ describe('ApiVersions', () => {
     expect([...table.keys()]).toEqual([
       0, 1, 2, 3, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28,
       29, 30, 31, 32, 33, 34, 35, 36, 37, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 55, 57, 60, 61,
-      64, 65, 66, 68, 69, 74, 75, 80, 81,
+      64, 65, 66, 68, 69, 74, 75, 76, 77, 78, 79, 80, 81, 83, 84, 85, 86, 87, 90, 91, 92,
     ]);
   });
 
@@ -264,11 +264,13 @@ describe('ApiVersions', () => {
       { name: 'eligible.leader.replicas.version', minVersion: 1, maxVersion: 1 },
       { name: 'kraft.version', minVersion: 0, maxVersion: 1 },
       { name: 'metadata.version', minVersion: 25, maxVersion: 25 },
+      { name: 'share.version', minVersion: 0, maxVersion: 1 },
       { name: 'transaction.version', minVersion: 0, maxVersion: 2 },
     ]);
     expect(answer.finalizedFeatures).toEqual([
       { name: 'metadata.version', maxVersionLevel: 25, minVersionLevel: 25 },
       { name: 'kraft.version', maxVersionLevel: 1, minVersionLevel: 1 },
+      { name: 'share.version', maxVersionLevel: 1, minVersionLevel: 1 },
     ]);
     expect(answer.finalizedFeaturesEpoch).toBe(image.appliedOffset);
     expect(featuresIn(3).supportedFeatures.map(({ name }) => name)).toEqual([
@@ -340,7 +342,6 @@ describe('FindCoordinator for what is not', () => {
       invalidRequest,
     ]);
     expect(code(6, 2, 'g:t:0')).toBe(invalidRequest);
-    expect(code(6, 2, `g:${ordersId}:0`)).toBe(invalidRequest);
   });
 });
 

@@ -44,7 +44,7 @@ it('a feature goes up, and down only where that is asked for', () => {
 it('levels that nobody knows are refused, and all others of the request with them', () => {
   expect(asked([2, 3])).toContain('only supports versions 0-2');
   expect(asked([-1])).toContain('cannot be less than 0');
-  expect(asked([1], { feature: 'share.version' })).toContain('does not support the feature');
+  expect(asked([1], { feature: 'streams.version' })).toContain('does not support the feature');
   expect(asked([24], { feature: 'metadata.version', type: 3 })).toContain('versions 25-25');
   expect(asked([2], { type: 9 })).toContain('does not support the given upgrade type');
 });

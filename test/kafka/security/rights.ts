@@ -53,6 +53,17 @@ export function requirements(topicId: string, wallMs: number) {
     protocolType: 'x',
     protocolName: 'y',
   };
+  const member = { groupId: 'g', memberId: 'm' };
+  const absent = {
+    partition: 9,
+    partitionIndex: 9,
+    startOffset: 0,
+    stateEpoch: 0,
+    leaderEpoch: 0,
+    stateBatches: [],
+    acknowledgementBatches: [],
+  };
+  const shared = [{ topicId, topicName: 'orders', partitions: [absent] }];
   const txn = { transactionalId: 't' };
   const produce = (batch) => ({
     acks: 1,
@@ -195,6 +206,27 @@ export function requirements(topicId: string, wallMs: number) {
       [[readGroup, seeTopic], { ...group, subscribedTopicNames: ['orders'] }],
     ],
     ConsumerGroupDescribe: [[[seeGroup], { groupIds: ['g'] }]],
+    ShareGroupHeartbeat: [
+      [[readGroup, seeTopic], { ...member, memberEpoch: 5, subscribedTopicNames: ['orders'] }],
+    ],
+    ShareGroupDescribe: [[[seeGroup], { groupIds: ['g'] }]],
+    ShareFetch: [[[readGroup, readTopic], { ...member, topics: shared }]],
+    ShareAcknowledge: [[[readGroup], member]],
+    DescribeShareGroupOffsets: [
+      [
+        [seeGroup, seeTopic],
+        { groups: [{ groupId: 'g', topics: [{ topicName: 'orders', partitions: [9] }] }] },
+      ],
+    ],
+    AlterShareGroupOffsets: [
+      [['read group queue', readTopic], { groupId: 'queue', topics: shared }],
+    ],
+    DeleteShareGroupOffsets: [[['delete group g'], { groupId: 'g', topics: shared }]],
+    ...Object.fromEntries(
+      'InitializeShareGroupState ReadShareGroupState WriteShareGroupState DeleteShareGroupState ReadShareGroupStateSummary'
+        .split(' ')
+        .map((name) => [name, cluster('clusterAction', { groupId: 'g', topics: shared })]),
+    ),
     ListConfigResources: cluster('describeConfigs'),
     DescribeTopicPartitions: [[[seeTopic], { topics }]],
     AddRaftVoter: cluster('alter'),

@@ -1,4 +1,5 @@
-/** Makes a broker's coordinator of groups, with the groups of both protocols, as it is set up. */
+/** Makes a broker's coordinator of groups, with the groups of all types, as it is set up. */
+
 import type { Host } from '../../../host/host.ts';
 import type { NodeConfig } from '../../config.ts';
 import type { StateTopic } from '../../coordinator/state-topic.ts';
@@ -7,11 +8,13 @@ import { ConsumerGroup } from '../../group/consumer/group.ts';
 import { GroupCoordinator } from '../../group/coordinator.ts';
 import { groupTimeouts } from '../../group/group-timeouts.ts';
 import { topicsOf } from '../../group/known-topics.ts';
+import { ShareMembers } from '../../group/share/members.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { plainUuid } from '../../metadata/random-uuid.ts';
 import type { Observe } from '../../observation.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';
 import type { NodeRules } from '../node-rules.ts';
+import type { Shares } from './share-coordination.ts';
 
 export interface Coordination {
   readonly host: Host;
@@ -21,6 +24,7 @@ export interface Coordination {
   readonly image: MetadataImage;
   readonly topic: StateTopic;
   readonly replicas: ReplicaManager;
+  readonly shares: Shares;
 }
 
 export function groupCoordinator(given: Coordination): GroupCoordinator {
@@ -59,6 +63,7 @@ export function groupCoordinator(given: Coordination): GroupCoordinator {
         timeouts: () => groupTimeouts(image, settings, groupId),
         newUuid,
       }),
+    newShareGroup: (shard, id) => new ShareMembers({ ...given.shares, host, image }, shard, id),
     environment: {
       host,
       settings,

@@ -4,8 +4,7 @@
  *   id hashes to, that of a transactional id likewise in the topic of transactions. Where that has
  *   no live leader, or where the topic is not there yet (it is asked for then),
  *   COORDINATOR_NOT_AVAILABLE, which clients take as a reason to ask again.
- * - There are no share groups: their keys are INVALID_REQUEST, which clients take as final.
- *   COORDINATOR_NOT_AVAILABLE they would ask again, for ever.
+ * - The coordinator of a share-partition is found likewise, in the share state topic.
  * - A type of coordinator that does not exist, or not in this version, is INVALID_REQUEST; so is a
  *   key of a share group that is not `group:topicId:partition`.
  * 1: key type and error message; 4: many keys in one request (KIP-699); 6: share groups (KIP-932).
@@ -18,7 +17,6 @@ import type { Session } from '../../rpc/session.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
 import { endpointOf } from '../topic-view.ts';
 
-const groupType = 0;
 const shareType = 2;
 
 const refused = (code: number, message: string) => ({
@@ -30,7 +28,6 @@ const refused = (code: number, message: string) => ({
 });
 
 const invalid = (message: string) => refused(errorCode.invalidRequest, message);
-const noShareGroups = invalid('This cluster has no share groups.');
 const unknownType = invalid('There is no such type of coordinator in this version.');
 const badShareKey = invalid('The key of a share coordinator is group:topicId:partition.');
 const notYet = refused(errorCode.coordinatorNotAvailable, 'The coordinator is not available.');
@@ -48,9 +45,11 @@ const handleFindCoordinator: BrokerHandler<typeof findCoordinatorApi> = (context
 };
 
 function coordinatorOf(context: BrokerContext, session: Session, keyType: number, key: string) {
-  const { groups, image, transactions } = context;
-  if (keyType === shareType) return isShareKey(key) ? noShareGroups : badShareKey;
-  const partition = (keyType === groupType ? groups : transactions).partitionOf(key);
+  const { groups, image, shares, transactions } = context;
+  if (keyType === shareType && !isShareKey(key)) return badShareKey;
+  const partition = (
+    keyType === shareType ? shares.coordinator : [groups, transactions][keyType]!
+  ).partitionOf(key);
   const broker = partition === null ? undefined : image.brokers.get(partition.leader);
   const endpoint = broker?.fenced === false ? endpointOf(broker, session) : undefined;
   if (endpoint === undefined) return notYet;

@@ -13,7 +13,7 @@
  */
 import type { NodeConfig } from '../../config.ts';
 import { listenersOf, usesSasl } from '../../listeners.ts';
-import { kraftFeature, supportedFeatures } from '../../metadata/features.ts';
+import { fixedFeatures, supportedFeatures } from '../../metadata/features.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { apiVersionsApi } from '../../protocol/apis/18-api-versions.ts';
 import { errorCode } from '../../protocol/errors.ts';
@@ -84,9 +84,9 @@ function isMisrouted(
 const servedApiVersions = serve(apiVersionsApi, [0, 5], answer);
 
 function featuresOf(image: MetadataImage, version: number) {
-  const finalized = [...new Map(image.features).set(kraftFeature, 1)].filter(
-    ([, level]) => level > 0,
-  );
+  const finalized = [
+    ...new Map([...image.features, ...fixedFeatures.map((name) => [name, 1] as const)]),
+  ].filter(([, level]) => level > 0);
   return {
     supportedFeatures: supportedFeatures.filter(({ minVersion }) => version >= 4 || minVersion > 0),
     finalizedFeaturesEpoch: image.appliedOffset,

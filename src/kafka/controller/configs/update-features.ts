@@ -1,5 +1,5 @@
 /** UpdateFeatures: other levels of features, all of them or none (KIP-584). */
-import { kraftFeature, supportedFeatures } from '../../metadata/features.ts';
+import { fixedFeatures, supportedFeatures } from '../../metadata/features.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import {
   type UpdateFeaturesRequest,
@@ -24,7 +24,7 @@ export function updateFeatures(
     const refused = { errorCode: errorCode.invalidUpdateVersion, errorMessage, results: [] };
     return { records: noRecords, response: { throttleTimeMs: 0, ...refused } };
   }
-  const logged = featureUpdates.filter(({ feature }) => feature !== kraftFeature);
+  const logged = featureUpdates.filter(({ feature }) => !fixedFeatures.includes(feature));
   const records = logged.map(
     ({ feature: name, maxVersionLevel: featureLevel }): MetadataRecord => ({
       type: 'feature-level',
@@ -54,7 +54,7 @@ function problemOf(update: Update, version: number, present: number): string | n
   if (level < minVersion || level > maxVersion) {
     return `The controller only supports versions ${minVersion}-${maxVersion}.`;
   }
-  if (feature === kraftFeature) return level === 1 ? null : 'It cannot be downgraded.';
+  if (fixedFeatures.includes(feature)) return level === 1 ? null : 'It cannot be downgraded.';
   if (level < present && change === upgradeType.upgrade) {
     return (
       "Can't downgrade the version of this feature without setting the upgrade type to either " +

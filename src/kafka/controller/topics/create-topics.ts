@@ -9,7 +9,7 @@ import { type NodeId, type Uuid, zeroUuid } from '../../../base/ids.ts';
 import { anyNodeWith } from '../../metadata/broker-configs.ts';
 import { configResource } from '../../metadata/config-def.ts';
 import { describeTopicValues } from '../../metadata/describe-configs.ts';
-import { isCoordinatorsOwn, isReservedTopic } from '../../metadata/internal-topics.ts';
+import { isInternalTopic, isReservedTopic } from '../../metadata/internal-topics.ts';
 import { randomUuid } from '../../metadata/random-uuid.ts';
 import type { MetadataRecord } from '../../metadata/records.ts';
 import { topicConfigsProblem } from '../../metadata/topic-configs.ts';
@@ -43,7 +43,7 @@ export function createTopics(
   // An operator may choose the brokers of a coordinator's topic.
   const isRefused = ({ name, assignments }: Topic): boolean =>
     isReservedTopic(name) &&
-    !((asker === 'coordinator' || assignments.length > 0) && isCoordinatorsOwn(name));
+    !((asker === 'coordinator' || assignments.length > 0) && isInternalTopic(name));
   const twice = namedTwice(request.topics.map(({ name }) => name));
   const wanted = request.topics.filter((one) => !twice.has(one.name) && !isRefused(one));
   const whole = requestProblem(context, request.timeoutMs, wanted);

@@ -11,7 +11,7 @@ import { Expiring } from '../deadlines.ts';
 
 /** One partition of a waiting fetch. */
 export interface FetchWatcher {
-  readonly operation: DelayedFetch;
+  readonly operation: Pick<DelayedFetch, 'wake'>;
   readonly fetchOffset: Offset;
   readonly list: FetchWatchers;
   /** Of the same operation. */

@@ -79,4 +79,22 @@ export class LedPartition {
     const waiting = new DelayedProduce([result], answer, this.#completions, this.#deadlines);
     waiting.waitFor(0, end, partition.waiters.commits);
   }
+
+  /** Calls `wake` when the high watermark or the role changes, until the result is called. */
+  watch(wake: () => void): () => void {
+    const list = this.#partition.waiters.highWatermark;
+    const watcher = { operation: { wake }, fetchOffset: -1, list, next: null };
+    list.add(watcher);
+    return () => list.remove(watcher);
+  }
+
+  /** Moves the log's start to a committed offset. Does nothing after the epoch has ended. */
+  deleteBefore(offset: Offset): void {
+    if (offset > (this.log?.highWatermark ?? -1)) return;
+    try {
+      this.#partition.deleteRecords(offset);
+    } catch (error) {
+      this.#codeOfRead(error, this.#partition);
+    }
+  }
 }

@@ -1,4 +1,3 @@
-/** The guard of every API. */
 import { saslHandshakeApi } from '../../protocol/apis/17-sasl-handshake.ts';
 import { apiVersionsApi } from '../../protocol/apis/18-api-versions.ts';
 import { saslAuthenticateApi } from '../../protocol/apis/36-sasl-authenticate.ts';
@@ -7,6 +6,7 @@ import { adminGuards } from './admin.ts';
 import { groupGuards } from './groups.ts';
 import { type Guard, type GuardContext, guarded, onCluster } from './guard.ts';
 import { recordGuards } from './records.ts';
+import { shareGuards } from './shares.ts';
 import { transactionGuards } from './transactions.ts';
 
 const guards: ReadonlyMap<number, Guard> = new Map([
@@ -15,6 +15,7 @@ const guards: ReadonlyMap<number, Guard> = new Map([
   guarded(saslAuthenticateApi),
   ...recordGuards,
   ...groupGuards,
+  ...shareGuards,
   ...transactionGuards,
   ...adminGuards,
 ]);

@@ -38,7 +38,9 @@ export const onGroup = <A extends OfGroup>(operation: Operation): Guard<A> =>
 const coordinatorDenial = (context: GuardContext, keyType: number, key: string): number =>
   keyType === 0 || keyType === 1
     ? denial(context, 'describe', keyType === 0 ? 'group' : 'transactionalId', key)
-    : errorCode.none;
+    : keyType === 2
+      ? denial(context, 'clusterAction', 'cluster')
+      : errorCode.none;
 
 type OffsetFetch = typeof offsetFetchApi;
 type FetchedTopics = ResponseInput<OffsetFetch>['groups'] extends readonly (infer G)[] | undefined
@@ -91,7 +93,7 @@ interface Described {
   readonly authorizedOperations?: number | undefined;
 }
 
-const withOperations = <T extends Described>(group: T, context: GuardContext): T => ({
+export const withOperations = <T extends Described>(group: T, context: GuardContext): T => ({
   ...group,
   authorizedOperations: authorizedOperations(
     context,
@@ -125,7 +127,15 @@ const describedConsumers = filtering<typeof consumerGroupDescribeApi>((response,
   }),
 }));
 
-const describable = (group: string, context: GuardContext): number =>
+export const subscribable = (
+  { subscribedTopicNames: names }: { readonly subscribedTopicNames: readonly string[] | null },
+  { access }: GuardContext,
+): number =>
+  (names ?? []).every((name) => access.demand('describe', 'topic', name))
+    ? errorCode.none
+    : errorCode.topicAuthorizationFailed;
+
+export const describable = (group: string, context: GuardContext): number =>
   denial(context, 'describe', 'group', group);
 
 export const groupGuards: readonly GuardRow[] = [
@@ -142,15 +152,7 @@ export const groupGuards: readonly GuardRow[] = [
   guarded(syncGroupApi, onGroup('read')),
   guarded(heartbeatApi, onGroup('read')),
   guarded(leaveGroupApi, onGroup('read')),
-  guarded(
-    consumerGroupHeartbeatApi,
-    onGroup('read'),
-    whole(({ subscribedTopicNames: names }, { access }) =>
-      (names ?? []).every((name) => access.demand('describe', 'topic', name))
-        ? errorCode.none
-        : errorCode.topicAuthorizationFailed,
-    ),
-  ),
+  guarded(consumerGroupHeartbeatApi, onGroup('read'), whole(subscribable)),
   guarded(
     offsetCommitApi,
     onGroup('read'),

@@ -8,6 +8,7 @@ import type { Host } from '../../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { produceApi } from '../../protocol/apis/00-produce.ts';
 import { fetchApi } from '../../protocol/apis/01-fetch.ts';
+import { shareFetchApi } from '../../protocol/apis/78-share-fetch.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { ResponseInput } from '../../protocol/schema.ts';
 import type { Request } from '../../rpc/contract.ts';
@@ -93,7 +94,7 @@ export class Limiter {
     const produceMs = isRequestOf(request, produceApi)
       ? charge('producer_byte_rate', requestBytes)
       : 0;
-    const isFetch = request.api.key === fetchApi.key;
+    const isFetch = request.api.key === fetchApi.key || request.api.key === shareFetchApi.key;
     const startMs = this.#nowMs();
     handle(
       throttled(request, (response) =>
