@@ -3,7 +3,7 @@
  *
  *     npx ordeal run $(npx tsx tools/apache-swarm/main.ts 1 40) --seed 1 --kafka 4.4.0
  *
- * A third argument `power-loss` gives each of them a power loss.
+ * A third argument `power-loss` gives each of them a power loss, and `share` a share group.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -16,7 +16,11 @@ const folder = join(import.meta.dirname, '../../reports/apache-swarm');
 mkdirSync(folder, { recursive: true });
 for (let seed = from; seed <= to; seed++) {
   const path = join(folder, `apache-${seed}.ts`);
-  const source = "import { scenarioOf } from '../../tools/apache-swarm/scenario.ts';";
-  writeFileSync(path, `${source}\n\nexport default scenarioOf(${seed}, ${losesPower});\n`);
+  const [file, name, rest] =
+    process.argv[4] === 'share'
+      ? ['share-scenario', 'shareScenarioOf', '']
+      : ['scenario', 'scenarioOf', `, ${losesPower}`];
+  const source = `import { ${name} } from '../../tools/apache-swarm/${file}.ts';`;
+  writeFileSync(path, `${source}\n\nexport default ${name}(${seed}${rest});\n`);
   console.log(relative('.', path));
 }

@@ -57,7 +57,13 @@ export const planVersion = 4;
 /** A plan without the fields of format 4 keeps format 3, so that earlier releases still read it. */
 export function versionOfPlan(plan: BasePlan): number {
   const hasEffects = plan.faults.some((one) => one.kind === 'at-each-effect' && 'effects' in one);
-  const { cluster, topics } = plan as { cluster?: { fixedPlacement?: boolean }; topics?: unknown };
+  const { cluster, topics, workload } = plan as {
+    cluster?: { fixedPlacement?: boolean; settings?: object };
+    topics?: unknown;
+    workload?: { shareGroups?: unknown };
+  };
+  const settings = Object.keys(cluster?.settings ?? {});
+  if (workload?.shareGroups || settings.some((name) => /^(groupShare|share)/.test(name))) return 4;
   const isPlaced =
     cluster?.fixedPlacement !== undefined ||
     (Array.isArray(topics) && topics.some((one) => one?.replicas));

@@ -8,6 +8,7 @@ import type { Roster } from '../model/roster.ts';
 import { type GroupMember, membersOf } from './group.ts';
 import type { ClusterScenario } from './scenario.ts';
 import { nodeSettings } from './settings.ts';
+import { type ShareMember, shareMembersOf } from './share-group.ts';
 import { producerWorkload } from './workload.ts';
 
 const brokerPort = 9092;
@@ -74,6 +75,7 @@ export function planCluster(
     settings: nodeSettings(settings),
   });
   const members = membersOf(scenario.workload);
+  const everyMember = [...members, ...shareMembersOf(scenario.workload)];
   const ids = [...new Set([...brokers.map((_, i) => i + 1), ...separateIds])];
   return {
     nodes: ids.map((nodeId) => ({ machine: machineOf(nodeId), config: configOf(nodeId) })),
@@ -87,13 +89,13 @@ export function planCluster(
       voters: controllerIds.map(machineOf),
       ...(separate.length > dedicated && { spareControllers: separate.slice(dedicated) }),
       racks: racksOf(brokers, racks),
-      groups: machinesOfGroups(members),
+      groups: machinesOfGroups(everyMember),
       ...others,
       transactional: transactionalOf(scenario.workload, members),
       clients: [
         ...numbered('p', scenario.workload.producers),
         ...numbered('c', scenario.workload.consumers),
-        ...members.map(({ machine }) => machine),
+        ...everyMember.map(({ machine }) => machine),
         ...[...others.own.values()].flat(),
         ...(hasActivities(scenario) ? [administratorName] : []),
       ],
@@ -126,7 +128,9 @@ function racksOf(
   return new Map(racks.map((name, rack) => [name, dealt(rack)]));
 }
 
-function machinesOfGroups(members: readonly GroupMember[]): ReadonlyMap<string, readonly string[]> {
+function machinesOfGroups(
+  members: readonly (GroupMember | ShareMember)[],
+): ReadonlyMap<string, readonly string[]> {
   const machines = new Map<string, string[]>();
   for (const { group, machine } of members) {
     machines.set(group.name, [...(machines.get(group.name) ?? []), machine]);

@@ -1,11 +1,15 @@
 /** `cluster.fixedPlacement` and the `replicas` of a topic, as requests to create topics. */
 
 import type { NewTopic } from '../../kafka/client/admin/admin.ts';
-import { offsetsTopic, transactionsTopic } from '../../kafka/metadata/internal-topics.ts';
+import {
+  offsetsTopic,
+  shareStateTopic,
+  transactionsTopic,
+} from '../../kafka/metadata/internal-topics.ts';
 import type { ClusterScenario } from './scenario.ts';
 import { nodeSettings } from './settings.ts';
 
-type Placed = Pick<ClusterScenario, 'cluster' | 'topics'>;
+type Placed = Pick<ClusterScenario, 'cluster' | 'topics' | 'workload'>;
 
 export const hasPlacement = ({ cluster, topics }: Placed): boolean =>
   cluster.fixedPlacement === true || topics.some(({ replicas }) => replicas !== undefined);
@@ -13,9 +17,19 @@ export const hasPlacement = ({ cluster, topics }: Placed): boolean =>
 /**
  * A coordinator would create these when it is first asked, on brokers that the controller picks.
  */
-function internalTopics({ cluster }: Placed): ClusterScenario['topics'] {
+function internalTopics({ cluster, workload }: Placed): ClusterScenario['topics'] {
   const settings = nodeSettings(cluster.settings);
   const configs = { 'cleanup.policy': 'compact' };
+  const ofShareGroups = {
+    name: shareStateTopic,
+    partitions: settings.shareCoordinatorStateTopicNumPartitions,
+    replicationFactor: settings.shareCoordinatorStateTopicReplicationFactor,
+    configs: {
+      'retention.ms': '-1',
+      'segment.bytes': String(settings.shareCoordinatorStateTopicSegmentBytes),
+      'min.insync.replicas': String(settings.shareCoordinatorStateTopicMinIsr),
+    },
+  };
   return [
     {
       name: offsetsTopic,
@@ -34,6 +48,7 @@ function internalTopics({ cluster }: Placed): ClusterScenario['topics'] {
         'unclean.leader.election.enable': 'false',
       },
     },
+    ...(workload.shareGroups ? [ofShareGroups] : []),
   ].filter(({ replicationFactor }) => replicationFactor <= cluster.brokers);
 }
 

@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { compressions } from '../../kafka/records/batch.ts';
 import { groupSchema } from './group.ts';
+import { shareGroupSchema } from './share-group.ts';
 import { wrongClientRuleNames } from './wrong-client-rules.ts';
 
 /** What one client waits for. */
@@ -201,6 +202,8 @@ export const workloadSchema = z.strictObject({
   each: z.array(ownSchema).max(mostProducers).optional(),
   /** Consumer groups, in addition to `consumers`. */
   groups: z.array(groupSchema).min(1).max(mostGroups).optional(),
+  /** Share groups (KIP-932). */
+  shareGroups: z.array(shareGroupSchema).min(1).max(4).optional(),
   /** Bugs to inject into the producers, such as `first-batches-together`. */
   wrongRules: z.array(z.enum(wrongClientRuleNames)).max(100).default([]),
 });

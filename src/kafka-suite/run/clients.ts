@@ -4,6 +4,7 @@ import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { administratorName } from '../activities/registry.ts';
 import { membersOf, resultTopics } from '../config/group.ts';
 import type { ClusterScenario } from '../config/scenario.ts';
+import { shareMembersOf } from '../config/share-group.ts';
 import { isolationOf, mostBackWithIds, producerWorkload } from '../config/workload.ts';
 import { operatorProgram } from '../workload/administrator.ts';
 import { consumerProgram } from '../workload/consumer.ts';
@@ -129,7 +130,8 @@ function startMembers(
 /** Members leave their groups, and do not come back. */
 export async function closeMembers(experiment: ClusterSetting): Promise<void> {
   const { plan, world, arena } = experiment;
-  const machines = membersOf(plan.workload).map((member) => world.machine(member.machine));
+  const members = [...membersOf(plan.workload), ...shareMembersOf(plan.workload)];
+  const machines = members.map((member) => world.machine(member.machine));
   for (const machine of machines) {
     arena.supervisor.hold(machine);
     machine.stop();

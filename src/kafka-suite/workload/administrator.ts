@@ -14,10 +14,11 @@ import { errorCode } from '../../kafka/protocol/errors.ts';
 import type { AdministratorActor } from '../activities/actors.ts';
 import { type Activity, activityKindOf, isBrokerChange } from '../activities/registry.ts';
 import type { TopicDirectory } from '../activities/topic-directory.ts';
+import { configsOfShareGroup, type HasShareGroups } from '../config/share-group.ts';
 import type { History } from '../history/history.ts';
 import { type ActivityShare, Performer } from './performer.ts';
 
-export interface AdministratorRole {
+export interface AdministratorRole extends HasShareGroups {
   readonly topics: readonly NewTopic[];
   readonly bootstrap: readonly Address[];
   /** The topics are there (null), or why they never will be. */
@@ -50,7 +51,16 @@ export function administratorProgram(role: AdministratorRole): Program {
           create(role.topics.filter(({ name }) => there.every((one) => one.name !== name))),
         (error: ClientError) => end(error.message),
       );
-    create(role.topics);
+    // A broker that knows a topic then also knows the settings of the groups that read it.
+    const configured = role.shareGroups?.map((group) =>
+      admin.alterConfigs({ type: 'group', name: group.name }, configsOfShareGroup(group)),
+    );
+    if (configured === undefined) create(role.topics);
+    else
+      Promise.all(configured).then(
+        () => create(role.topics),
+        (error: ClientError) => end(error.message),
+      );
     return { stop: () => host.exit(0, 'asked to stop') };
   };
 }

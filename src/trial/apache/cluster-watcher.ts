@@ -2,7 +2,11 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import { type NodeId, type Uuid, zeroUuid } from '../../base/ids.ts';
-import { offsetsTopic, transactionsTopic } from '../../kafka/metadata/internal-topics.ts';
+import {
+  offsetsTopic,
+  shareStateTopic,
+  transactionsTopic,
+} from '../../kafka/metadata/internal-topics.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import type { ProduceRequest, ProduceResponse } from '../../kafka/protocol/apis/00-produce.ts';
 import type { FetchRequest, FetchResponse } from '../../kafka/protocol/apis/01-fetch.ts';
@@ -10,6 +14,7 @@ import type { listOffsetsApi } from '../../kafka/protocol/apis/02-list-offsets.t
 import type { offsetCommitApi } from '../../kafka/protocol/apis/08-offset-commit.ts';
 import type { writeTxnMarkersApi } from '../../kafka/protocol/apis/27-write-txn-markers.ts';
 import type { voteApi } from '../../kafka/protocol/apis/52-vote.ts';
+import type { shareFetchApi } from '../../kafka/protocol/apis/78-share-fetch.ts';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/schema.ts';
 import type { Request } from '../../kafka/rpc/contract.ts';
 import { isOfMetadata, replicaOf } from '../../kafka-suite/checks/replication/responses.ts';
@@ -113,9 +118,11 @@ export class ClusterWatcher {
     if (!this.#parts.seesWrites && !/^(Fetch|(Broker)?Heartbeat|ApiVersions)$/.test(name))
       this.#metadata.poll();
     if (ofTransactions.test(name)) this.#shownBy(node, transactionsTopic);
-    if (ofGroups.test(name)) this.#shownBy(node, offsetsTopic);
+    if (name.includes('ShareGroupState')) this.#shownBy(node, shareStateTopic);
+    else if (ofGroups.test(name)) this.#shownBy(node, offsetsTopic);
     if (name === 'Produce') this.#onProduce(node, body as never, response as never);
     if (name === 'Fetch') this.#onFetch(node, body as never, response as never);
+    if (name === 'ShareFetch') this.#onShareFetch(node, response as never);
     if (name === 'ListOffsets') this.#onList(node, response as never);
     if (name === 'WriteTxnMarkers') this.#onMarkers(node, response as never);
     if (name === 'Vote') this.#onVote(node, body as never, response as never);
@@ -182,6 +189,13 @@ export class ClusterWatcher {
         const epoch = asked?.find((one) => one.partition === partitionIndex)?.currentLeaderEpoch;
         if (follower >= 0 && epoch !== undefined) known.served(node, epoch);
       }
+  }
+
+  #onShareFetch(node: NodeId, { responses }: ResponseOf<typeof shareFetchApi>): void {
+    for (const { topicId, partitions } of responses)
+      for (const { partitionIndex, acquiredRecords } of partitions)
+        for (const { lastOffset } of acquiredRecords)
+          this.#current(this.#find('', topicId, partitionIndex))?.shown(node, lastOffset + 1);
   }
 
   #onList(node: NodeId, { topics }: ResponseOf<typeof listOffsetsApi>): void {

@@ -139,6 +139,20 @@ export function nodeMachine(
   });
 }
 
+function shareMinimums(settings: Readonly<Record<string, string>>): Record<string, string> {
+  const usual = {
+    'session.timeout.ms': 45_000,
+    'heartbeat.interval.ms': 5_000,
+    'record.lock.duration.ms': 15_000,
+  };
+  return Object.fromEntries(
+    Object.entries(usual).flatMap(([name, least]) => {
+      const [value, min] = [settings[`group.share.${name}`], `group.share.min.${name}`];
+      return Number(value) < Number(settings[min] ?? least) ? [[min, value!]] : [];
+    }),
+  );
+}
+
 /** A setting that the scenario leaves alone keeps Apache Kafka's default. */
 export function nodeProperties(
   config: NodeConfig,
@@ -181,6 +195,7 @@ export function nodeProperties(
       groupConsumerMinHeartbeatIntervalMs,
       groupConsumerHeartbeatIntervalMs,
     ),
+    ...shareMinimums(settings),
     // Otherwise retention begins only 30 s after each start.
     'log.initial.task.delay.ms': 0,
     ...more,

@@ -10,6 +10,7 @@ import * as groups from '../../kafka-suite/checks/groups/excuses.ts';
 import * as liveness from '../../kafka-suite/checks/liveness/excuses.ts';
 import * as quorum from '../../kafka-suite/checks/quorum/excuses.ts';
 import * as replication from '../../kafka-suite/checks/replication/excuses.ts';
+import * as share from '../../kafka-suite/checks/share/excuses.ts';
 import * as storage from '../../kafka-suite/checks/storage/excuses.ts';
 import * as transactions from '../../kafka-suite/checks/transactions/excuses.ts';
 
@@ -20,6 +21,7 @@ const subjects = [
   quorum,
   controller,
   groups,
+  share,
   transactions,
   admin,
   liveness,

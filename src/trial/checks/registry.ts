@@ -12,6 +12,7 @@ import type { OwnProperty, Property } from '../../kafka-suite/checks/property.ts
 import { property } from '../../kafka-suite/checks/property.ts';
 import * as quorum from '../../kafka-suite/checks/quorum/properties.ts';
 import * as replication from '../../kafka-suite/checks/replication/properties.ts';
+import * as share from '../../kafka-suite/checks/share/properties.ts';
 import * as storage from '../../kafka-suite/checks/storage/properties.ts';
 import * as transactions from '../../kafka-suite/checks/transactions/properties.ts';
 
@@ -22,6 +23,7 @@ const subjects = {
   quorum,
   controller,
   groups,
+  share,
   transactions,
   admin,
   liveness,

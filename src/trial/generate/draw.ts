@@ -13,6 +13,7 @@ import { withLimits } from '../../kafka-suite/swarm/limits.ts';
 import { drawLimp } from '../../kafka-suite/swarm/limp.ts';
 import { drawPoints, type PlannedPoint } from '../../kafka-suite/swarm/points.ts';
 import { drawProducers, withSequenceProbe } from '../../kafka-suite/swarm/producers.ts';
+import { withRandomShareGroups, withShareGroup } from '../../kafka-suite/swarm/share-groups.ts';
 import { drawConfiguration, isFastNetwork } from '../../kafka-suite/swarm/swarm.ts';
 import {
   withDisruptions,
@@ -35,7 +36,13 @@ import { drawServiceFaults } from './service-faults.ts';
 export function drawPlan(scenario: Scenario, seed: string, random: RandomSource): Plan {
   const round = roundOf(scenario, seed, random.stream('round'));
   const sized = 'parts' in round ? scenario : smallOf(scenario);
-  const shape = scenario.swarm ? swarmOf(scenario, random) : withSmallInternalTopics(sized);
+  const sharing = random.stream('share-groups');
+  const shape = withRandomShareGroups(
+    scenario.swarm
+      ? withShareGroup(swarmOf(scenario, random), sharing)
+      : withSmallInternalTopics(sized),
+    sharing,
+  );
   const script = [
     ...shape.activities.script,
     ...drawActivities(shape, random.stream('activities')),

@@ -98,7 +98,9 @@ export class ApacheRunning extends KafkaRunning {
     this.reportBacklogs();
     services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
     await sendsFinish(experiment);
-    if (isHealthy && isRead) await transactionsFinish(experiment);
+    if (!isHealthy || !isRead) return;
+    await transactionsFinish(experiment);
+    await this.shareGroups?.audit();
   }
 
   override summarize(): Summary {

@@ -32,6 +32,7 @@ import type { KafkaEvents } from '../../kafka-suite/model/events.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { closeMembers, startClients } from '../../kafka-suite/run/clients.ts';
 import { ForeignClients } from '../../kafka-suite/run/foreign-clients.ts';
+import { ShareGroups } from '../../kafka-suite/run/share-groups.ts';
 import { administratorProgram } from '../../kafka-suite/workload/administrator.ts';
 import { chaosEndOf, hasPointFaults, namesLines } from '../../services/explore/survey.ts';
 import { reportOnApache } from '../apache/differences.ts';
@@ -66,6 +67,7 @@ export class KafkaRunning implements Running {
   readonly isHopeless: Running['isHopeless'];
   readonly areFaultsOver: Running['areFaultsOver'];
   protected readonly options: KafkaOptions;
+  protected readonly shareGroups: ShareGroups | undefined;
   readonly #calm: Calm;
   #hasRunOutOfMemory = false;
   #isIdlePhase = false;
@@ -92,6 +94,9 @@ export class KafkaRunning implements Running {
       this.#calm,
       options.apache !== undefined || checksBrokers(scenario, options),
     );
+    const { shareGroups } = experiment.plan.workload;
+    this.shareGroups = shareGroups && new ShareGroups(experiment, shareGroups);
+    this.checks.push(...(this.shareGroups?.checks ?? []));
     const rules = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
     this.usualFaults = options.isRealTime ? withHostDevices(rules, experiment) : rules;
     this.faults = this.usualFaults;
@@ -140,9 +145,10 @@ export class KafkaRunning implements Running {
     // A placement names brokers, which must have registered.
     if (hasPlacement(scenario))
       await experiment.runWhile(() => this.whyUnhealthy() !== null, world.now + setUpWithinUs);
+    const { shareGroups } = experiment.plan.workload;
     const administrator =
       (hasPlacement(scenario) ? null : foreign)?.administrator(onCreated) ??
-      administratorProgram({ topics, bootstrap: cluster.bootstrap, onCreated });
+      administratorProgram({ topics, shareGroups, bootstrap: cluster.bootstrap, onCreated });
     world.addMachine('admin').start(administrator);
     await experiment.runWhile(() => created === undefined, world.now + setUpWithinUs);
     if (created !== null)
@@ -151,6 +157,7 @@ export class KafkaRunning implements Running {
 
   async startLoad(warmUpBeganUs: number = 0): Promise<void> {
     await startClients(this.experiment, this.#orders, warmUpBeganUs);
+    this.shareGroups?.start(() => this.#orders.administrationFinished);
     await startServices(this.experiment, this.#orders);
   }
 
@@ -182,6 +189,7 @@ export class KafkaRunning implements Running {
 
   async drain(): Promise<void> {
     this.reportBacklogs = await groupsCatchUp(this.experiment);
+    await this.shareGroups?.catchUp();
     await watchServices(this.experiment);
   }
 
@@ -206,6 +214,7 @@ export class KafkaRunning implements Running {
       await staysQuiet(experiment);
     }
     await transactionsFinish(experiment);
+    await this.shareGroups?.audit();
   }
 
   summarize(): Summary {

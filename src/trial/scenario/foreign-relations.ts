@@ -19,6 +19,7 @@ const ours: readonly (keyof Workload)[] = [
   'isolation',
   'fetch',
   'versionsBack',
+  'shareGroups',
   'wrongRules',
 ];
 const ofOurGroups: readonly (keyof GroupWorkload)[] = [

@@ -16,6 +16,7 @@ import {
 } from '../../kafka-suite/config/relations/activity-relations.ts';
 import { brokerChangeProblems } from '../../kafka-suite/config/relations/broker-changes.ts';
 import { groupProblems } from '../../kafka-suite/config/relations/group-problems.ts';
+import { shareProblems } from '../../kafka-suite/config/relations/share-problems.ts';
 import { nodeSettings, type SettingsOverrides } from '../../kafka-suite/config/settings.ts';
 import { mostBrokers, mostPartitions } from '../../kafka-suite/config/size.ts';
 import { sometimesProblems } from '../../kafka-suite/config/sometimes.ts';
@@ -80,6 +81,7 @@ export function relationProblems(
       settingsOf(scenario),
       scenario.cluster.brokers,
     ),
+    ...shareProblems(scenario, topicNames(scenario)),
     ...transactionProblems(scenario),
     ...loadProblems(scenario, faults, activities),
     ...activityProblems(scenario, activities),

@@ -23,7 +23,7 @@ export const hasServices = ({ machines, load, expect }: Scenario): boolean =>
 /** Whether the cluster is only the environment of services, and has no built-in client. */
 export function isForServices({ load, expect, workload }: Scenario): boolean {
   const clients = workload.producers + workload.consumers + groupsOf(workload).length;
-  return clients === 0 && load.length + expect.length > 0;
+  return clients === 0 && !workload.shareGroups && load.length + expect.length > 0;
 }
 
 export const testsBrokers = (scenario: Scenario): boolean =>

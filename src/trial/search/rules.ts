@@ -9,7 +9,7 @@ import type { Plan } from '../scenario/plan.ts';
 import { saferSettings } from './safer-settings.ts';
 import { fromCause } from './shrink/cause.ts';
 import { differencesOf, differencesOfService, valuesOf } from './shrink/defaults.ts';
-import { groupsOfPlan, topicsOf } from './shrink/lists.ts';
+import { groupsOfPlan, shareGroupsOfPlan, topicsOf } from './shrink/lists.ts';
 import { numbersOf } from './shrink/numbers.ts';
 import { plainerFaultsOf } from './shrink/plainer.ts';
 import { fewerRecords } from './shrink/records.ts';
@@ -29,8 +29,10 @@ export const kafkaSearch: SearchRules = {
   shrinkPasses: [
     ...coarsePasses,
     pass('groups', fewer(groupsOfPlan)),
+    pass('groups', fewer(shareGroupsOfPlan)),
     ...finePasses,
     pass('groups', fewer(groupsOfPlan)),
+    pass('groups', fewer(shareGroupsOfPlan)),
     pass('records', fewerRecords),
     pass('configuration', fewer(differencesOf)),
     pass('configuration', fewer(topicsOf)),
@@ -56,6 +58,7 @@ export function servicePasses(
   return [
     ...ofFaults,
     pass('groups', fewer(groupsOfPlan)),
+    pass('groups', fewer(shareGroupsOfPlan)),
     pass('records', fewerRecords),
     pass('configuration', fewer(differencesOfService)),
     pass('numbers', each(numbersOf)),

@@ -1,5 +1,9 @@
 /** The topics in which coordinators keep what a workload needs, as the brokers make them. */
-import { offsetsTopic, transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
+import {
+  offsetsTopic,
+  shareStateTopic,
+  transactionsTopic,
+} from '../../../kafka/metadata/internal-topics.ts';
 import { groupsOf } from '../group.ts';
 import type { ClusterScenario } from '../scenario.ts';
 import { nodeSettings } from '../settings.ts';
@@ -11,7 +15,7 @@ export function coordinatorTopics(
 ): ClusterScenario['topics'] {
   const settings = nodeSettings(overrides);
   const topics: ClusterScenario['topics'] = [];
-  if (groupsOf(workload).length > 0) {
+  if (groupsOf(workload).length > 0 || workload.shareGroups) {
     topics.push({
       name: offsetsTopic,
       partitions: settings.offsetsTopicNumPartitions,
@@ -25,6 +29,14 @@ export function coordinatorTopics(
       partitions: settings.transactionStateLogNumPartitions,
       replicationFactor: settings.transactionStateLogReplicationFactor,
       configs: { 'min.insync.replicas': String(settings.transactionStateLogMinIsr) },
+    });
+  }
+  if (workload.shareGroups) {
+    topics.push({
+      name: shareStateTopic,
+      partitions: settings.shareCoordinatorStateTopicNumPartitions,
+      replicationFactor: settings.shareCoordinatorStateTopicReplicationFactor,
+      configs: { 'min.insync.replicas': String(settings.shareCoordinatorStateTopicMinIsr) },
     });
   }
   return topics;

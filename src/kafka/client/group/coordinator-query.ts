@@ -2,7 +2,7 @@
 import type { FindCoordinatorResponse } from '../../protocol/apis/10-find-coordinator.ts';
 
 /** What a coordinator is asked for by. */
-export const keyTypes = { group: 0, transaction: 1 } as const;
+export const keyTypes = { group: 0, transaction: 1, share: 2 } as const;
 export type KeyType = keyof typeof keyTypes;
 
 export const coordinatorQuery = (key: string, type: KeyType = 'group') => ({

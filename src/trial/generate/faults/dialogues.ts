@@ -6,6 +6,7 @@
 import { drawOne } from '../../../base/draw.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { type GroupProtocol, groupsOf, type HasGroups } from '../../../kafka-suite/config/group.ts';
+import type { HasShareGroups } from '../../../kafka-suite/config/share-group.ts';
 import type { AnyFaultKind } from '../../../kafka-suite/faults/kind.ts';
 import { type SightName, sightOf } from '../../../kafka-suite/faults/sights.ts';
 import type { Trigger } from '../../../kafka-suite/faults/trigger.ts';
@@ -29,12 +30,22 @@ export interface Blow {
   fits(kind: AnyFaultKind): boolean;
 }
 
-const steps: Record<GroupProtocol | 'transactions', Pick<Dialogue, 'apis' | 'sights'>> = {
+const steps: Record<GroupProtocol | 'share' | 'transactions', Pick<Dialogue, 'apis' | 'sights'>> = {
   classic: {
     apis: ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup'],
     sights: ['join-answered', 'sync-answered'],
   },
   consumer: { apis: ['ConsumerGroupHeartbeat'], sights: ['member-revoking'] },
+  share: {
+    apis: [
+      'ShareFetch',
+      'ShareAcknowledge',
+      'ShareGroupHeartbeat',
+      'ReadShareGroupState',
+      'WriteShareGroupState',
+    ],
+    sights: ['became-follower', 'groups-loaded'],
+  },
   transactions: {
     apis: ['InitProducerId', 'AddPartitionsToTxn', 'Produce', 'EndTxn', 'WriteTxnMarkers'],
     sights: [
@@ -48,7 +59,10 @@ const steps: Record<GroupProtocol | 'transactions', Pick<Dialogue, 'apis' | 'sig
 };
 
 /** One for each group, and one for all transactions. */
-export function dialoguesOf(workload: HasGroups, { groups, transactional }: Roster): Dialogue[] {
+export function dialoguesOf(
+  workload: HasGroups & HasShareGroups,
+  { groups, transactional }: Roster,
+): Dialogue[] {
   const all = groupsOf(workload).map(({ name, protocol, commits }): Dialogue => {
     const { apis, sights } = steps[protocol];
     return {
@@ -59,6 +73,10 @@ export function dialoguesOf(workload: HasGroups, { groups, transactional }: Rost
       sights: [...sights, 'groups-loaded', 'offsets-answered', 'commit-answered'],
     };
   });
+  for (const { name } of workload.shareGroups ?? []) {
+    const targets = { everybody: `every member of ${name}`, coordinator: `coordinator of ${name}` };
+    all.push({ clients: groups.get(name)!, ...targets, ...steps.share });
+  }
   const [first] = transactional;
   if (first === undefined) return all;
   const coordinator = `transaction coordinator of ${first}`;

@@ -10,6 +10,7 @@ import { towards } from '../../../harness/search/shrink/towards.ts';
 import { activitySchema } from '../../../kafka-suite/activities/registry.ts';
 import { groupSchema } from '../../../kafka-suite/config/group.ts';
 import { clusterSchema, topicSchema } from '../../../kafka-suite/config/scenario.ts';
+import { shareGroupSchema } from '../../../kafka-suite/config/share-group.ts';
 import { workloadSchema } from '../../../kafka-suite/config/workload.ts';
 import { faultSchema } from '../../faults/registry.ts';
 import type { Plan } from '../../scenario/plan.ts';
@@ -71,6 +72,7 @@ function defaultsOf({ activities, faults, points, topics, workload }: Plan): unk
     workload: {
       ...workloadSchema.parse({}),
       groups: workload.groups?.map(({ name }) => groupSchema.parse({ name })),
+      shareGroups: workload.shareGroups?.map(({ name }) => shareGroupSchema.parse({ name })),
     },
   };
 }

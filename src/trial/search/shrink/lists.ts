@@ -2,6 +2,7 @@
 
 import type { ListOf } from '../../../harness/search/shrink/subset.ts';
 import { groupsOf } from '../../../kafka-suite/config/group.ts';
+import type { ShareGroupWorkload } from '../../../kafka-suite/config/share-group.ts';
 import type { Plan } from '../../scenario/plan.ts';
 
 export const recordsOf: ListOf<NonNullable<Plan['workload']['script']>[number], Plan> = {
@@ -16,6 +17,17 @@ export const groupsOfPlan: ListOf<ReturnType<typeof groupsOf>[number], Plan> = {
     const { groups: _, ...workload } = plan.workload;
     const groups = items.length === 0 ? {} : { groups: [...items] };
     return { ...plan, workload: { ...workload, ...groups } };
+  },
+};
+
+export const shareGroupsOfPlan: ListOf<ShareGroupWorkload, Plan> = {
+  read: ({ workload }) => workload.shareGroups ?? [],
+  write(plan, items) {
+    const { shareGroups: _, ...workload } = plan.workload;
+    return {
+      ...plan,
+      workload: { ...workload, ...(items.length > 0 && { shareGroups: [...items] }) },
+    };
   },
 };
 

@@ -25,7 +25,8 @@ function knobsOf({ topics = [], workload }: Plan): Knob[] {
     ...topics.map((_, index) => partitionsOf(index)),
     brokers,
     ...(hasProducers && workload.script === undefined ? [ofWorkload('recordsPerSecond', 1)] : []),
-    ...(workload.groups ?? []).map((_, index) => membersOf(index)),
+    ...(workload.groups ?? []).map((_, index) => membersOf('groups', index)),
+    ...(workload.shareGroups ?? []).map((_, index) => membersOf('shareGroups', index)),
   ];
 }
 
@@ -92,7 +93,8 @@ function fewerCopies({ cluster, workload }: Plan, count: number) {
     cluster!.settings,
   );
   return {
-    ...(groupsOf(workload).length > 0 && offsetsTopicReplicationFactor > count
+    ...((groupsOf(workload).length > 0 || workload.shareGroups) &&
+    offsetsTopicReplicationFactor > count
       ? { offsetsTopicReplicationFactor: count }
       : {}),
     ...(hasTransactions(workload) && transactionStateLogReplicationFactor > count
@@ -101,12 +103,12 @@ function fewerCopies({ cluster, workload }: Plan, count: number) {
   };
 }
 
-const membersOf = (index: number): Knob => ({
+const membersOf = (list: 'groups' | 'shareGroups', index: number): Knob => ({
   least: 1,
-  read: ({ workload }) => workload.groups?.[index]?.members ?? 1,
+  read: ({ workload }) => workload[list]?.[index]?.members ?? 1,
   write(plan, members) {
-    const groups = plan.workload.groups!;
+    const groups: { members: number }[] = plan.workload[list]!;
     const changed = groups.with(index, { ...groups[index]!, members });
-    return { ...plan, workload: { ...plan.workload, groups: changed } };
+    return { ...plan, workload: { ...plan.workload, [list]: changed } };
   },
 });

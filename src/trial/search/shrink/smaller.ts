@@ -9,7 +9,7 @@ import { shortened } from '../../../harness/search/shrink/subset.ts';
 import { timesOf } from '../../../harness/search/shrink/times.ts';
 import type { Plan } from '../../scenario/plan.ts';
 import { differencesOf, valuesOf } from './defaults.ts';
-import { groupsOfPlan, recordsOf, topicsOf } from './lists.ts';
+import { groupsOfPlan, recordsOf, shareGroupsOfPlan, topicsOf } from './lists.ts';
 import { numbersOf } from './numbers.ts';
 import { plainerFaultsOf } from './plainer.ts';
 
@@ -19,6 +19,7 @@ const lists = [
   pointsOf,
   limpOf,
   groupsOfPlan,
+  shareGroupsOfPlan,
   recordsOf,
   differencesOf,
   topicsOf,

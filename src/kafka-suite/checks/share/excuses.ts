@@ -1,0 +1,38 @@
+/** The excuses of this subject's checks. */
+import type { Excuse } from '../../../harness/check/excuse.ts';
+
+export const locksNotStored: Excuse = {
+  name: 'share-locks-not-stored',
+  reason: 'A lock and its delivery count are only in the memory of a leader (KIP-932).',
+  scope: 'Two requests that different processes handled, or between which the state was read.',
+};
+
+export const deposedBroker: Excuse = {
+  name: 'share-broker-deposed',
+  reason: 'A leader or coordinator responds from its own state until it learns of its successor.',
+  scope: 'A response from a state that a later leader epoch had replaced by then.',
+};
+
+export const unseenDelivery: Excuse = {
+  name: 'share-delivery-unseen',
+  reason: 'A fetch without a response may have acquired the record.',
+  scope: 'What the same broker stored or confirmed after that fetch had arrived.',
+};
+
+export const startNotStored: Excuse = {
+  name: 'share-start-not-stored',
+  reason: 'With the offset reset latest, each leader starts at the end until one has written.',
+  scope: 'Records below the start of a leader that read no start offset.',
+};
+
+export const releaseDelayed: Excuse = {
+  name: 'share-release-delayed',
+  reason: 'A fault or a change of coordinator can delay a timer, a disconnect or a write.',
+  scope: 'A lock during which that affected its member, its leader or its share coordinator.',
+};
+
+export const evictionDelayed: Excuse = {
+  name: 'share-eviction-delayed',
+  reason: 'A member is listed until its eviction is committed.',
+  scope: "A session during which a fault affected a replica of the group's coordinator.",
+};

@@ -1,0 +1,81 @@
+/** Reads the requests that initialize, read and write state at the share coordinator. */
+import type { Uuid } from '../../../base/ids.ts';
+import { initializeShareGroupStateApi } from '../../../kafka/protocol/apis/83-initialize-share-group-state.ts';
+import { readShareGroupStateApi } from '../../../kafka/protocol/apis/84-read-share-group-state.ts';
+import { writeShareGroupStateApi } from '../../../kafka/protocol/apis/85-write-share-group-state.ts';
+import { readShareGroupStateSummaryApi } from '../../../kafka/protocol/apis/87-read-share-group-state-summary.ts';
+import type { Exchange } from './exchanges.ts';
+import type { PartitionFacts, StateCall } from './facts.ts';
+import { recordAt, type ShareTraffic } from './traffic.ts';
+
+type Topics = readonly {
+  readonly topicId: Uuid;
+  readonly partitions: readonly (Partial<StateCall> & { partition: number; errorCode?: number })[];
+}[];
+
+const noState = { leaderEpoch: -1, stateEpoch: -1, startOffset: -1, stateBatches: [] };
+
+export function readState(traffic: ShareTraffic): void {
+  const { exchanges, parts } = traffic;
+  const reader =
+    (add: (partition: PartitionFacts, call: StateCall) => void) =>
+    ({ groupId, topics }: { groupId: string; topics: Topics }, at: Exchange) => {
+      const group = traffic.groups.get(groupId);
+      if (group === undefined) return null;
+      const sender = parts.nodeOf(at.by);
+      const readers = topics.flatMap(({ topicId, partitions }) =>
+        partitions.map((asked) => {
+          const partition = traffic.partition(group, topicId, asked.partition);
+          const endNow = (): number => parts.logs.find(partition.coordinator)?.committed.end ?? 0;
+          const end = endNow();
+          const call: StateCall = {
+            ...noState,
+            ...asked,
+            at,
+            sender,
+            code: null,
+            hasCommitted: false,
+          };
+          add(partition, call);
+          return (results: Topics): void => {
+            const result = results
+              .flatMap((one) => (one.topicId === topicId ? one.partitions : []))
+              .find((one) => one.partition === asked.partition);
+            Object.assign(call, result, {
+              code: result?.errorCode ?? null,
+              hasCommitted: endNow() > end,
+            });
+            call.stateBatches = call.stateBatches.map((one) => ({ ...one }));
+            if (at.api === readShareGroupStateApi.name && call.code === 0 && sender >= 0)
+              partition.loads.push(call);
+          };
+        }),
+      );
+      return ({ results }: { results: Topics }): void => {
+        for (const read of readers) read(results);
+      };
+    };
+  exchanges.on(
+    initializeShareGroupStateApi,
+    reader(({ initializations, logs }, call) =>
+      initializations.push(Object.assign(call, { logEnd: logs.committed.end })),
+    ),
+  );
+  exchanges.on(
+    readShareGroupStateApi,
+    reader(({ reads }, call) => reads.push(call)),
+  );
+  exchanges.on(
+    readShareGroupStateSummaryApi,
+    reader(({ summaries }, call) => summaries.push(call)),
+  );
+  exchanges.on(
+    writeShareGroupStateApi,
+    reader((partition, of) => {
+      partition.writes.push(of);
+      for (const batch of of.stateBatches)
+        for (let offset = batch.firstOffset; offset <= batch.lastOffset; offset++)
+          recordAt(partition, offset).writes.push({ batch, of });
+    }),
+  );
+}
