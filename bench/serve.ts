@@ -2,8 +2,8 @@
  * `npm run bench:serve -- --kafka DIR`: `serve` beside Apache Kafka, three nodes each, in turn.
  * Kafka's own ProducerPerformance writes with acks=all, kcat reads. The first round warms both up;
  * of the others the best counts. `latency.py` measures from producer to consumer, and `--latency`
- * measures only that. Needs Java, kcat, Python's confluent-kafka, and 3 GB in the temporary folder a
- * round.
+ * measures only that. `--share` measures only share consumers. Needs Java, kcat, Python's
+ * confluent-kafka, and 3 GB in the temporary folder a round.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -20,12 +20,23 @@ interface Measure extends Omit<BenchRow, 'value'> {
 }
 
 const { values } = parseArgs({
-  options: { kafka: { type: 'string' }, latency: { type: 'boolean' } },
+  options: { kafka: { type: 'string' }, latency: { type: 'boolean' }, share: { type: 'boolean' } },
 });
 const { jars, version } = findKafka(values.kafka);
 const run = promisify(execFile);
 const rounds = 3;
 const [small, large] = [1_000_000, 300_000];
+
+const shared: Measure = {
+  name: 'share consumers, 100 B, delivered and accepted',
+  unit: 'records/s',
+  target: 0.8,
+  async take(broker, topic) {
+    if (values.share) await produce(broker, topic, small, 100);
+    const program = ['-cp', join(jars, '*'), join(import.meta.dirname, 'ShareConsumers.java')];
+    return Number((await run('java', [...program, broker, topic, String(small)])).stdout);
+  },
+};
 
 const measures: readonly Measure[] = [
   {
@@ -34,6 +45,7 @@ const measures: readonly Measure[] = [
     target: 2,
     take: (broker, topic) => produce(broker, topic, small, 100),
   },
+  shared,
   {
     name: 'produce, 1 KB',
     unit: 'records/s',
@@ -98,7 +110,9 @@ function rowsOf(measure: Measure, taken: readonly (readonly number[])[]): BenchR
 
 await withClusters({ jars, javaOptions: [] }, async (partners) => {
   const brokers = partners.map(({ cluster }) => `127.0.0.1:${cluster.ports[0]}`);
-  const wanted = measures.filter(({ unit }) => !values.latency || unit === 'ms');
+  const wanted = values.share
+    ? [shared]
+    : measures.filter(({ unit }) => !values.latency || unit === 'ms');
   const all = wanted.map((measure) => ({ measure, taken: brokers.map((): number[] => []) }));
   for (let round = 0; round < rounds; round++) {
     const topic = `round-${round}`;

@@ -42,7 +42,9 @@ expect() {
   [ -z "${controller:-}" ] || where=(--bootstrap-controller "127.0.0.1:$((port + 3))")
   output=$(timeout 120 java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$jars/*" "$class" \
     "${where[@]}" --command-config "$work/$user" "$@" 2>&1 <<<'a book')
-  if grep -qE "$pattern" <<<"$output"; then echo "ok: ${class##*.} $1 as $user: $pattern"; else
+  if grep -qE "$pattern" <<<"$output"; then echo "ok: ${class##*.} $1 as $user: $pattern"
+  elif [ "${tries:-1}" -gt 1 ]; then tries=$((tries - 1)) expect "$pattern" "$user" "$class" "$@"
+  else
     failed=$((failed + 1))
     printf 'FAILED: %s %s as %s: expected %s\n%s\n' "$class" "$*" "$user" "$pattern" "$(head -n 20 <<<"$output")"
   fi
@@ -72,6 +74,30 @@ expect 'a book' alice $tools.consumer.ConsoleConsumer --topic orders --group sho
 expect 'GroupAuthorizationException' alice $tools.consumer.group.ConsumerGroupCommand --describe --group other
 expect '^$' admin $tools.AclCommand --remove --force --topic orders
 expect '(Topic|Cluster)AuthorizationException' alice "${produce[@]}"
+
+share=("$tools.consumer.ConsoleShareConsumer" --topic orders --group queue --max-messages 1 --timeout-ms 30000 --formatter-property print.delivery=true)
+groups=$tools.consumer.group.ShareGroupCommand
+queue=("$groups" --group queue)
+expect Completed admin $configs --alter --group queue --add-config share.auto.offset.reset=earliest
+expect GroupAuthorizationException alice "${share[@]}"
+expect 'Delivery:1\s+a book' admin "${share[@]}" --release
+expect 'queue +orders +0 +0 +1' admin "${queue[@]}" --describe --offsets
+expect 'Delivery:2\s+a book' admin "${share[@]}"
+expect 'queue +orders +0 +[01] +0' admin "${queue[@]}" --describe --offsets
+expect 'queue +Empty' admin $groups --list --state
+expect 'queue +orders +0 +0' admin "${queue[@]}" --reset-offsets --topic orders --to-earliest --execute
+expect 'Delivery:1\s+a book' admin "${share[@]}" --reject
+# This member waits for a second record.
+(failed=0 && expect 'Delivery:1\s+a book' admin "${share[@]}" && exit "$failed") &
+member=$!
+tries=10 expect 'queue .* Stable +1' admin "${queue[@]}" --describe --state
+expect 'console-share-consumer .*orders:0' admin "${queue[@]}" --describe --members
+expect 'not EMPTY' admin "${queue[@]}" --delete
+expect '^>*$' admin "${produce[@]}"
+wait $member || failed=$((failed + 1))
+expect 'orders +Successful' admin "${queue[@]}" --delete-offsets --topic orders
+expect 'was successful' admin "${queue[@]}" --delete
+expect 'not found|does not exist' admin "${queue[@]}" --describe --state
 
 echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[2,3]}]}' >"$work/move.json"
 move=("$tools.reassign.ReassignPartitionsCommand" --reassignment-json-file "$work/move.json")

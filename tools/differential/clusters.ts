@@ -138,7 +138,7 @@ async function kill(child: ChildProcess): Promise<void> {
   await once(child, 'exit');
 }
 
-/** Defaults wherever an answer shows them; internal topics are small, to be made quickly. */
+/** Defaults wherever an answer shows them. */
 function properties(id: number, first: number, data: string, isSecured = false): string {
   const controller = (node: number): string => `127.0.0.1:${first + nodeIds.length + node - 1}`;
   const lines = {
@@ -151,8 +151,7 @@ function properties(id: number, first: number, data: string, isSecured = false):
     'log.dirs': data,
     // Otherwise a response depends on whether a second has passed since the last assignment.
     'group.consumer.assignment.interval.ms': 0,
-    'share.coordinator.state.topic.num.partitions': 3,
-    'share.coordinator.state.topic.replication.factor': 3,
+    'group.share.assignment.interval.ms': 0,
     ...(isSecured && securedSettings(id, first)),
   };
   return Object.entries(lines)

@@ -30,6 +30,10 @@ export interface StepOptions extends Manner {
   readonly coordinatorOf?: string;
   /** Asks the node that coordinates the transactions of this id. */
   readonly transactionOf?: string;
+  /** Asks the share coordinator of this key: `group:topic id:partition`. */
+  readonly stateOf?: (scene: Scene) => string;
+  /** Asks a node other than the one that these options select. */
+  readonly elsewhere?: boolean;
   /** Asks a node that does not coordinate this group. */
   readonly awayFrom?: string;
   /** May wait for what comes behind it: is answered by the next step that has not this. */

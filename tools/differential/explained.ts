@@ -298,7 +298,7 @@ export const explanations: readonly Explanation[] = [
     standing: 'not yet',
     what: 'APIs that are not served',
     why:
-      'Share groups, streams groups, delegation tokens and telemetry are not in ApiVersions. A ' +
+      'Streams groups, delegation tokens and telemetry are not in ApiVersions. A ' +
       'request for them closes the connection.',
     cases: /: the shortest request$/,
     ours: /^(closed|0|\(absent\))$/,
@@ -334,17 +334,15 @@ export const explanations: readonly Explanation[] = [
     what: 'Entries of ApiVersions',
     why: 'APIs that are not served are not listed.',
     cases: /^ApiVersions /,
-    path: /\.apiKeys\[\d+\]$/,
+    path: /\.apiKeys\[(38|39|40|41|58|70|71|72|82|88|89|93|94)\]$/,
     ours: /^\(absent\)$/,
   },
   {
     standing: 'not yet',
-    what: 'FindCoordinator of a share group',
-    why:
-      'INVALID_REQUEST, which clients treat as final. With COORDINATOR_NOT_AVAILABLE they ' +
-      'would retry forever.',
-    cases: /^FindCoordinator .*: type 2/,
-    path: /\.(errorCode|nodeId|host|port)$/,
+    what: 'ApiVersions of a controller',
+    why: 'Ordeal’s controller lacks Fetch before version 13 and BrokerHeartbeat 2. It also serves ListConfigResources.',
+    cases: /^ApiVersions v5: a controller/,
+    path: /\.apiKeys(\[1\]\.minVersion|\[63\]\.maxVersion|\[74\])$/,
   },
   {
     standing: 'better',
@@ -410,10 +408,10 @@ export const explanations: readonly Explanation[] = [
     standing: 'not yet',
     what: 'Features and their levels in ApiVersions',
     why:
-      'Ordeal has only the metadata.version of 4.0, and no feature levels for consumer, ' +
-      'share or streams groups.',
-    cases: /^ApiVersions v[34]: /,
-    path: /\.(supported|finalized)Features\[/,
+      'Ordeal has only the metadata.version of 4.0, and no feature levels for consumer ' +
+      'or streams groups.',
+    cases: /^ApiVersions v[3-5]: /,
+    path: /\.(supported|finalized)Features\[(?!share)/,
   },
   {
     standing: 'not yet',
@@ -421,18 +419,6 @@ export const explanations: readonly Explanation[] = [
     why: 'Ordeal has no dead-letter queues, streams groups or tiered storage, and no `max.decompressed.message.bytes`.',
     path: /\.configs\[(errors\.deadletterqueue|(group\.)?streams\.(assignor|rack|topology)|(log\.)?remote\.copy\.lag|max\.decompressed)[a-z.]+\]$/,
     ours: /^\(absent\)$/,
-  },
-  {
-    standing: 'not yet',
-    what: 'ApiVersions 5, TxnOffsetCommit 6 and DeleteGroups 3',
-    why: 'Clients fall back to the previous version.',
-    path: /\.apiKeys\[(18|28|42)\]\.maxVersion$/,
-  },
-  {
-    standing: 'not yet',
-    what: 'A malformed ApiVersions 5',
-    why: 'Ordeal lacks that version, and returns UNSUPPORTED_VERSION. Apache closes the connection.',
-    cases: /^ApiVersions v4: sent as version 5$/,
   },
   {
     standing: 'not yet',

@@ -10,6 +10,8 @@ import {
   baseTimestamp,
   batchHeaderSize,
   crc,
+  isControl,
+  isTransactional,
   lastOffsetDelta,
   leaderEpoch,
   magic,
@@ -111,12 +113,14 @@ function addBatch(facts: Facts, path: string, bytes: Uint8Array, at: number): vo
   set('magic', magic(bytes, at));
   set('attributes', attributes(bytes, at));
   set('lastOffsetDelta', lastOffsetDelta(bytes, at));
-  set('baseTimestamp', baseTimestamp(bytes, at));
-  set('maxTimestamp', maxTimestamp(bytes, at));
+  if (!isControl(bytes, at)) {
+    set('baseTimestamp', baseTimestamp(bytes, at));
+    set('maxTimestamp', maxTimestamp(bytes, at));
+  }
   set('producerEpoch', producerEpoch(bytes, at));
   set('recordCount', recordCount(bytes, at));
   if ((attributes(bytes, at) & 7) === 0) {
-    set('crc', crc(bytes, at));
+    if (!isTransactional(bytes, at)) set('crc', crc(bytes, at));
     set('body', hex(bytes.subarray(at + batchHeaderSize, at + sizeInBytes(bytes, at))));
     return;
   }

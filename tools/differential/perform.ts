@@ -10,6 +10,7 @@ import { deleteTopicsApi } from '../../src/kafka/protocol/apis/20-delete-topics.
 import { describeConfigsApi } from '../../src/kafka/protocol/apis/32-describe-configs.ts';
 import { describeClusterApi } from '../../src/kafka/protocol/apis/60-describe-cluster.ts';
 import { describeTransactionsApi } from '../../src/kafka/protocol/apis/65-describe-transactions.ts';
+import { readShareGroupStateSummaryApi } from '../../src/kafka/protocol/apis/87-read-share-group-state-summary.ts';
 import { errorCode } from '../../src/kafka/protocol/errors.ts';
 import { decodeResponse, encodeRequest } from '../../src/kafka/protocol/message.ts';
 import type { Api, RequestInput, ResponseOf } from '../../src/kafka/protocol/schema.ts';
@@ -30,7 +31,8 @@ const coming: ReadonlySet<number> = new Set([
   errorCode.notCoordinator,
 ]);
 
-type Coordinated = 'group' | 'transaction';
+const keyTypes = { group: 0, transaction: 1, share: 2 } as const;
+type Coordinated = keyof typeof keyTypes;
 
 export class Partner {
   readonly cluster: Cluster;
@@ -116,24 +118,25 @@ export class Partner {
     answers: readonly unknown[],
     kept?: KeptConnections,
   ): Promise<Exchange> {
-    const node = await this.#nodeOf(each);
+    const scene = this.#scene(answers);
+    const selected = await this.#nodeOf(each, scene);
+    const node = each.elsewhere ? nodeIds.find((id) => id !== selected)! : selected;
     const { controllerPorts, ports, saslPorts } = this.cluster;
     const port = (each.controller ? controllerPorts : each.sasl ? saslPorts : ports)[node - 1]!;
     const { sasl = [] } = each;
     const socket = each.on === undefined ? undefined : kept?.get(each.on, port);
-    const got = await exchange(
-      port,
-      Buffer.concat([...sasl, frameOf(each, this.#scene(answers))]),
-      each,
-      socket,
-    );
+    const got = await exchange(port, Buffer.concat([...sasl, frameOf(each, scene)]), each, socket);
     if (each.thenCloses) socket?.destroy();
     // A dead node is the fault of a case before; those that follow shall have it again.
     if (got.ending === 'refused') await this.#revive(node);
     return { ...got, answers: got.answers.slice(sasl.length) };
   }
 
-  async #nodeOf({ awayFrom, coordinatorOf, node = 1, transactionOf }: Step): Promise<number> {
+  async #nodeOf(
+    { awayFrom, coordinatorOf, node = 1, stateOf, transactionOf }: Step,
+    scene: Scene,
+  ): Promise<number> {
+    if (stateOf !== undefined) return this.#coordinatorOf('share', stateOf(scene));
     if (awayFrom !== undefined) {
       const coordinator = await this.#coordinatorOf('group', awayFrom);
       return nodeIds.find((id) => id !== coordinator)!;
@@ -146,9 +149,10 @@ export class Partner {
     const name = `${kind} ${key}`;
     const known = this.#coordinators.get(name);
     if (known !== undefined) return known;
-    const asked = { key, keyType: kind === 'group' ? 0 : 1 };
+    const asked = { coordinatorKeys: [key], keyType: keyTypes[kind] };
     for (let tries = 0; tries < 300; tries++) {
-      const { errorCode: code, nodeId } = await this.#call(findCoordinatorApi, 3, asked);
+      const { coordinators } = await this.#call(findCoordinatorApi, 6, asked);
+      const { errorCode: code, nodeId } = coordinators[0]!;
       if (code === 0 && !coming.has(await this.#codeOf(kind, key, nodeId))) {
         this.#coordinators.set(name, nodeId);
         return nodeId;
@@ -160,6 +164,17 @@ export class Partner {
 
   /** A coordinator that the metadata names needs a moment to take its office, and says so. */
   async #codeOf(kind: Coordinated, key: string, node: number): Promise<number> {
+    if (kind === 'share') {
+      const [groupId, topicId, partition] = key.split(':') as [string, Uuid, string];
+      const topics = [{ topicId, partitions: [{ partition: Number(partition), leaderEpoch: -1 }] }];
+      const { results } = await this.#call(
+        readShareGroupStateSummaryApi,
+        0,
+        { groupId, topics },
+        node,
+      );
+      return results[0]!.partitions[0]!.errorCode;
+    }
     if (kind === 'transaction') {
       const asked = { transactionalIds: [key] };
       const { transactionStates } = await this.#call(describeTransactionsApi, 0, asked, node);

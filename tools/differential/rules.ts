@@ -83,12 +83,12 @@ export const rules: readonly Rule[] = [
     path: /(Timestamp|TimeMs|\.timestamp)$/,
     general: (value, view) => {
       const aboutMs = Number(value) - view.startMs;
-      return aboutMs >= -60_000 && aboutMs <= 600_000 ? 'now' : null;
+      return aboutMs >= -60_000 && Number(value) <= Date.now() + 60_000 ? 'now' : null;
     },
   },
   {
     sentence: 'If the cluster chose the replicas, only their number is compared.',
-    path: /\.(leaderId|replicaNodes|isrNodes)$/,
+    path: /(?<!Share.*)\.(leaderId|replicaNodes|isrNodes)$/,
     general: (value, view, path) => {
       const topic = /topics\[(.*?)\]/.exec(path)?.[1] ?? '';
       if (view.placed.has(topic.replace(/^id of /, ''))) return null;
@@ -102,8 +102,8 @@ export const rules: readonly Rule[] = [
     general: (value) => (value === null || value === '' ? null : 'a folder'),
   },
   {
-    sentence: 'An ISR and a member’s topics are compared as sets.',
-    path: /\.(isrNodes|subscribedTopicNames)$/,
+    sentence: 'An ISR, a member’s topics and a share assignment are compared as sets.',
+    path: /\.(isrNodes|subscribedTopicNames)$|ShareGroup.*\.assignment.*\.partitions$/,
     general: (value) => (Array.isArray(value) ? [...value].sort().join(',') : null),
   },
 ];
@@ -113,6 +113,7 @@ export const otherRules: readonly string[] = [
   'Array elements are matched by name, id or index, not by position.',
   'In a response about all topics or groups, only those of the case are compared.',
   'Compressed batches are compared by their records, not by the codec’s bytes.',
+  'The checksum of a transactional batch and the time of a marker are not compared.',
 ];
 
 export function generalForm(path: string, value: unknown, view: View): string {

@@ -14,7 +14,7 @@ export const exitCode = {
 } as const;
 
 const howToGetJars = `Apache Kafka is needed for the comparison. With Maven, a pom.xml that depends on
-  org.apache.kafka:kafka_2.13:4.1.0, org.apache.kafka:kafka-tools:4.1.0, org.slf4j:slf4j-nop:1.7.36
+  org.apache.kafka:kafka_2.13:4.4.0, org.apache.kafka:kafka-tools:4.4.0, org.slf4j:slf4j-nop:1.7.36
 and
   mvn dependency:copy-dependencies -DoutputDirectory=lib
 put the jars into lib; then give --kafka lib`;

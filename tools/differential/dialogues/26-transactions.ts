@@ -14,6 +14,8 @@ import { nodeIds } from '../clusters.ts';
 import { Group, type Scene, type Step, step, versionsOf } from '../dialogue.ts';
 import { request } from './00-produce.ts';
 import { batch } from './batches.ts';
+import { AskedGroup } from './groups.ts';
+import { foreignId } from './vocabulary.ts';
 
 const topic = 'tx-one';
 const unknown = 'tx-none';
@@ -42,7 +44,7 @@ function newestIdentity({ answers }: Scene): Identity {
 }
 
 /** One transactional id, asked at its coordinator. */
-class Asked {
+export class Asked {
   readonly id: string;
   /** Of EndTxn and of what goes with it: 5 begins the second protocol. */
   readonly #end: number;
@@ -90,11 +92,11 @@ class Asked {
   }
 
   /** One record; up to 11 the leader has the coordinator verify it, from 12 on it adds itself. */
-  produce(partition: number, sequence: number, version: number): Step {
+  produce(partition: number, sequence: number, version: number, name = topic): Step {
     return step(produceApi, version, (scene) => {
       const options = { ...newestIdentity(scene), baseSequence: sequence, transactional: true };
       const records = batch(scene.startMs, 1, options);
-      return request(scene, topic, partition, records, { transactionalId: this.id });
+      return request(scene, name, partition, records, { transactionalId: this.id });
     });
   }
 
@@ -249,6 +251,11 @@ type Talk = (api: Api, v: number, what: string, steps: (asked: Asked) => Step[])
 
 /** Offsets that go with a transaction, by members and by who is none. */
 function commits(talk: Talk, version: number): void {
+  const partitions = [0, 999].map((partitionIndex) => ({
+    partitionIndex,
+    committedOffset: 5,
+    committedMetadata: '',
+  }));
   const commit = (asked: Asked, groupId: string, body: object, signs: Signs): Step =>
     step(
       txnOffsetCommitApi,
@@ -257,12 +264,7 @@ function commits(talk: Talk, version: number): void {
         ...signs(newestIdentity(scene)),
         transactionalId: asked.id,
         groupId,
-        topics: [
-          {
-            name: topic,
-            partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }],
-          },
-        ],
+        topics: [{ name: topic, topicId: scene.id(topic), partitions }],
         ...body,
       }),
       { coordinatorOf: groupId },
@@ -271,6 +273,8 @@ function commits(talk: Talk, version: number): void {
     ['by nobody’s member', {}, truly],
     ['generation 5 of no group', { generationId: 5, memberId: 'nobody' }, truly],
     ['a member of no group', { memberId: 'nobody' }, truly],
+    ['an unknown topic', { topics: [{ name: unknown, topicId: foreignId, partitions }] }, truly],
+    ['no name or id', { topics: [{ partitions }] }, truly],
     ...wrongSigns.map(([who, signs]) => [`by ${who}`, {}, signs] as const),
   ];
   for (const [at, [what, body, signs]] of all.entries()) {
@@ -281,8 +285,18 @@ function commits(talk: Talk, version: number): void {
       commit(asked, groupId, body, signs),
       asked.end(true, { version: version < 5 ? 4 : 5 }),
       asked.described(),
+      new AskedGroup(groupId).committed(),
     ]);
   }
+  const group = new AskedGroup(`tx-epochs-${version}`);
+  talk(txnOffsetCommitApi, version, 'the epochs of a consumer', (asked) => [
+    group.enter('a', topic),
+    asked.init(),
+    ...(version < 5 ? [asked.addOffsets(group.id)] : []),
+    ...[1, 2, 3].map((generationId) =>
+      commit(asked, group.id, { memberId: 'a', generationId }, truly),
+    ),
+  ]);
 }
 
 /** Each broker has ids of producers to give, and the cluster the topics of its coordinators. */

@@ -33,11 +33,24 @@ import { severalConnections } from './connections.ts';
 import { almostRequests, noRequests, notServed } from './frames.ts';
 import { recreatedTopics } from './recreated-topics.ts';
 import { missingRights, saslExchanges, securityAdmin, withoutAuthorizer } from './security.ts';
+import { shareAcknowledgements } from './share/acknowledging.ts';
+import { shareOffsets, shareSettings } from './share/administration.ts';
+import { shareAcquisition, shareSessions } from './share/fetching.ts';
+import { shareMembership } from './share/membership.ts';
+import { shareRights } from './share/rights.ts';
+import { shareState } from './share/state.ts';
 
 export const groups = (): readonly Group[] => [
   // Before anybody has changed the settings of brokers.
   transactions(),
   transactionRequests(),
+  shareState(),
+  shareMembership(),
+  shareSessions(),
+  shareAcquisition(),
+  shareAcknowledgements(),
+  shareOffsets(),
+  shareSettings(),
   produceOrdinary(),
   produceFaulty(),
   produceSettings(),
@@ -85,4 +98,5 @@ export const groups = (): readonly Group[] => [
   saslExchanges(),
   missingRights(),
   securityAdmin(),
+  shareRights(),
 ];

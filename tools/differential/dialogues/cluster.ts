@@ -9,7 +9,7 @@ import { describeQuorumApi } from '../../../src/kafka/protocol/apis/55-describe-
 import { describeClusterApi } from '../../../src/kafka/protocol/apis/60-describe-cluster.ts';
 import { describeTopicPartitionsApi } from '../../../src/kafka/protocol/apis/75-describe-topic-partitions.ts';
 import type { RequestInput } from '../../../src/kafka/protocol/schema.ts';
-import { Group, type StepOptions, versionsOf } from '../dialogue.ts';
+import { Group, type Scene, type StepOptions, step, versionsOf } from '../dialogue.ts';
 import { invalidNames } from './vocabulary.ts';
 
 export function findCoordinator(): Group {
@@ -74,7 +74,27 @@ export function apiVersions(): Group {
       asks(v, `a version ${what}`, 'differential', text);
     }
   }
+  expectedIds(g, 'a broker', {});
+  expectedIds(g, 'a controller', { controller: true });
   return g;
+}
+
+/** The client names the cluster and the node that it expects (KIP-1242). */
+export function expectedIds(g: Group, where: string, options: StepOptions): void {
+  for (const cluster of ['own', 'other', '', null]) {
+    for (const nodeId of [1, 2, -1, -2]) {
+      const body = ({ answers }: Scene) => ({
+        clientSoftwareName: 'a',
+        clientSoftwareVersion: '1',
+        clusterId: cluster === 'own' ? (answers[0] as { clusterId: string }).clusterId : cluster,
+        nodeId,
+      });
+      g.talk(`ApiVersions v5: ${where}, cluster ${cluster}, node ${nodeId}`, [
+        step(describeClusterApi, 0, { includeClusterAuthorizedOperations: false }),
+        step(apiVersionsApi, 5, body, options),
+      ]);
+    }
+  }
 }
 
 export function initProducerId(): Group {

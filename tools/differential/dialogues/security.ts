@@ -20,10 +20,11 @@ import { defaultsOf } from '../../../test/kafka/protocol/arbitraries.ts';
 import { requirements } from '../../../test/kafka/security/rights.ts';
 import { acl, plainToken } from '../../../test/kafka/security/secured.ts';
 import { Group, step, versionsOf } from '../dialogue.ts';
+import { expectedIds } from './cluster.ts';
 
 const handshake = (mechanism: string): Uint8Array =>
   encodeRequest(saslHandshakeApi, 1, 1, null, { mechanism }).slice();
-const login = (user: string): Uint8Array[] => [
+export const login = (user: string): Uint8Array[] => [
   handshake('PLAIN'),
   encodeRequest(saslAuthenticateApi, 1, 2, null, {
     authBytes: plainToken(user, 'password'),
@@ -64,6 +65,8 @@ export function saslExchanges(): Group {
   const g = secured('Security: SASL');
   // The probe would be unread when the connection closes, and the reset could drop the response.
   const failing = (...sasl: Uint8Array[]) => ({ sasl, withoutProbe: true });
+  expectedIds(g, 'before SASL', { sasl: [], withoutProbe: true, patienceMs: 500 });
+  expectedIds(g, 'after SASL', { sasl: login('nobody') });
   g.ask(metadataApi, 9, 'before SASL', { topics: [] }, failing());
   g.ask(
     metadataApi,
