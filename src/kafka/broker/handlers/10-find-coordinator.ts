@@ -57,6 +57,6 @@ function coordinatorOf(context: BrokerContext, session: Session, keyType: number
   return { errorCode: errorCode.none, errorMessage: null, nodeId, host, port };
 }
 
-const isShareKey = (key: string): boolean => /^.+:[A-Za-z0-9_-]{22}:[0-9]{1,10}$/.test(key);
+const isShareKey = (key: string): boolean => /^.+:[A-Za-z0-9_-]{22}:-?[0-9]{1,10}$/.test(key);
 
 export const servedFindCoordinator = serve(findCoordinatorApi, [0, 6], handleFindCoordinator);

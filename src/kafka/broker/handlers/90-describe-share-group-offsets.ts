@@ -53,7 +53,7 @@ const handle: BrokerHandler<OffsetsApi> = (context, request) => {
 
 function allTopics({ groups }: BrokerContext, groupId: string): readonly AskedTopic[] | number {
   const group = groups.shareOf(groupId, false);
-  if (group === errorCode.groupIdNotFound) return [];
+  if (group === errorCode.groupIdNotFound || groupId === '') return [];
   return typeof group === 'number' ? group : group.offsets.assignable;
 }
 
