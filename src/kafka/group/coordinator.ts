@@ -135,14 +135,14 @@ export class GroupCoordinator implements LeadershipListener {
    * Where members of the classic protocol are served, also in a group of the other; or the code
    * that a request of theirs is answered with.
    */
-  classicOf(id: string, mayCreate: boolean): ClassicDoor | number {
+  classicOf(id: string, mayCreate: boolean, isJoin = false): ClassicDoor | number {
     if (id === '') return errorCode.invalidGroupId;
     const shard = this.shardOf(id);
     if (typeof shard === 'number') return shard;
     const members = shard.groups.get(id)?.members ?? null;
     if (members instanceof ClassicMembers) return members;
     if (members instanceof ShareMembers)
-      return mayCreate ? errorCode.inconsistentGroupProtocol : errorCode.unknownMemberId;
+      return isJoin ? errorCode.inconsistentGroupProtocol : errorCode.unknownMemberId;
     if (members instanceof ConsumerMembers) {
       const isFree = mayCreate && members.isEmpty && this.#dissolve(shard, members);
       if (!isFree) return members.asClassic;

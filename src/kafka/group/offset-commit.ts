@@ -69,7 +69,7 @@ export function commitProblem(
   const isTransactional = transaction !== undefined;
   // Before KIP-447 a transaction's commit did not say who sends it.
   const saysNobody = by.memberId === '' && by.generation < 0 && by.groupInstanceId === null;
-  if (isTransactional && saysNobody) return errorCode.none;
+  if (isTransactional && saysNobody && group?.members?.type !== 'share') return errorCode.none;
   if (group?.members) return group.members.commitProblem(by, partitions, isTransactional);
   if (by.generation < 0) return errorCode.none;
   return group === undefined ? errorCode.groupIdNotFound : errorCode.unknownMemberId;

@@ -56,7 +56,7 @@ export function resetTimestamp(offsetReset: string, nowMs: WallMs): number {
   if (offsetReset === 'latest') return latestTimestamp;
   if (offsetReset === 'earliest') return earliestTimestamp;
   let ageMs = 0;
-  for (const [, count, unit] of offsetReset.matchAll(/(\d+)([DHMS])/g))
+  for (const [, count, unit] of offsetReset.matchAll(/([\d.]+)([DHMS])/g))
     ageMs += Number(count) * unitMs[unit!]!;
-  return Math.max(0, nowMs - ageMs);
+  return Math.max(0, Math.floor(nowMs - ageMs));
 }

@@ -114,7 +114,7 @@ it('checks session epochs, and limits the number of sessions', async () => {
 
 it('starts at the first record within a duration', async () => {
   const { a, cluster, produce } = await withRecords(2, {
-    configs: { 'share.auto.offset.reset': 'by_duration:PT1M5S' },
+    configs: { 'share.auto.offset.reset': 'by_duration:PT1M4.5S' },
   });
   await cluster.run(10);
   await produce(1);

@@ -3,7 +3,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { assignShares } from '../../../src/kafka/group/share/assignor.ts';
+import { offsetCommitApi } from '../../../src/kafka/protocol/apis/08-offset-commit.ts';
 import { listGroupsApi } from '../../../src/kafka/protocol/apis/16-list-groups.ts';
+import { txnOffsetCommitApi } from '../../../src/kafka/protocol/apis/28-txn-offset-commit.ts';
 import { deleteGroupsApi } from '../../../src/kafka/protocol/apis/42-delete-groups.ts';
 import { consumerGroupHeartbeatApi } from '../../../src/kafka/protocol/apis/68-consumer-group-heartbeat.ts';
 import { alterShareGroupOffsetsApi } from '../../../src/kafka/protocol/apis/91-alter-share-group-offsets.ts';
@@ -100,4 +102,16 @@ it('gives every partition and member a balanced share, which a repetition keeps'
     }
   });
   fc.assert(holds, { seed: 1 });
+});
+
+it('refuses offset commits, also in a transaction', async () => {
+  const { ask, cluster, topicId } = await shareCluster();
+  const topics = [
+    { topicId, partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] },
+  ];
+  const body = { ...(await cluster.init('t')), topics };
+  for (const api of [offsetCommitApi, txnOffsetCommitApi])
+    expect((await ask(api, body)).topics[0].partitions[0].errorCode).toBe(
+      errorCode.groupIdNotFound,
+    );
 });

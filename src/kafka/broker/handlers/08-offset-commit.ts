@@ -48,18 +48,20 @@ const handleOffsetCommit: BrokerHandler<typeof offsetCommitApi> = (context, requ
   const { memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = body;
   const by = { memberId, groupInstanceId, generation };
   const work = { group: body.groupId, by, retentionMs: body.retentionTimeMs, partitions };
-  const done = request.guard((code: number) => answer(request, problems, code));
+  const isTranslated = version < 9 && shard.groups.get(body.groupId)?.members?.type !== 'share';
+  const done = request.guard((code: number) =>
+    answer(request, problems, isTranslated ? (beforeVersion9.get(code) ?? code) : code),
+  );
   commitOffsets(context.host, shard, work, done);
 };
 
-/** `problems` of single partitions; `refusal` of the commit as a whole. */
+/** `problems` of single partitions; `code` of the commit as a whole. */
 function answer(
   request: Request<typeof offsetCommitApi>,
   problems: readonly (readonly number[])[],
-  refusal: number,
+  code: number,
 ): void {
-  const { body, version } = request;
-  const code = version < 9 ? (beforeVersion9.get(refusal) ?? refusal) : refusal;
+  const { body } = request;
   const topics = body.topics.map(({ name, topicId, partitions }, at) => ({
     name,
     topicId,

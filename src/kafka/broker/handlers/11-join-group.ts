@@ -8,8 +8,10 @@
  * protocol types in the answer; 8: reasons (KIP-800); 9: a returning static leader may skip the
  * assignment (KIP-814).
  */
+
 import type { JoinAnswer, JoinRequest } from '../../group/classic/contract.ts';
 import { joinGroupApi } from '../../protocol/apis/11-join-group.ts';
+import { errorCode } from '../../protocol/errors.ts';
 import type { Request } from '../../rpc/contract.ts';
 import { serve } from '../../rpc/served-api.ts';
 import { hostOf } from '../../rpc/session.ts';
@@ -34,8 +36,13 @@ const handleJoinGroup: BrokerHandler<typeof joinGroupApi> = (context, request) =
     });
   });
   const { memberId } = body;
-  const members = context.groups.classicOf(body.groupId, memberId === '');
-  if (typeof members === 'number') respond({ ...refused, memberId, errorCode: members });
+  const members = context.groups.classicOf(body.groupId, memberId === '', true);
+  if (typeof members === 'number')
+    respond({
+      ...refused,
+      memberId: members === errorCode.inconsistentGroupProtocol ? '' : memberId,
+      errorCode: members,
+    });
   else members.step({ kind: 'join', request: joinOf(request), respond });
 };
 

@@ -92,7 +92,8 @@ function commit(
   const go = (): void => {
     const verifiedWork = { ...work, transaction: { ...transaction, verified } };
     commitOffsets(context.host, shard, verifiedWork, (code) => {
-      const isNewer = code === errorCode.groupIdNotFound || code === errorCode.staleMemberEpoch;
+      const isAbsent = code === errorCode.groupIdNotFound && !shard.groups.has(work.group);
+      const isNewer = isAbsent || code === errorCode.staleMemberEpoch;
       answer(isNewer && version < firstWithTopicIds ? errorCode.illegalGeneration : code);
     });
   };

@@ -69,7 +69,7 @@ export class ShareMembers implements Members, ShareGroupLog {
   commitTaken(): void {}
 
   fetchProblem(): number {
-    return errorCode.groupIdNotFound;
+    return errorCode.none;
   }
 
   deleteProblem(): number {

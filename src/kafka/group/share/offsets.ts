@@ -112,7 +112,7 @@ export class ShareOffsets {
   #initialize(starts: readonly ShareStart[], isReset: boolean, done: Settle): void {
     const { id: groupId, stored } = this.#group;
     // Each reset has its own epoch, so that a share coordinator can tell it from a duplicate.
-    const stateEpoch = stored.epoch + (isReset ? 1 : 0);
+    const stateEpoch = stored.epoch + (isReset && !stored.isGone ? 1 : 0);
     const topics = (): ShareTopic[] => withStarts(stored.topics.initializedTopics, starts);
     const had = stored.topics.initializedTopics;
     const initializedTopics = had.filter((one) =>

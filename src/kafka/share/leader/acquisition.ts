@@ -54,7 +54,9 @@ export class Acquisition {
   ) {
     this.#inFlight = inFlight;
     this.#delivery = delivery;
-    this.#limits = limits;
+    // Without free locks, records that are already in flight can still be delivered again.
+    const free = settings.maxLocks - (inFlight.end - inFlight.start);
+    this.#limits = free > 0 && free < limits.maxRecords ? { ...limits, maxRecords: free } : limits;
     this.#settings = settings;
   }
 
