@@ -67,13 +67,13 @@ export function obstaclesOf(
   ends: ReadonlyMap<PartitionFacts, Offset>,
 ): Obstacle[] {
   const found: Obstacle[] = [];
-  const heartbeats = [...group.heartbeats.values()]
-    .flat()
-    .filter(({ assigned }) => assigned)
-    .sort((a, b) => a.at.toUs - b.at.toUs);
-  const assignments = machines.map(
-    (by) => heartbeats.findLast(({ at }) => at.by === by)?.assigned ?? [],
+  const members = [...group.heartbeats.values()].sort(
+    (a, b) => a.at(-1)!.at.fromUs - b.at(-1)!.at.fromUs,
   );
+  const assignments = machines.map((by) => {
+    const heartbeats = members.findLast(([first]) => first!.at.by === by);
+    return heartbeats?.findLast(({ assigned }) => assigned)?.assigned ?? [];
+  });
   for (const by of machines.filter((_, index) => assignments[index]!.length === 0))
     found.push({ partition: null, offset: null, problem: `${by} has no partition` });
   for (const [one, end] of ends) {

@@ -7,6 +7,7 @@ import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { TopicSettings } from '../../../kafka/config.ts';
+import { shareStateTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { type Guarantees, topicGuarantees } from '../../config/guarantees.ts';
 import {
   type ClusterLogs,
@@ -55,7 +56,9 @@ export function retentionInvariant(logs: ClusterLogs, owed: Owed, report: Report
         if (known.plainName === metadataPartition) return noCase;
         if (start > 0) atRisk(retentionSafe, known);
         const range = begins(known, start);
-        const asked = owed.deletableBelow(known.plainName);
+        // A share coordinator deletes what its snapshots replace; `share/state.ts` checks that.
+        const isPruned = known.plainName.startsWith(shareStateTopic);
+        const asked = isPruned ? start : owed.deletableBelow(known.plainName);
         const certain = whyNeverDeletable(known, start, asked, owed.guarantees);
         const though = certain ?? whyNotDue(logs, known, range, asked, seen);
         if (though === null) return holds;

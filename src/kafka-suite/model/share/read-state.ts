@@ -41,10 +41,10 @@ export function readState(traffic: ShareTraffic): void {
             const result = results
               .flatMap((one) => (one.topicId === topicId ? one.partitions : []))
               .find((one) => one.partition === asked.partition);
-            Object.assign(call, result, {
-              code: result?.errorCode ?? null,
-              hasCommitted: endNow() > end,
-            });
+            call.code = result?.errorCode ?? null;
+            call.hasCommitted = endNow() > end;
+            if (at.api.startsWith('Read'))
+              Object.assign(call, result, { leaderEpoch: call.leaderEpoch });
             call.stateBatches = call.stateBatches.map((one) => ({ ...one }));
             if (at.api === readShareGroupStateApi.name && call.code === 0 && sender >= 0)
               partition.loads.push(call);
