@@ -89,6 +89,7 @@ export interface Draft {
   readonly topics: DraftTopic[];
   reads: string[];
   writes: string[];
+  shareGroups?: string[];
   /** The statements of the set-up step. */
   setUp: string[];
   loads: DraftLoad[];

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds the Go and Java examples in a checkout, finds each bug and its line, and runs each correct variant twice.
 # Then compares the digests of the Python example under other locales, paths and users.
+# Then runs the share consumers of the three languages.
 set -eu
 cd "$(dirname "$0")/../../examples/real-processes"
 (cd go && go build -trimpath -buildvcs=false)
@@ -18,3 +19,4 @@ for line in go/main.go:42 java/src/main/java/billing/Billing.java:24; do
   grep 'each seed ran twice: 0 differences' <<<"$output"
 done
 bash test/runtimes/hosts.sh python 1..1
+bash test/runtimes/share-consumers/run.sh --seed 1

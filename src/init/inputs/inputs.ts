@@ -154,11 +154,6 @@ async function choose(session: Session, candidates: readonly Candidate[]): Promi
     session.draft.flows.push(...flowsOf(series, places, reads).filter(isRead));
   }
   session.draft.flows.splice(20);
-  // A share group keeps no order.
-  const sharing = session.services.readers.flatMap((one) => (one.isShared ? one.service : []));
-  for (const [at, flow] of session.draft.flows.entries())
-    if (sharing.includes(flow.consumer?.service ?? ''))
-      session.draft.flows[at] = { ...flow, isOrdered: false };
   return chosen;
 }
 

@@ -21,6 +21,7 @@ export function conclude(session: Session): void {
   draft.writes = [...new Set(writes.map(({ topic }) => topic))].sort();
   draft.reads = session.topicsRead;
   addUsedTopics(session);
+  addShareGroups(session);
   addDeadLetters(session);
   const isLoaded = ({ name }: DraftService): boolean =>
     draft.loads.some(({ target }) => target.startsWith(`http://${name}:`));
@@ -115,6 +116,17 @@ function remedyFor(
   return signsOf(server)?.sqlLogin
     ? `Check the input in load, or give it the SQL that creates its tables: ${initWith('--sql', 'schema.sql')}`
     : `Check the input in load, and the options of ${server.kind}().`;
+}
+
+function addShareGroups({ draft, services }: Session): void {
+  const readers = services.readers.filter(({ isShared }) => isShared);
+  draft.shareGroups = readers.map(({ group }) => group!);
+  // A share group keeps no order.
+  draft.flows = draft.flows.map((flow) =>
+    readers.some(({ service }) => service === flow.consumer?.service)
+      ? { ...flow, isOrdered: false }
+      : flow,
+  );
 }
 
 /** Adds each topic that was used, and a `handled` check for each input that gets records. */

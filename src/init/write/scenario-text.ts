@@ -74,6 +74,10 @@ export function scenarioText(name: string, draft: Draft, calmMs?: number): strin
     .toSorted((a, b) => b.url.length - a.url.length)
     .map(({ url, ...response }) => `${quoted(url)}: ${written(response)},`);
   const failed = draft.failedLoads.flatMap(loadLines);
+  const groups = (draft.shareGroups ?? []).flatMap((group) => [
+    todo("Use your cluster's value. Kafka's default is latest, which skips waiting records."),
+    ...fields({ [group]: { 'share.auto.offset.reset': 'earliest' } }),
+  ]);
   const body = [
     ...fields({
       name,
@@ -86,6 +90,7 @@ export function scenarioText(name: string, draft: Draft, calmMs?: number): strin
       draft.schemas.map((one) => `${written({ ...one, file: file(one.file) })},`),
       '],',
     ),
+    ...block('groupConfigs: {', groups, '},'),
     ...block('machines: {', machines, '},'),
     ...block('addresses: {', fields(Object.fromEntries(addresses)), '},'),
     ...block('stubs: {', stubs, '},'),

@@ -3,6 +3,7 @@
  * changes no event of the trial.
  */
 
+import { getOrCreate } from '../../base/collections.ts';
 import type { NodeId } from '../../base/ids.ts';
 import { memoize } from '../../base/memoize.ts';
 import type { Observation } from '../../kafka/observation.ts';
@@ -179,10 +180,19 @@ export class Observer {
         this.unknownTopics.set(service.service, names.add(name));
       }
     };
+    // librdkafka's share consumer asks for no metadata of a topic that it was not assigned.
+    const ShareGroupHeartbeat = ({ service }: ClientRequest<unknown>): void => {
+      for (const topic of service?.subscriptions ?? [])
+        if (this.topics.partitionsOf(topic).length === 0)
+          getOrCreate(this.unknownTopics, service!.service, () => new Set<string>()).add(topic);
+    };
     const FindCoordinator = ({ service, body }: ClientRequest<{ keyType: number }>): void => {
       if (service !== undefined && body.keyType === 0) service.seeksGroup = true;
     };
     const onRequest = Object.fromEntries(adminApis.map((api) => [api, works]));
-    return { onRequest: { ...onRequest, FindCoordinator }, onResponse: { Metadata } };
+    return {
+      onRequest: { ...onRequest, FindCoordinator },
+      onResponse: { Metadata, ShareGroupHeartbeat },
+    };
   }
 }

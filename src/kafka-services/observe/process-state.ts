@@ -55,6 +55,12 @@ export class KafkaProcess extends ServiceProcess {
   readonly #requestCauses = new Map<string, Cause>();
   /** It has asked for the coordinator of a group. */
   seeksGroup?: boolean;
+  /** The partitions of share groups that it has fetched. */
+  readonly shares = new Set<{ readonly isNearLimit: boolean }>();
+
+  get isNearDeliveryLimit(): boolean {
+    return [...this.shares].some(({ isNearLimit }) => isNearLimit);
+  }
 
   get isConsumer(): boolean {
     return this.groups.size > 0 || this.positions.size > 0;

@@ -40,6 +40,7 @@ export function observeShareFetches(recorder: Recorder, shares: ShareGroups): Re
       for (const { partitionIndex, acknowledgementBatches } of topic.partitions) {
         const share = shares.of(body.groupId ?? '', recorder.partitionOf(topic, partitionIndex));
         share.fetcher = service ?? share.fetcher;
+        service?.shares.add(share);
         for (const { to, ...acknowledgement } of rangesOf(acknowledgementBatches)) {
           const event: CommitEvent = {
             is: 'commit',
@@ -90,7 +91,7 @@ export function observeShareFetches(recorder: Recorder, shares: ShareGroups): Re
       for (const { partitionIndex, records, acquiredRecords = [] } of topic.partitions) {
         const partition = recorder.partitionOf(topic, partitionIndex);
         for (const batch of acquiredRecords) {
-          shares.of(group, partition).acquired(origin, batch);
+          shares.of(group, partition).acquired(origin, batch, shares.deliveryLimit(group));
           if (isClosed || !records) continue;
           const [from, to] = [batch.firstOffset, batch.lastOffset + 1];
           const { count } = rangeOf(records, from, to);

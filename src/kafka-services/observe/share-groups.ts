@@ -44,6 +44,10 @@ export class ShareGroups {
     return this.#number(group, 'session.timeout.ms', this.#settings.groupShareSessionTimeoutMs);
   }
 
+  deliveryLimit(group: string): number {
+    return this.#number(group, 'delivery.count.limit', this.#settings.groupShareDeliveryCountLimit);
+  }
+
   lockDurationMs(group: string): number {
     const fallback = this.#settings.groupShareRecordLockDurationMs;
     return this.#number(group, 'record.lock.duration.ms', fallback);
@@ -87,12 +91,11 @@ export class ShareGroups {
   };
 
   #store(share: SharePartition, state: StoredState, peer: string): void {
-    const fallback = this.#settings.groupShareDeliveryCountLimit;
-    const limit = this.#number(share.group, 'delivery.count.limit', fallback);
+    const limit = this.deliveryLimit(share.group);
     share.stored(state, peer.split(':')[0]!, this.#parts.recorder.now, limit);
   }
 
-  /** A start offset is stored only with a record's state. Until then, each new leader resets. */
+  /** Apache Kafka stores the start only with a record's state. Until then, each leader resets. */
   #reset(share: SharePartition): void {
     const { recorder, spans, topics } = this.#parts;
     const { group, partition, fetcher: client } = share;

@@ -54,14 +54,25 @@ export class SharePartition {
   span: (Omit<ReadSpan, 'from'> & { from: Offset }) | undefined;
   #startOffset: Offset = -1;
   readonly #records = new Map<Offset, SharedRecord>();
+  /** Those that have used more than half of their deliveries. */
+  #nearLimit: Offset[] = [];
 
   constructor(group: string, partition: string) {
     this.group = group;
     this.partition = partition;
   }
 
-  acquired(holder: EventOrigin, { firstOffset, lastOffset }: Batch): void {
-    for (let at = firstOffset; at <= lastOffset; at++) this.#recordAt(at).holder = holder;
+  get isNearLimit(): boolean {
+    this.#nearLimit = this.#nearLimit.filter((offset) => !this.hasPassed(offset));
+    return this.#nearLimit.length > 0;
+  }
+
+  acquired(holder: EventOrigin, batch: Batch, limit: number): void {
+    const { firstOffset, lastOffset, deliveryCount } = batch;
+    for (let offset = firstOffset; offset <= lastOffset; offset++) {
+      this.#recordAt(offset).holder = holder;
+      if (2 * deliveryCount > limit) this.#nearLimit.push(offset);
+    }
     const { span } = this;
     if (span === undefined) return;
     if (span.from === span.to) span.from = span.to = firstOffset;

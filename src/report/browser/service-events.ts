@@ -3,7 +3,7 @@
 import type { ObservedOf } from '../../kafka-services/observe/observed.ts';
 import { eventOf, type ObservedRecord } from '../cluster/service.ts';
 import { counted } from '../format.ts';
-import { commitInWords } from '../text/service-words.ts';
+import { commitInWords } from '../text/commit-words.ts';
 import type { ClientRecord } from './record.ts';
 
 /** A bar at the bottom of a lane. */

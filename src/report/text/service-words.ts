@@ -3,6 +3,7 @@
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import { commitInWords } from './commit-words.ts';
 
 type Of<Did extends ServiceStep['did']> = ServiceStep & { readonly did: Did };
 
@@ -47,16 +48,6 @@ function settingInWords({ machine, setting, value, sharedWith }: Of<'setting'>):
     return `${machine} fetches, and share group ${value} starts at the end of the partition`;
   const name = setting === 'group' ? 'group' : 'transactional';
   return `${machine} has the ${name} id ${value}, and so has ${sharedWith}`;
-}
-
-export function commitInWords(
-  commit: Pick<Of<'commit'>, 'group' | 'partition' | 'offset' | 'acknowledgement'>,
-): string {
-  const { group, partition, offset, acknowledgement } = commit;
-  if (!acknowledgement) return `commits offset ${offset} of ${partition} for group ${group}`;
-  const { type, from } = acknowledgement;
-  const offsets = offset - from === 1 ? `offset ${from}` : `offsets ${from} to ${offset - 1}`;
-  return `${type}s ${offsets} of ${partition} in share group ${group}`;
 }
 
 const seconds = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${Math.round(ms / 100) / 10} s`);

@@ -49,6 +49,8 @@ interface Actor {
   /** Its retries then depend on the host, and must not change a seed's choices. */
   readonly isStartingInRealTime?: boolean;
   readonly isReady?: boolean;
+  /** Turns wait meanwhile: no service can complete a record whose every delivery meets a crash. */
+  readonly isNearDeliveryLimit?: boolean;
   readonly sigtermUs?: Micros | null;
   readonly end?: object | null;
 }
@@ -157,7 +159,8 @@ export class EffectFaults {
   visit(actor: Actor, effect: Effect, nowUs: Micros, place = ''): ArmedFault | undefined {
     const seen = this.#note(actor, effect, place);
     for (const one of this.each) {
-      const due = one.visit(actor.machine, seen, this.isBlocked(one), this.#isStarting(actor));
+      const isBlocked = this.isBlocked(one) || actor.isNearDeliveryLimit === true;
+      const due = one.visit(actor.machine, seen, isBlocked, this.#isStarting(actor));
       if (due !== undefined) return due;
     }
     return this.armed.find((armed) => {
