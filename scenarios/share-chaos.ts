@@ -5,9 +5,9 @@ const configs = { 'min.insync.replicas': '2' };
 export default scenario({
   name: 'share-chaos',
   description:
-    'Random faults hit a cluster and the members of a share group. Each seed generates the ' +
-    "group's settings and its members' behavior. Leaders move, partitions are added, and records " +
-    'are aborted and deleted. Any violation is a bug.',
+    'Random faults hit a cluster and the members of two share groups. Each seed generates the ' +
+    "groups' settings and their members' behavior. Leaders move, partitions are added, and " +
+    'records are aborted and deleted. Any violation is a bug.',
   cluster: {
     controllers: 1,
     settings: {
@@ -30,7 +30,10 @@ export default scenario({
     lingerMs: 200,
     requestTimeoutMs: 5_000,
     each: [{ transactions: { records: 15, abortPerMille: 300, timeoutMs: 5_000 } }],
-    shareGroups: [{ name: 'jobs', random: true }],
+    shareGroups: [
+      { name: 'jobs', random: true },
+      { name: 'mail', topics: ['payments'], random: true },
+    ],
   },
   phases: { warmUpMs: 6_000, chaosMs: 25_000, calmMs: 3_000 },
   activities: {

@@ -39,7 +39,11 @@ export function shareScenarioOf(seed: number): Scenario {
         topicDefaults: { minInsyncReplicas },
       },
     },
-    topics: [{ name: 'orders', partitions: 2, replicationFactor: brokers }],
+    topics: ['orders', 'payments'].map((name) => ({
+      name,
+      partitions: 1,
+      replicationFactor: brokers,
+    })),
     workload: {
       producers: 2,
       consumers: 0,

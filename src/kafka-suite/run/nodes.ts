@@ -61,11 +61,17 @@ export class Nodes {
   }
 
   /** Starts other programs in place of the nodes, on machines that are there already. */
-  startReal(world: World, programs: ReadonlyMap<string, Program>): void {
+  startReal(
+    world: World,
+    programs: ReadonlyMap<string, Program>,
+    hasStopped: (machine: string) => boolean,
+  ): void {
     for (const { machine, config } of this.#cluster.nodes) {
       this.#running.set(machine, config);
       this.#supervise(world.machine(machine), config, (host) => {
-        this.#watch.started(config.nodeId, world.machine(machine).lastEnd);
+        // A JVM's exit code is not 0 after an orderly stop.
+        const end = hasStopped(machine) ? 'exited' : world.machine(machine).lastEnd;
+        this.#watch.started(config.nodeId, end);
         const node = programs.get(machine)!(host);
         return {
           stop: () => {

@@ -106,7 +106,8 @@ export class ShareGroups {
     this.#traffic.exchanges.isSealed = true;
     for (const { name: group, partitions } of this.#traffic.groups.values()) {
       const chosen = [...partitions.values()].find(
-        ({ logs, writes }) => !logs.isDeleted && writes.some(({ code }) => code === 0),
+        ({ logs, writes }) =>
+          !logs.isDeleted && writes.some((one) => one.code === 0 && one.stateBatches.length > 0),
       );
       if (chosen === undefined) continue;
       const place = { group, partition: chosen.logs.partition };

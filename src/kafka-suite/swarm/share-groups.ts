@@ -33,6 +33,7 @@ export function withRandomShareGroups<S extends ClusterScenario>(
     shareCoordinatorStateTopicNumPartitions: oneOf(1, 2, 3),
     shareCoordinatorSnapshotUpdateRecordsPerSnapshot: oneOf(2, 10, 50, 500),
     shareCoordinatorStateTopicPruneIntervalMs: oneOf(1_000, 3_000, 300_000),
+    shareCoordinatorLoadBufferSize: oneOf(1_000, 5_242_880),
     ...cluster.settings,
   };
   const leastLockMs = nodeSettings(settings).groupShareMinRecordLockDurationMs;

@@ -33,6 +33,7 @@ export class ApacheNodes {
   readonly #experiment: Experiment;
   readonly #apache: ApacheKafka;
   readonly #exitsSinceHealing = new Map<string, number>();
+  readonly #stopped = new Set<string>();
   readonly #files = new Map<string, Record<string, string>>();
 
   constructor(experiment: Experiment, apache: ApacheKafka) {
@@ -126,7 +127,7 @@ export class ApacheNodes {
       world.schedule(pollUs, 'reading of log files', poll);
     };
     poll();
-    nodes.startReal(world, programs);
+    nodes.startReal(world, programs, (name) => this.#stopped.delete(name));
     const isStarting = (): boolean => view.controller < 0 || arena.health.obstacle() !== null;
     await this.#experiment.runWhile(
       () => isStarting() && this.problem === null,
@@ -157,6 +158,7 @@ export class ApacheNodes {
 
   /** Each start costs seconds of CPU, so a trial does not wait for a node that keeps failing. */
   #exited(name: string, code: number): void {
+    if (code === afterSigterm) this.#stopped.add(name);
     if (code === 0 || code === afterSigterm) return;
     const { world, view, times, report } = this.#experiment;
     const exits = (this.#exitsSinceHealing.get(name) ?? 0) + Number(world.now > times.healingUs);

@@ -7,12 +7,18 @@ import { noCase } from '../../../harness/check/exit.ts';
 import { errorName } from '../../../kafka/protocol/errors.ts';
 import { acknowledgeType, deliveryState } from '../../../kafka/protocol/share-fields.ts';
 import { completes, isRefused } from '../../model/share/completion.ts';
-import type { Acknowledgement, RecordFacts } from '../../model/share/facts.ts';
+import type {
+  Acknowledgement,
+  Delivery,
+  RecordFacts,
+  SessionStep,
+} from '../../model/share/facts.ts';
 import {
   acknowledgementsOf,
   deliveryBefore,
   isHeld,
   isSameState,
+  loadBefore,
 } from '../../model/share/locks.ts';
 import type { PartitionCase } from './case.ts';
 import { locksNotStored, unseenDelivery } from './excuses.ts';
@@ -32,11 +38,13 @@ export function checkAcknowledgements(given: PartitionCase): void {
 }
 
 function checkRefusal(
-  { partition, completion, finds }: PartitionCase,
+  { partition, completion, leaders, finds }: PartitionCase,
   { step, records, code }: Acknowledgement,
 ): void {
   const { at } = step;
-  let isSame = true;
+  let isSame =
+    loadBefore(partition, at)?.leaderEpoch ===
+    leaders.at(partition.logs.partition, at.toUs)?.leaderEpoch;
   for (const record of records) {
     const held = deliveryBefore(record, step);
     if (
@@ -60,6 +68,7 @@ function checkHolder(given: PartitionCase, { step }: Acknowledgement, record: Re
   const hasLost =
     held === undefined ||
     held.step.at.boot !== at.boot ||
+    hasExpired(given, record, held, step) ||
     record.deliveries.some(
       (one) =>
         one.count > held.count &&
@@ -82,6 +91,23 @@ function checkHolder(given: PartitionCase, { step }: Acknowledgement, record: Re
         : whyUnseen(given, record, given.group.deliveryLimit),
     });
 }
+
+/** Whether the leader had stored the expiry before `step`, the holder's first acknowledgement. */
+const hasExpired = (
+  { group }: PartitionCase,
+  record: RecordFacts,
+  held: Delivery,
+  step: SessionStep,
+): boolean =>
+  acknowledgementsOf(record, held)[0]?.of.step === step &&
+  step.at.fromClockUs > held.step.at.toClockUs + group.lockUs &&
+  record.writes.some(
+    ({ batch, of }) =>
+      of.sender === step.at.node &&
+      batch.deliveryCount === held.count &&
+      of.at.fromUs > held.step.at.toUs &&
+      of.at.toUs < step.at.fromUs,
+  );
 
 const stateAfter: Readonly<Record<number, number>> = {
   [acknowledgeType.accept]: deliveryState.acknowledged,

@@ -4,7 +4,7 @@ import type { Excuse } from '../../../harness/check/excuse.ts';
 export const locksNotStored: Excuse = {
   name: 'share-locks-not-stored',
   reason: 'A lock and its delivery count are only in the memory of a leader (KIP-932).',
-  scope: 'Two requests that different processes handled, or between which the state was read.',
+  scope: 'Two requests with a change of leader, a restart or a read of the state between them.',
 };
 
 export const deposedBroker: Excuse = {

@@ -24,6 +24,12 @@ export function checkMembers(given: GroupCase): void {
     }
     checkListed(given, member, all);
   }
+  for (const [index, b] of given.group.descriptions.slice(1).entries()) {
+    const a = given.group.descriptions[index]!;
+    const isChanged = String(a.members.toSorted()) !== String(b.members.toSorted());
+    if (isChanged && a.epoch === b.epoch)
+      find(given, `its members changed within epoch ${a.epoch}`, a.at, b.at);
+  }
 }
 
 const isBefore = (a?: Heartbeat, b?: Heartbeat): boolean => !a || !b || a.at.toUs <= b.at.fromUs;

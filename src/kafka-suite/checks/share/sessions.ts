@@ -1,21 +1,32 @@
 /** Verifies the epochs, the partitions and the record limit of each share session. */
 import { errorCode, errorName } from '../../../kafka/protocol/errors.ts';
-import type { PartitionFacts, SessionStep } from '../../model/share/facts.ts';
+import type { Acquisition, PartitionFacts, SessionStep } from '../../model/share/facts.ts';
 import type { GroupCase } from './case.ts';
 import { sessionInOrder, withinLimits } from './properties.ts';
 
 export function checkSessions(given: GroupCase): void {
   for (const steps of given.group.sessions.values()) {
     checkSession(given, steps);
-    for (const { acquired, limit, at } of steps) {
-      const ranges = acquired.flatMap((one) => one.ranges);
+    for (const { acquired, maxRecords: limit, completesBatch, at } of steps) {
+      const ranges = acquired.flatMap((one) =>
+        completesBatch ? beforeLastBatch(one) : one.ranges,
+      );
       const count = ranges.reduce((sum, one) => sum + one.lastOffset - one.firstOffset + 1, 0);
       if (count > limit)
-        given.finds(withinLimits, `${at.by} asked for at most ${limit} records, and got ${count}`, {
+        given.finds(withinLimits, `${at.by} asked for ${limit} records, and got ${count} or more`, {
           shownBy: [at],
         });
     }
   }
+}
+
+/** Only first deliveries count, because Kafka delivers again in the ranges of the first. */
+function beforeLastBatch({ ranges, batches }: Acquisition): Acquisition['ranges'] {
+  const end =
+    batches.findLast((one) => one.baseOffset <= ranges.at(-1)!.lastOffset)?.baseOffset ?? 0;
+  return ranges
+    .filter((one) => one.deliveryCount === 1 && one.firstOffset < end)
+    .map((one) => ({ ...one, lastOffset: Math.min(one.lastOffset, end - 1) }));
 }
 
 function checkSession({ finds, risks }: GroupCase, steps: readonly SessionStep[]): void {

@@ -21,7 +21,11 @@ export interface ShareGroupFacts extends ShareRules {
   readonly sessions: Map<string, SessionStep[]>;
   /** By member id. */
   readonly heartbeats: Map<string, Heartbeat[]>;
-  readonly descriptions: { readonly at: Exchange; readonly members: readonly string[] }[];
+  readonly descriptions: {
+    readonly at: Exchange;
+    readonly epoch: number;
+    readonly members: readonly string[];
+  }[];
 }
 
 /** One share-partition: a group's state in a partition. */
@@ -62,8 +66,9 @@ export interface SessionStep {
   readonly position: number;
   readonly added: readonly PartitionFacts[];
   readonly forgotten: readonly PartitionFacts[];
-  /** The most records that it may acquire. */
-  readonly limit: number;
+  readonly maxRecords: number;
+  /** Whether it may exceed `maxRecords` to complete a batch. */
+  readonly completesBatch: boolean;
   readonly acquired: Acquisition[];
   code: number | null;
 }

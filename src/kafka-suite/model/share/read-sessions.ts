@@ -34,7 +34,8 @@ export function readSessions(traffic: ShareTraffic): void {
         position: all.length,
         added: isFetch ? named.map(([partition]) => partition) : [],
         forgotten: isFetch ? traffic.partitions(group, request.forgottenTopicsData) : [],
-        limit: isFetch && isStrict ? request.maxRecords : Infinity,
+        maxRecords: isFetch ? request.maxRecords : 0,
+        completesBatch: !isStrict,
         acquired: [],
         code: null,
       };

@@ -13,6 +13,8 @@ type Topics = readonly {
   readonly partitions: readonly (Partial<StateCall> & { partition: number; errorCode?: number })[];
 }[];
 
+type Result = Topics[number]['partitions'][number] & { readonly topicId: Uuid };
+
 const noState = { leaderEpoch: -1, stateEpoch: -1, startOffset: -1, stateBatches: [] };
 
 export function readState(traffic: ShareTraffic): void {
@@ -37,10 +39,12 @@ export function readState(traffic: ShareTraffic): void {
             hasCommitted: false,
           };
           add(partition, call);
-          return (results: Topics): void => {
-            const result = results
-              .flatMap((one) => (one.topicId === topicId ? one.partitions : []))
-              .find((one) => one.partition === asked.partition);
+          return (results: Result[]): void => {
+            // A request can have several entries for one partition, so each result is used once.
+            const index = results.findIndex(
+              (one) => one.topicId === topicId && one.partition === asked.partition,
+            );
+            const [result] = index < 0 ? [] : results.splice(index, 1);
             call.code = result?.errorCode ?? null;
             call.hasCommitted = endNow() > end;
             if (at.api.startsWith('Read'))
@@ -52,7 +56,10 @@ export function readState(traffic: ShareTraffic): void {
         }),
       );
       return ({ results }: { results: Topics }): void => {
-        for (const read of readers) read(results);
+        const all = results.flatMap(({ topicId, partitions }) =>
+          partitions.map((one) => ({ ...one, topicId })),
+        );
+        for (const read of readers) read(all);
       };
     };
   exchanges.on(

@@ -109,8 +109,12 @@ export class ShareTraffic {
       };
     });
     exchanges.on(shareGroupDescribeApi, (_, at) => (response) => {
-      for (const { groupId, members } of response.groups.filter((one) => one.errorCode === 0))
-        groups.get(groupId)?.descriptions.push({ at, members: members.map((one) => one.memberId) });
+      for (const { groupId, groupEpoch: epoch, members } of response.groups.filter(
+        (one) => one.errorCode === 0,
+      ))
+        groups
+          .get(groupId)
+          ?.descriptions.push({ at, epoch, members: members.map((one) => one.memberId) });
     });
     exchanges.on(describeShareGroupOffsetsApi, (_, at) => (response) => {
       for (const { groupId, topics } of response.groups.filter((one) => groups.has(one.groupId)))

@@ -80,6 +80,7 @@ class Member {
       if (kind === 'close' || kind === 'abort') {
         this.#consumer = null;
         await consumer[kind]();
+        await this.#sleep(drawOne([0, 0, 1_500], random));
         this.#join();
       } else if (kind === 'subscribe') {
         consumer.membership.topics = [drawOne(topics, random)];
