@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs Apache Kafka's command-line tools and Java client against `ordeal serve` with SASL_SSL and ACLs.
-# Usage: tools/differential/apache-tools.sh <folder of Kafka's jars> [runtime ...]
+# Usage: tools/differential/apache-tools.sh <folder of Kafka 4.4's jars, with kafka-tools> [runtime ...]
 set -u
 jars=$(realpath "$1")
 shift
@@ -55,7 +55,7 @@ until grep -q ready "$work/log"; do
   sleep 0.5
 done
 tools=org.apache.kafka.tools
-configs=kafka.admin.ConfigCommand
+configs=$tools.ConfigCommand
 alice=(--entity-type users --entity-name alice)
 produce=("$tools.ConsoleProducer" --topic orders --sync)
 
@@ -79,7 +79,7 @@ share=("$tools.consumer.ConsoleShareConsumer" --topic orders --group queue --max
 groups=$tools.consumer.group.ShareGroupCommand
 queue=("$groups" --group queue)
 expect Completed admin $configs --alter --group queue --add-config share.auto.offset.reset=earliest
-expect GroupAuthorizationException alice "${share[@]}"
+expect GroupAuthorizationException alice "${queue[@]}" --describe --state
 expect 'Delivery:1\s+a book' admin "${share[@]}" --release
 expect 'queue +orders +0 +0 +1' admin "${queue[@]}" --describe --offsets
 expect 'Delivery:2\s+a book' admin "${share[@]}"

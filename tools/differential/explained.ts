@@ -4,6 +4,7 @@
  */
 import type { Difference, DifferenceKind } from './differences.ts';
 import { quorumExplanations } from './explained-quorum.ts';
+import { shareExplanations } from './explained-shares.ts';
 
 export type Standing = 'better' | 'beyond' | 'not yet';
 
@@ -21,6 +22,7 @@ export interface Explanation {
 
 export const explanations: readonly Explanation[] = [
   ...quorumExplanations,
+  ...shareExplanations,
   {
     standing: 'better',
     what: 'An ACL with ANY or MATCH',

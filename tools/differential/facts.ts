@@ -21,6 +21,7 @@ import {
   sizeInBytes,
 } from '../../src/kafka/records/batch.ts';
 import { forEachBatch, readRecords } from '../../src/kafka/records/reader.ts';
+import type { AcquiredRange } from '../../src/kafka/share/leader/acquisition.ts';
 import { generalForm, type View } from './rules.ts';
 
 export type Facts = Map<string, string>;
@@ -65,7 +66,7 @@ function addArray(facts: Facts, path: string, elements: readonly unknown[], view
     facts.set(path, generalForm(path, elements, view));
     return;
   }
-  facts.set(path, 'an array');
+  facts.set(path, path.endsWith('.acquiredRecords') ? deliveries(elements) : 'an array');
   for (const element of elements as Record<string, unknown>[]) {
     const base = `${path}[${nameOf(path, element, view)}]`;
     let name = base;
@@ -74,6 +75,17 @@ function addArray(facts: Facts, path: string, elements: readonly unknown[], view
     addFacts(facts, name, element, view);
   }
 }
+
+/** Each acquired offset with its delivery count, however the response splits them into ranges. */
+const deliveries = (ranges: readonly unknown[]): string =>
+  (ranges as AcquiredRange[])
+    .flatMap(({ firstOffset, lastOffset, deliveryCount }) =>
+      Array.from(
+        { length: lastOffset - firstOffset + 1 },
+        (_, at) => `${firstOffset + at}×${deliveryCount}`,
+      ),
+    )
+    .join(' ');
 
 function nameOf(path: string, element: Record<string, unknown>, view: View): string {
   // A coordinator's key may be empty; an empty name is one that the version lacks.

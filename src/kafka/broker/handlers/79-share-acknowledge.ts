@@ -15,6 +15,7 @@ import { isShareMemberId } from '../../share/keys.ts';
 import type { BrokerHandler } from '../context.ts';
 import {
   acknowledgeAll,
+  hasAcknowledgements,
   invalidShareIds,
   refuseShareRequest,
   shareResponses,
@@ -34,10 +35,12 @@ const handle: BrokerHandler<typeof shareAcknowledgeApi> = (context, request) => 
   }
   acknowledgeAll(context, request, session, (codes) => {
     if (epoch === shareSessionEpoch.close) sessions.close(session);
+    // Kafka confirms partitions without acknowledgements only beside others that have some.
+    const listed = hasAcknowledgements(request) ? codes : codes.filter(({ code }) => code);
     request.respond({
       errorCode: errorCode.none,
       acquisitionLockTimeoutMs: shareGroupSettings(context.image, settings, groupId).lockDurationMs,
-      ...shareResponses(context, request.session, codes, () => ({})),
+      ...shareResponses(context, request.session, listed, () => ({})),
     });
   });
 };

@@ -1,7 +1,7 @@
 /**
  * The five APIs of the share coordinator, keys 83–87 (KIP-932). Only brokers send them. Each
- * partition has its own result, in the order of the request. A request without a group id gets no
- * results.
+ * partition has its own result, in the order of the request. A request without a group id, or with
+ * a topic that has no partitions, gets no results.
  */
 
 import type { Uuid } from '../../../base/ids.ts';
@@ -55,7 +55,7 @@ function served<A extends StateApi>(api: A, task: Task<A>): BrokerApi {
         (results) => done({ topicId, partitions: results }),
       );
     gather(
-      groupId === '' ? [] : topics,
+      groupId === '' || topics.some(({ partitions }) => partitions.length === 0) ? [] : topics,
       ofTopic,
       request.guard((results) => request.respond({ results })),
     );

@@ -38,7 +38,7 @@ const stored = (s: ShareGroup): Step[] => [
 const shown = (s: ShareGroup): Step[] => [s.state(summary), s.state(read, { leaderEpoch: 9 })];
 
 const variants: Record<string, readonly object[]> = {
-  stateEpoch: [-2, -1, 4, 6].map((stateEpoch) => ({ stateEpoch })),
+  stateEpoch: [-2, -1, 4, 5, 6].map((stateEpoch) => ({ stateEpoch })),
   leaderEpoch: [-2, -1, 2, 4].map((leaderEpoch) => ({ leaderEpoch })),
   startOffset: [-2, 0, 2, 6, 20].map((startOffset) => ({ startOffset })),
   stateBatches: [
@@ -67,9 +67,10 @@ export function shareState(): Group {
       const name = `${api.name} v${version}`;
       const asks = (what: string, one: (s: ShareGroup) => Step): void =>
         g.reads(`${name}: ${what}`, (s) => [...stored(s), { ...one(s), version }, ...shown(s)]);
+      const epochs = { leaderEpoch: 3, stateEpoch: api === initialize ? 6 : 5 };
       for (const fields of names.flatMap((field) => variants[field]!))
-        asks(JSON.stringify(fields), (s) => s.state(api, { leaderEpoch: 3, ...fields }));
-      asks('ordinary', (s) => s.state(api, { leaderEpoch: 3 }));
+        asks(JSON.stringify(fields), (s) => s.state(api, { ...epochs, ...fields }));
+      asks('ordinary', (s) => s.state(api, epochs));
       asks('at another node', (s) => ({ ...s.state(api), elsewhere: true }));
       asks('no group id', (s) => s.state(api, {}, { groupId: '' }));
       asks('no topics', (s) => s.state(api, {}, { topics: [] }));
