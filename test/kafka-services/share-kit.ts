@@ -3,8 +3,10 @@ import { clientParts } from '../../src/kafka/client/client-parts.ts';
 import { ShareConsumer } from '../../src/kafka/client/share/share-consumer.ts';
 import { program } from './kit.ts';
 
-export const pays = async ({ pay, acknowledge }) => {
-  await pay();
+export const pays = async ({ pay, acknowledge, sleep }) => {
+  // Without renewals, the producer's retries can outlast every delivery of the record.
+  const payment = pay().then(() => true);
+  while (!(await Promise.race([payment, sleep(10_000)]))) acknowledge('renew');
   acknowledge('accept');
 };
 
