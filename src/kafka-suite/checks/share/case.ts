@@ -1,4 +1,7 @@
-/** What the checks of share groups get, and how they report. */
+/**
+ * Verifies share groups through the checks beside it, which get these cases and report through
+ * them. It does not verify the share groups of services, whose settings the trial does not know.
+ */
 import type { Micros, NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';

@@ -1,7 +1,8 @@
 /**
  * Verifies that in a healthy cluster each member and partition of a share group gets an assignment,
  * and that the group completes the records that the logs have. So a released or expired record must
- * come again. The deadline starts again whenever the group completes a record.
+ * come again. The deadline starts again whenever the group completes a record, so it does not
+ * verify a rate.
  */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

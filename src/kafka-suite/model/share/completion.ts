@@ -91,12 +91,14 @@ export class Completion {
   }
 
   #absentUs(offset: Offset): Micros {
-    const { logs } = this.#partition;
+    const { logs, removals } = this.#partition;
     const kind = logs.committed.batchAt(offset)?.inTransaction;
     if (offset < this.base || kind === 'commit' || kind === 'abort' || this.isHidden(offset))
       return 0;
     const isCompacted =
       offset < logs.compactedBelow && (logs.keys.isGone(offset) || logs.keys.isAborted(offset));
-    return isCompacted ? 0 : (logs.starts.find(({ start }) => start > offset)?.atUs ?? Infinity);
+    const passedUs = (all: typeof removals): Micros =>
+      all.find(({ start }) => start > offset)?.atUs ?? Infinity;
+    return isCompacted ? 0 : Math.min(passedUs(logs.starts), passedUs(removals));
   }
 }

@@ -44,6 +44,8 @@ export interface PartitionFacts {
   /** The successful reads of brokers, in the order of their responses. */
   readonly loads: StateCall[];
   readonly initializations: (StateCall & { readonly logEnd: Offset })[];
+  /** By DeleteRecords. The files of a real node do not show these. */
+  readonly removals: PartitionLogs['starts'];
   /** The responses to DescribeShareGroupOffsets. */
   readonly starts: { readonly at: Exchange; readonly startOffset: Offset }[];
 }

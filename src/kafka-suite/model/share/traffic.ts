@@ -4,6 +4,7 @@ import type { NodeId, Offset, Uuid } from '../../../base/ids.ts';
 import type { Channel } from '../../../harness/check/channel.ts';
 import { partitionOfKey } from '../../../kafka/coordinator/partition-of-key.ts';
 import { offsetsTopic, shareStateTopic } from '../../../kafka/metadata/internal-topics.ts';
+import { deleteRecordsApi } from '../../../kafka/protocol/apis/21-delete-records.ts';
 import { shareGroupHeartbeatApi } from '../../../kafka/protocol/apis/76-share-group-heartbeat.ts';
 import { shareGroupDescribeApi } from '../../../kafka/protocol/apis/77-share-group-describe.ts';
 import { describeShareGroupOffsetsApi } from '../../../kafka/protocol/apis/90-describe-share-group-offsets.ts';
@@ -43,6 +44,7 @@ export class ShareTraffic {
   readonly exchanges: Exchanges;
   readonly leaders: Leaders;
   readonly parts: TrafficParts;
+  readonly #removals = new Map<string, PartitionFacts['removals']>();
   readonly #topics = new Map<Uuid, string>();
 
   constructor(parts: TrafficParts, groups: readonly ShareRules[]) {
@@ -63,16 +65,22 @@ export class ShareTraffic {
       'partition-committed': ({ observation: one }) =>
         this.#topics.set(one.topicId, topicOf(one.partition)),
     });
+    this.exchanges.on(deleteRecordsApi, (_, { fromUs: atUs }) => ({ topics }) => {
+      for (const { name, partitions } of topics)
+        for (const { partitionIndex, lowWatermark: start = -1 } of partitions)
+          this.#removalsOf(logs.incarnations.newestOf(name, partitionIndex)).push({ atUs, start });
+    });
     this.#readMembership();
   }
 
   partition(group: ShareGroupFacts, topicId: Uuid, index: number): PartitionFacts {
     const key = `${group.name}:${topicId}:${index}`;
+    const logs = this.parts.logs.partition(`${this.#topics.get(topicId)}-${index}`, topicId);
     return getOrCreate(group.partitions, key, () => ({
       group,
       topicId,
       index,
-      logs: this.parts.logs.partition(`${this.#topics.get(topicId)}-${index}`, topicId),
+      logs,
       coordinator: `${shareStateTopic}-${partitionOfKey(key, this.parts.statePartitions)}`,
       records: new Map(),
       acknowledgements: [],
@@ -82,6 +90,7 @@ export class ShareTraffic {
       loads: [],
       initializations: [],
       starts: [],
+      removals: this.#removalsOf(logs.partition),
     }));
   }
 
@@ -92,6 +101,10 @@ export class ShareTraffic {
     return topics.flatMap(({ topicId, partitions }) =>
       partitions.map((index) => this.partition(group, topicId, index)),
     );
+  }
+
+  #removalsOf(partition: string): PartitionFacts['removals'] {
+    return getOrCreate(this.#removals, partition, () => []);
   }
 
   #readMembership(): void {

@@ -1,0 +1,44 @@
+import { describe, expect, it } from 'vitest';
+import abortedWindow from '../../../../scenarios/apache/aborted-share-window.ts';
+import lateInitialization from '../../../../scenarios/apache/late-share-initialization.ts';
+import chaos from '../../../../scenarios/share-chaos.ts';
+import { runTrial } from '../../../../src/explain/explained-trial.ts';
+import { versionOfPlan } from '../../../../src/harness/scenario/plan.ts';
+import { scenario } from '../../../../src/index.ts';
+import * as properties from '../../../../src/kafka-suite/checks/share/properties.ts';
+import { smaller } from '../../../../src/trial/search/shrink/smaller.ts';
+
+describe('trials with share groups', () => {
+  it('exercise each property, and have a plan that can be replayed and shrunk', async () => {
+    const { result, plan } = await runTrial(chaos, '1');
+    expect(result.violations).toEqual([]);
+    expect(Object.values(properties).filter(({ name }) => !result.exercised?.[name])).toEqual([]);
+    expect(versionOfPlan(plan)).toBe(4);
+    expect((await runTrial(chaos, '1', { plan })).result.digest).toBe(result.digest);
+    const counts = [...smaller(plan)].map(({ workload }) => workload.shareGroups?.length ?? 0);
+    expect(new Set(counts)).toEqual(new Set([0, 1, 2]));
+  });
+
+  it.each([abortedWindow, lateInitialization])('pass $name, unlike Apache Kafka', async (one) => {
+    expect((await runTrial(one, '1')).result).toMatchObject({ verdict: 'pass', violations: [] });
+  });
+
+  it.each([
+    [
+      { lockDurationMs: 1_000 },
+      /lockDurationMs: 1000 must be between cluster.settings.groupShareMin/,
+    ],
+    [{ random: true, members: 1 }, /members: random generates it/],
+    [{ topics: ['absent'] }, /topics: "absent" is not a topic/],
+  ])('reject %j', (fields, message) => {
+    const workload = { shareGroups: [{ name: 'jobs', ...fields }] };
+    expect(() =>
+      scenario({
+        name: 'wrong',
+        description: 'It has a wrong field.',
+        topics: [{ name: 'orders' }],
+        workload,
+      }),
+    ).toThrow(message);
+  });
+});
