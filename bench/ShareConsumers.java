@@ -8,13 +8,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Arguments: broker, topic, records. Three consumers of a new share group read the topic. Prints
- * the records per second from the first delivery to the last confirmed acceptance, best of three.
+ * Arguments: broker, topic, records, passes. In each pass, three consumers of a new share group
+ * read the topic. Prints the best rate in records per second, from the first delivery to the last
+ * confirmed acceptance.
  */
 public class ShareConsumers {
   public static void main(String[] args) throws Exception {
     double best = 0;
-    for (int pass = 0; pass < 3; pass++)
+    for (int pass = 0; pass < Integer.parseInt(args[3]); pass++)
       best = Math.max(best, read(args[0], args[1], args[1] + pass, Long.parseLong(args[2])));
     System.out.println(best);
   }

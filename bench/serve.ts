@@ -2,8 +2,11 @@
  * `npm run bench:serve -- --kafka DIR`: `serve` beside Apache Kafka, three nodes each, in turn.
  * Kafka's own ProducerPerformance writes with acks=all, kcat reads. The first round warms both up;
  * of the others the best counts. `latency.py` measures from producer to consumer, and `--latency`
- * measures only that. `--share` measures only share consumers. Needs Java, kcat, Python's
- * confluent-kafka, and 3 GB in the temporary folder a round.
+ * measures only that. Needs Java, kcat, Python's confluent-kafka, and 3 GB in the temporary folder a
+ * round.
+ *
+ * `--share` measures Java's share consumers instead. The best of `--passes` over one topic counts.
+ * On two cores, Apache's brokers are still warming up after the default of five.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -20,11 +23,17 @@ interface Measure extends Omit<BenchRow, 'value'> {
 }
 
 const { values } = parseArgs({
-  options: { kafka: { type: 'string' }, latency: { type: 'boolean' }, share: { type: 'boolean' } },
+  options: {
+    kafka: { type: 'string' },
+    latency: { type: 'boolean' },
+    share: { type: 'boolean' },
+    passes: { type: 'string', default: '5' },
+  },
 });
+if (!/^[1-9]\d*$/.test(values.passes)) throw new Error('--passes: use a whole number from 1');
 const { jars, version } = findKafka(values.kafka);
 const run = promisify(execFile);
-const rounds = 3;
+const rounds = values.share ? 1 : 3;
 const [small, large] = [1_000_000, 300_000];
 
 const shared: Measure = {
@@ -32,9 +41,12 @@ const shared: Measure = {
   unit: 'records/s',
   target: 0.8,
   async take(broker, topic) {
-    if (values.share) await produce(broker, topic, small, 100);
+    const count = 500_000;
+    await produce(broker, topic, count, 100);
     const program = ['-cp', join(jars, '*'), join(import.meta.dirname, 'ShareConsumers.java')];
-    return Number((await run('java', [...program, broker, topic, String(small)])).stdout);
+    return Number(
+      (await run('java', [...program, broker, topic, String(count), values.passes])).stdout,
+    );
   },
 };
 
@@ -45,7 +57,6 @@ const measures: readonly Measure[] = [
     target: 2,
     take: (broker, topic) => produce(broker, topic, small, 100),
   },
-  shared,
   {
     name: 'produce, 1 KB',
     unit: 'records/s',
@@ -100,7 +111,7 @@ async function consume(broker: string, topic: string): Promise<number> {
 
 function rowsOf(measure: Measure, taken: readonly (readonly number[])[]): BenchRow[] {
   const { atMost, name, unit } = measure;
-  const [apache, ours] = taken.map((all) => (atMost ? Math.min : Math.max)(...all.slice(1)));
+  const [apache, ours] = taken.map((all) => (atMost ? Math.min : Math.max)(...all.slice(-2)));
   return [
     { name: `${name}: Apache`, value: apache!, unit },
     { name: `${name}: ours`, value: ours!, unit },
