@@ -1,20 +1,12 @@
 import { scenario } from 'ordeal';
-import { oneBroker } from './parts/one-broker.ts';
+import { oneShareBroker } from './parts/one-broker.ts';
 
 export default scenario({
   name: 'aborted-share-window',
   description:
     'A producer aborts a transaction with more records than a read_committed share group may ' +
     'have in flight. Apache Kafka delivers nothing after it.',
-  cluster: {
-    ...oneBroker,
-    settings: {
-      ...oneBroker.settings,
-      groupShareHeartbeatIntervalMs: 500,
-      groupShareSessionTimeoutMs: 3_000,
-      groupShareRecordLockDurationMs: 1_000,
-    },
-  },
+  cluster: oneShareBroker,
   topics: [{ name: 'orders', partitions: 1, replicationFactor: 1 }],
   workload: {
     producers: 1,

@@ -1,19 +1,12 @@
 import { scenario } from 'ordeal';
-import { oneBroker } from './parts/one-broker.ts';
+import { oneShareBroker } from './parts/one-broker.ts';
 
 export default scenario({
   name: 'late-share-initialization',
   description:
     'An InitializeShareGroupState request arrives after its retry. Apache Kafka erases the ' +
     "group's state, and delivers the accepted records again.",
-  cluster: {
-    ...oneBroker,
-    settings: {
-      ...oneBroker.settings,
-      groupShareHeartbeatIntervalMs: 500,
-      groupShareSessionTimeoutMs: 3_000,
-    },
-  },
+  cluster: oneShareBroker,
   topics: [{ name: 'orders', partitions: 1, replicationFactor: 1 }],
   workload: {
     producers: 1,

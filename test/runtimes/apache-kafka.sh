@@ -6,6 +6,7 @@ usage="Usage: $0 MODE
   bugs [IDS] [SEEDS]  Each bug must occur on its affected release, and not on the fixed one.
                       IDS is all (the default) or a list such as 19233,20634. SEEDS defaults to 1..3.
   torn-transaction    restarted-coordinator must tear a transaction on 4.4.0, and replay exactly.
+  share-steady        share-steady must pass on 4.4.0.
   findings            Each finding must occur on 4.4.0.
   upgrades [SEEDS]    The upgrades from 3.9 and from 4.3 to 4.4 must pass. SEEDS defaults to 1..5.
   power-loss [PLANS]  Generated plans with a power loss must pass on 4.4.0. PLANS defaults to 20.
@@ -67,10 +68,11 @@ passes() {
 }
 
 case ${1:-} in
-  all) for mode in torn-transaction bugs findings upgrades power-loss; do
+  all) for mode in torn-transaction share-steady bugs findings upgrades power-loss; do
     bash test/runtimes/apache-kafka.sh $mode || status=1
   done ;;
   findings) passes findings $(ls scenarios/apache/*.ts | grep -v /kafka-) --seed 1 --kafka 4.4.0 ;;
+  share-steady) passes share-steady share-steady --seed 1 --strict --kafka 4.4.0 ;;
   upgrades) for from in 3.9 4.3; do
     passes "upgrade-$from" upgrade --seeds "${2:-1..5}" --kafka $from:4.4
   done ;;

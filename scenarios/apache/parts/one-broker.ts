@@ -10,3 +10,14 @@ export const oneBroker = {
     transactionStateLogMinIsr: 1,
   },
 };
+
+export const oneShareBroker = {
+  ...oneBroker,
+  settings: {
+    ...oneBroker.settings,
+    groupShareHeartbeatIntervalMs: 500,
+    groupShareSessionTimeoutMs: 3_000,
+    groupShareRecordLockDurationMs: 1_000,
+    groupShareMinRecordLockDurationMs: 1_000,
+  },
+};

@@ -84,6 +84,11 @@ export const differences: readonly Difference[] = [
       isBefore(version, '4.2') && protocol === 1 && String(state).startsWith(`Prepare${outcome}`),
   },
   {
+    name: "Kafka's share start offset, which lags after a load or a deletion of records",
+    properties: ['share-leader-stores'],
+    applies: ({ problem }) => String(problem).endsWith('as the start offset'),
+  },
+  {
     name: "Kafka's batching of assignments (KIP-1263)",
     properties: ['heartbeat-reconciles'],
     applies: ({ what }) => String(what).endsWith('has no target assignment'),

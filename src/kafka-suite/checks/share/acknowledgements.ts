@@ -27,7 +27,7 @@ import { holderAcknowledges, leaderStores } from './properties.ts';
 
 export function checkAcknowledgements(given: PartitionCase): void {
   for (const one of given.partition.acknowledgements) {
-    given.risks(holderAcknowledges);
+    given.atRisk(holderAcknowledges);
     if (one.step.code === 0 && isRefused(one)) checkRefusal(given, one);
     for (const record of one.code === 0 ? one.records : []) {
       if (given.completion.sinceUs(record.offset, one) <= one.step.at.toUs) continue; // no case
@@ -120,7 +120,7 @@ function checkStored(given: PartitionCase, one: Acknowledgement, record: RecordF
   const { at } = one.step;
   const state = stateAfter[record.acknowledgements.find(({ of }) => of === one)!.type];
   if (state === undefined) return noCase;
-  given.risks(leaderStores);
+  given.atRisk(leaderStores);
   const write = record.writes.findLast(
     ({ batch, of }) =>
       of.code === 0 &&

@@ -35,7 +35,7 @@ export interface Anomaly {
 
 export interface GroupCase extends ShareContext {
   readonly group: ShareGroupFacts;
-  risks(property: Property<OfShareGroup>): void;
+  atRisk(property: Property<OfShareGroup>): void;
   finds(property: Property<OfShareGroup>, problem: string, anomaly: Anomaly): void;
 }
 
@@ -58,7 +58,7 @@ export function groupCase(
   return {
     ...context,
     group,
-    risks: (property) => atRisk(property, place),
+    atRisk: (property) => atRisk(property, place),
     finds(property, problem, { offset = null, shownBy, excusedBy = null }) {
       const { atUs } = evidenceOf(shownBy.at(-1)!);
       context.report(property, {

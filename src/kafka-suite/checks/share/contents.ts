@@ -10,7 +10,7 @@ import { deliversLog, leaderStores, readsCommitted, withinLimits } from './prope
 export function checkContents(given: PartitionCase): void {
   for (const { at, acquired } of [...given.group.sessions.values()].flat())
     for (const one of acquired.filter(({ partition }) => partition === given.partition)) {
-      given.risks(deliversLog);
+      given.atRisk(deliversLog);
       let last = -1;
       for (const { firstOffset, lastOffset } of one.ranges) {
         if (firstOffset <= last || lastOffset < firstOffset)
@@ -49,7 +49,7 @@ function checkRecord(given: PartitionCase, one: Acquisition, at: Exchange, offse
   )
     finds(deliversLog, 'it is older than the group, whose offset reset is latest', found);
   if (group.readsCommitted && sent && logged?.inTransaction === 'records') {
-    given.risks(readsCommitted);
+    given.atRisk(readsCommitted);
     if (offset >= one.stableEnd)
       finds(readsCommitted, `the last stable offset was ${one.stableEnd}`, found);
     else if (completion.isHidden(offset))
@@ -64,7 +64,7 @@ function checkLimits(
   last: Offset,
 ): void {
   const { group, partition, completion } = given;
-  given.risks(withinLimits);
+  given.atRisk(withinLimits);
   if (msToMicros(lockMs) !== group.lockUs)
     given.finds(withinLimits, `the response has a lock duration of ${lockMs} ms`, {
       shownBy: [at],

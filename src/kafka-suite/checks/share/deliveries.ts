@@ -24,7 +24,7 @@ function checkCount(given: PartitionCase, record: RecordFacts, { count, step }: 
   const found = { offset: record.offset, shownBy: [step.at] } as const;
   const isPrevious = (one: Delivery): boolean =>
     one.count === count - 1 && one.step.at.fromUs <= step.at.toUs;
-  given.risks(deliveryCount);
+  given.atRisk(deliveryCount);
   if (count < 1 || count > deliveryLimit)
     given.finds(deliveryCount, `its count is ${count}, and the limit is ${deliveryLimit}`, found);
   else if (count > 1 && !record.deliveries.some(isPrevious))
@@ -40,7 +40,7 @@ function checkPair(given: PartitionCase, record: RecordFacts, a: Delivery, b: De
   const shownBy = [first.step.at, second.step.at] as const;
   const excusedBy = isSameState(given.partition, ...shownBy) ? null : locksNotStored;
   const found = { offset: record.offset, shownBy, excusedBy };
-  given.risks(lockExclusive);
+  given.atRisk(lockExclusive);
   if (isHeld(given.partition, record, first, second.step.at))
     given.finds(
       lockExclusive,
@@ -62,7 +62,7 @@ function checkAfter(
   if (of.code !== 0 || !held || type === acknowledgeType.renew || type === acknowledgeType.gap)
     return noCase;
   const isRelease = type === acknowledgeType.release;
-  if (!isRelease) given.risks(completionFinal);
+  if (!isRelease) given.atRisk(completionFinal);
   for (const { step, count } of record.deliveries) {
     if (step.at.fromUs < at.toUs || step === held.step) continue; // holds
     if (isRelease && count > held.count) continue; // holds

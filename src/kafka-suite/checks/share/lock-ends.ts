@@ -43,7 +43,7 @@ function checkLock(given: PartitionCase, record: RecordFacts, delivery: Delivery
     completion.isAbsent(record.offset, later.toUs)
   )
     return noCase;
-  given.risks(lockEnds);
+  given.atRisk(lockEnds);
   const isWritten = record.writes.some(
     ({ batch, of }) => batch.deliveryCount >= delivery.count && of.at.fromUs <= later.toUs,
   );

@@ -15,7 +15,7 @@ const slackUs = 1_500_000;
 export function checkMembers(given: GroupCase): void {
   for (const [member, all] of given.group.heartbeats) {
     for (const [index, one] of all.entries()) {
-      given.risks(membership);
+      given.atRisk(membership);
       const [before, previous, next] = [all[index - 2], all[index - 1], all[index + 1]];
       const isAlone = isBefore(before, previous) && isBefore(previous, one) && isBefore(one, next);
       if (isAlone && previous?.code === 0 && previous.epoch >= 0 && one.epoch > 0)

@@ -18,16 +18,16 @@ const common = {
 } as const;
 
 export const completionFinal = guarantee({
-  ...common,
   name: 'share-completion-final',
+  ...common,
   headline: 'An accepted record is delivered again',
   sentence: 'a share group got a record again after its acceptance or rejection was confirmed',
   risk: 'a broker confirms the acceptance or rejection of a record',
 });
 
 export const nothingSkipped = guarantee({
-  ...common,
   name: 'share-nothing-skipped',
+  ...common,
   headline: 'A share group skips a record',
   sentence:
     'a record was archived, or the start offset passed it, without an acknowledgement or the ' +
@@ -36,24 +36,24 @@ export const nothingSkipped = guarantee({
 });
 
 export const lockExclusive = guarantee({
-  ...common,
   name: 'share-lock-exclusive',
+  ...common,
   headline: 'Two members hold one record',
   sentence: 'a record was delivered while a member held its lock',
   risk: 'a record is delivered again',
 });
 
 export const deliveryCount = guarantee({
-  ...common,
   name: 'share-delivery-count',
+  ...common,
   headline: 'A delivery count is wrong',
   sentence: 'a delivery count did not increase by one, or exceeded the limit',
   risk: 'a record is delivered to a share group',
 });
 
 export const deliversLog = guarantee({
-  ...common,
   name: 'share-delivers-log',
+  ...common,
   headline: 'A share fetch returns wrong records',
   sentence:
     'acquired records were out of order, missing from the response, not in the committed ' +
@@ -62,16 +62,16 @@ export const deliversLog = guarantee({
 });
 
 export const readsCommitted = guarantee({
-  ...common,
   name: 'share-reads-committed',
+  ...common,
   headline: 'A share group gets uncommitted records',
   sentence: 'a read_committed share group got a record of an open or aborted transaction',
   risk: 'a read_committed share group gets a record of a transaction',
 });
 
 export const keepsConsuming = guarantee({
-  ...common,
   name: 'share-keeps-consuming',
+  ...common,
   dependsOn: 'time',
   headline: 'A share group stops consuming',
   sentence:
@@ -81,8 +81,8 @@ export const keepsConsuming = guarantee({
 });
 
 export const withinLimits = diagnostic({
-  ...common,
   name: 'share-within-limits',
+  ...common,
   headline: 'A share fetch exceeds a limit',
   sentence:
     'a share fetch exceeded its record limit or the record locks of a partition, or reported ' +
@@ -91,8 +91,8 @@ export const withinLimits = diagnostic({
 });
 
 export const holderAcknowledges = diagnostic({
-  ...common,
   name: 'share-holder-acknowledges',
+  ...common,
   headline: 'An acknowledgement gets a wrong response',
   sentence:
     "a broker refused the acknowledgement of a lock's holder, or confirmed that of another member",
@@ -100,8 +100,8 @@ export const holderAcknowledges = diagnostic({
 });
 
 export const lockEnds = diagnostic({
-  ...common,
   name: 'share-lock-ends',
+  ...common,
   dependsOn: 'time',
   headline: 'A lock does not end',
   sentence: 'a record stayed locked after its lock had expired or its share session had ended',
@@ -109,8 +109,8 @@ export const lockEnds = diagnostic({
 });
 
 export const leaderStores = diagnostic({
-  ...common,
   name: 'share-leader-stores',
+  ...common,
   headline: 'A leader does not keep the share state current',
   sentence:
     'a leader delivered without reading the state, confirmed without writing it, or did not ' +
@@ -119,8 +119,8 @@ export const leaderStores = diagnostic({
 });
 
 export const stateDurable = diagnostic({
-  ...common,
   name: 'share-state-durable',
+  ...common,
   headline: 'A share coordinator loses state',
   sentence:
     'a share coordinator returned other state than was written, or confirmed a write before ' +
@@ -129,16 +129,16 @@ export const stateDurable = diagnostic({
 });
 
 export const stateFenced = diagnostic({
-  ...common,
   name: 'share-state-fenced',
+  ...common,
   headline: 'A share coordinator accepts an old epoch',
   sentence: 'a share coordinator accepted a request with an old leader epoch or state epoch',
   risk: 'a request with an old epoch reaches a share coordinator',
 });
 
 export const sessionInOrder = diagnostic({
-  ...common,
   name: 'share-session-in-order',
+  ...common,
   headline: 'A share session is not kept',
   sentence:
     'a broker accepted a wrong session epoch, refused the right one, or delivered a ' +
@@ -147,8 +147,8 @@ export const sessionInOrder = diagnostic({
 });
 
 export const membership = diagnostic({
-  ...common,
   name: 'share-membership',
+  ...common,
   headline: 'A share group has wrong members',
   sentence:
     'a coordinator fenced a valid member, kept an invalid or silent one, or gave a wrong ' +
@@ -157,8 +157,8 @@ export const membership = diagnostic({
 });
 
 export const administered = diagnostic({
-  ...common,
   name: 'share-administered',
+  ...common,
   headline: 'A share group is administered wrongly',
   sentence: 'the lag of a share group was wrong, or a reset or deletion had a wrong result',
   risk: 'a share group is reset and deleted at the end of a trial',

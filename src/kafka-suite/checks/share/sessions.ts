@@ -29,7 +29,7 @@ function beforeLastBatch({ ranges, batches }: Acquisition): Acquisition['ranges'
     .map((one) => ({ ...one, lastOffset: Math.min(one.lastOffset, end - 1) }));
 }
 
-function checkSession({ finds, risks }: GroupCase, steps: readonly SessionStep[]): void {
+function checkSession({ finds, atRisk }: GroupCase, steps: readonly SessionStep[]): void {
   /** Null while the requests do not decide it. */
   let session: { last: SessionStep; partitions: Set<PartitionFacts> } | null = null;
   let busyUs = -1;
@@ -46,7 +46,7 @@ function checkSession({ finds, risks }: GroupCase, steps: readonly SessionStep[]
     const { last, partitions } = session;
     const found = { shownBy: [last.at, at] } as const;
     const isNext = epoch <= 0 || epoch === last.epoch + 1;
-    risks(sessionInOrder);
+    atRisk(sessionInOrder);
     if (isRefused ? isNext && last.epoch >= 0 && at.peer === last.at.peer && !at.isClosed : !isNext)
       finds(
         sessionInOrder,

@@ -15,7 +15,7 @@ export function checkSkips(given: PartitionCase): void {
   const { partition, completion, group } = given;
   const seen = new Set<Offset>();
   const skipped = (offset: Offset | null, how: string, at: Exchange): void => {
-    given.risks(nothingSkipped);
+    given.atRisk(nothingSkipped);
     if (offset === null || seen.has(offset)) return holds;
     seen.add(offset);
     const excusedBy =

@@ -49,7 +49,7 @@ function checkEpochs(given: PartitionCase, call: StateCall): void {
     initializations.find(
       (one) => stateEpoch >= 0 && one.stateEpoch > stateEpoch && isConfirmed(one, at),
     );
-  if (newer) given.risks(stateFenced);
+  if (newer) given.atRisk(stateFenced);
   if (newer && code === 0)
     given.finds(
       stateFenced,
@@ -65,7 +65,7 @@ function checkEpochs(given: PartitionCase, call: StateCall): void {
 function checkStart(given: PartitionCase, start: Offset, at: Exchange, source?: Exchange): void {
   const { coordinator, initializations } = given.partition;
   const writes = [...initializations, ...given.partition.writes];
-  given.risks(stateDurable);
+  given.atRisk(stateDurable);
   const lost = writes.findLast((one) => one.startOffset > start && isConfirmed(one, at));
   if (lost)
     given.finds(stateDurable, `the start offset went back from ${lost.startOffset} to ${start}`, {

@@ -30,17 +30,17 @@ export const deliveryBefore = (
     (one) => one.step.all === step.all && one.step !== step && one.step.at.fromUs < step.at.toUs,
   );
 
-/** The holder's acknowledgements that may have applied to this delivery. */
+/** The holder's that may have applied to it. Kafka keeps the renewals of a refused request. */
 export const acknowledgementsOf = (
   record: RecordFacts,
   { step }: Delivery,
 ): RecordFacts['acknowledgements'] =>
   record.acknowledgements.filter(
-    ({ of }) =>
+    ({ type, of }) =>
       of.step.all === step.all &&
       of.step !== step &&
       of.step.at.toUs > step.at.fromUs &&
-      !isRefused(of),
+      (type === acknowledgeType.renew || !isRefused(of)),
   );
 
 /** Whether the lock had certainly not expired, nor been given up, when `until` was answered. */

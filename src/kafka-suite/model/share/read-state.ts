@@ -40,11 +40,11 @@ export function readState(traffic: ShareTraffic): void {
           };
           add(partition, call);
           return (results: Result[]): void => {
-            // A request can have several entries for one partition, so each result is used once.
-            const index = results.findIndex(
+            // Several entries for one partition get a result each, or from Kafka one for all.
+            const [result, next] = results.filter(
               (one) => one.topicId === topicId && one.partition === asked.partition,
             );
-            const [result] = index < 0 ? [] : results.splice(index, 1);
+            if (next) results.splice(results.indexOf(result!), 1);
             call.code = result?.errorCode ?? null;
             call.hasCommitted = endNow() > end;
             if (at.api.startsWith('Read'))

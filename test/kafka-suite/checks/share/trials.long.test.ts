@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import abortedWindow from '../../../../scenarios/apache/aborted-share-window.ts';
+import deletedGap from '../../../../scenarios/apache/deleted-share-gap.ts';
 import lateInitialization from '../../../../scenarios/apache/late-share-initialization.ts';
 import chaos from '../../../../scenarios/share-chaos.ts';
 import { runTrial } from '../../../../src/explain/explained-trial.ts';
@@ -19,9 +20,12 @@ describe('trials with share groups', () => {
     expect(new Set(counts)).toEqual(new Set([0, 1, 2]));
   });
 
-  it.each([abortedWindow, lateInitialization])('pass $name, unlike Apache Kafka', async (one) => {
-    expect((await runTrial(one, '1')).result).toMatchObject({ verdict: 'pass', violations: [] });
-  });
+  it.each([abortedWindow, deletedGap, lateInitialization])(
+    'pass $name, unlike Apache Kafka',
+    async (one) => {
+      expect((await runTrial(one, '1')).result).toMatchObject({ verdict: 'pass', violations: [] });
+    },
+  );
 
   it.each([
     [
