@@ -40,6 +40,11 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
     ours: /^3$/,
   },
   {
+    what: '`retention.bytes` of `__share_group_state`',
+    why: 'Ordeal sets it to −1, so that a broker’s default cannot delete state.',
+    path: /__share_group_state\]\.configs\[retention\.bytes\]\.configSource$/,
+  },
+  {
     what: 'The first start offset of a share group',
     why: 'Ordeal stores it before it delivers a record. Apache reports −1 until its first write.',
     cases: /^share\.auto\.offset\.reset=/,
@@ -122,8 +127,8 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
   {
     what: 'The lag of a start offset of −2',
     why: 'Ordeal returns −1 (unknown). Apache counts from −2.',
-    cases: /^Share offsets: altered to −2$/,
-    path: /\.lag$/,
+    cases: /^Share offsets: altered to −2$|^Initialize.*"startOffset":-2/,
+    path: /\.(lag|deliveryCompleteCount)$/,
     ours: /^-1$/,
   },
   {

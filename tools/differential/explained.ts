@@ -95,10 +95,10 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'Additional broker settings',
     why:
-      'Ordeal lists unset throttle rates, and has settings for the shutdown timeout and for ' +
-      'pending requests per connection.',
+      'Ordeal lists unset throttle rates and the prune interval of the share state. It has ' +
+      'settings for the shutdown timeout and for pending requests per connection.',
     cases: /^DescribeConfigs v\d: broker 1, all keys$/,
-    path: /\.configs\[((follower|leader)\.replication\.throttled\.rate|replica\.alter\.log\.dirs\.io\.max\.bytes\.per\.second|controlled\.shutdown\.timeout\.ms|queued\.max\.requests\.per\.connection)\]$/,
+    path: /\.configs\[((follower|leader)\.replication\.throttled\.rate|replica\.alter\.log\.dirs\.io\.max\.bytes\.per\.second|controlled\.shutdown\.timeout\.ms|queued\.max\.requests\.per\.connection|share\.coordinator\.state\.topic\.prune\.interval\.ms)\]$/,
     apache: /^\(absent\)$/,
   },
   {
@@ -141,11 +141,11 @@ export const explanations: readonly Explanation[] = [
   },
   {
     standing: 'not yet',
-    what: '`consumer.assignment.interval.ms`',
+    what: '`consumer.assignment.interval.ms`, `share.assignment.interval.ms`',
     why:
       'Ordeal computes a target assignment in the heartbeat that needs it. By default Apache ' +
       'does so at most once a second. The comparison starts Apache with an interval of 0.',
-    path: /\.configs\[consumer\.assignment\.interval\.ms\]/,
+    path: /\.configs\[(consumer|share)\.assignment\.interval\.ms\]/,
   },
   {
     standing: 'better',
@@ -190,12 +190,6 @@ export const explanations: readonly Explanation[] = [
       'INVALID_REQUEST, because a manually created topic lacks the settings that its ' +
       'coordinator needs.',
     cases: /^CreateTopics v\d: __(transaction_state|share_group_state)$/,
-  },
-  {
-    standing: 'better',
-    what: '`__transaction_state` and `__share_group_state` in DescribeConfigs',
-    why: 'They do not exist in Ordeal. In Apache the previous case created them.',
-    cases: /^DescribeConfigs v\d: __(transaction_state|share_group_state)$/,
   },
   {
     standing: 'better',
@@ -394,7 +388,7 @@ export const explanations: readonly Explanation[] = [
       'Each cluster reports its own addresses, which are read-only in Ordeal. Apache was ' +
       'started with a few more settings.',
     cases: /^DescribeConfigs .*: broker/,
-    path: /\.configs\[((advertised\.)?listeners|log\.dir|controller\.(quorum\.voters|listener\.names)|group\.consumer\.assignment\.interval\.ms|share\.coordinator\.state\.topic\.(num\.partitions|replication\.factor))\]/,
+    path: /\.configs\[((advertised\.)?listeners|log\.dir|controller\.(quorum\.voters|listener\.names)|group\.(consumer|share)\.assignment\.interval\.ms)\]/,
   },
   {
     standing: 'not yet',
@@ -414,6 +408,14 @@ export const explanations: readonly Explanation[] = [
       'or streams groups.',
     cases: /^ApiVersions v[3-5]: /,
     path: /\.(supported|finalized)Features\[(?!share)/,
+  },
+  {
+    standing: 'not yet',
+    what: '`share.version` 2',
+    why: 'Ordeal has level 1, without dead-letter topics (KIP-1191).',
+    path: /Features\[share\.version\]\./,
+    apache: /^2$/,
+    ours: /^1$/,
   },
   {
     standing: 'not yet',

@@ -152,4 +152,14 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
     'It counts network and I/O thread time.',
   ],
   ['A quota for an `ip`', 'It takes an address.', 'It also takes a host name.'],
+  [
+    'A share session, or DescribeShareGroupOffsets, with more than 50,000 partitions',
+    'INVALID_REQUEST.',
+    'No bound.',
+  ],
+  [
+    'The assignment of a share group with several members and partitions',
+    'Balanced.',
+    'Balanced, but a member may get other partitions.',
+  ],
 ];
