@@ -24,6 +24,8 @@ export interface Members {
   ): number;
   /** A commit of this member is taken: it lives. */
   commitTaken(by: Committer): void;
+  /** A record of the group was committed. */
+  onCommitted?(record: GroupRecord): void;
   /** Why the group may not be deleted; none where it may. */
   deleteProblem(): number;
   /** Why offsets are not told to who says it is this member; none where they are. */

@@ -386,6 +386,7 @@ export class Shard {
       if (stagedAt !== null && entry !== null) entry.ending -= 1;
       if (group !== undefined) {
         if (entry !== null) group.offsets.commit(entry, offsetOf(record), at);
+        group.members?.onCommitted?.(record);
         this.dropIfGone(group);
       }
       this.#observeCommitted(next);

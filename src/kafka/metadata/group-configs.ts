@@ -25,7 +25,7 @@ const offsetReset: ConfigKind = {
   read(text) {
     const value = text.trim();
     const known =
-      /^(latest|earliest|by_duration:P(?=.)([0-9]+D)?(T(?=.)([0-9]+H)?([0-9]+M)?([0-9]+(\.[0-9]{1,9})?S)?)?)$/;
+      /^(latest|earliest|by_duration:P(?=.)(\d+D)?(T(?=.)(\d+H)?(\d+M)?(\d+(\.\d{1,9})?S)?)?)$/;
     return known.test(value)
       ? { text: value }
       : { problem: 'Expected latest, earliest or by_duration' };

@@ -8,6 +8,7 @@ import { listGroupsApi } from '../../../src/kafka/protocol/apis/16-list-groups.t
 import { txnOffsetCommitApi } from '../../../src/kafka/protocol/apis/28-txn-offset-commit.ts';
 import { deleteGroupsApi } from '../../../src/kafka/protocol/apis/42-delete-groups.ts';
 import { consumerGroupHeartbeatApi } from '../../../src/kafka/protocol/apis/68-consumer-group-heartbeat.ts';
+import { shareGroupDescribeApi } from '../../../src/kafka/protocol/apis/77-share-group-describe.ts';
 import { alterShareGroupOffsetsApi } from '../../../src/kafka/protocol/apis/91-alter-share-group-offsets.ts';
 import { deleteShareGroupOffsetsApi } from '../../../src/kafka/protocol/apis/92-delete-share-group-offsets.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
@@ -114,4 +115,16 @@ it('refuses offset commits, also in a transaction', async () => {
     expect((await ask(api, body)).topics[0].partitions[0].errorCode).toBe(
       errorCode.groupIdNotFound,
     );
+});
+
+it('does not describe a member whose join is not committed', async () => {
+  const { ask, beat, cluster, leader } = await shareCluster({ brokers: [1, 2, 3] });
+  cluster.machine(((await leader('__consumer_offsets')) % 3) + 1).crash();
+  const members = async () =>
+    (await ask(shareGroupDescribeApi, { groupIds: [groupId], includeAuthorizedOperations: false }))
+      .groups[0].members;
+  expect((await beat('b')).errorCode).toBe(errorCode.coordinatorNotAvailable);
+  expect(await members()).toHaveLength(1);
+  await cluster.run(20);
+  expect(await members()).toHaveLength(2);
 });

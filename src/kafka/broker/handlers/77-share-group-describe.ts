@@ -1,7 +1,7 @@
 /**
  * ShareGroupDescribe, version 1 (KIP-932).
  * - An unknown group, or one of another type, is GROUP_ID_NOT_FOUND.
- * - Deleted topics are left out of the assignments.
+ * - It shows only committed changes. Deleted topics are left out of the assignments.
  */
 
 import { shareGroupMessage } from '../../group/share/members.ts';
@@ -26,13 +26,15 @@ function describe(
   groupId: string,
   operations: number,
 ): Described {
-  const group = groups.shareOf(groupId, false);
+  const found = groups.shareOf(groupId, false);
+  const group =
+    typeof found !== 'number' && found.committed.isGone ? errorCode.groupIdNotFound : found;
   if (typeof group === 'number')
     return {
       ...undescribedShareGroup(groupId, group),
       errorMessage: shareGroupMessage(group, groupId),
     };
-  const { epoch, targetEpoch, tables } = group.stored;
+  const { epoch, targetEpoch, tables } = group.committed;
   const members = [...tables.member].map(([memberId, member]) => {
     const { memberEpoch = 0, assignedPartitions = [] } = tables.current.get(memberId) ?? {};
     const topicPartitions = assignedPartitions.flatMap((assigned) => {

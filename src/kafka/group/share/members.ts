@@ -34,13 +34,13 @@ export class ShareMembers implements Members, ShareGroupLog {
   readonly emptySinceMs: WallMs = -1;
   readonly id: string;
   readonly stored = new StoredShareGroup();
+  /** Lacks the records that are appended but not yet committed. */
+  readonly committed = new StoredShareGroup();
   readonly offsets: ShareOffsets;
   readonly #environment: ShareGroupEnvironment;
   readonly #shard: Shard;
   readonly #timers = new Map<string, Timer>();
-  /** How many records were appended, and how many of them are known to be committed. */
-  #appended = 0;
-  #committed = 0;
+  readonly #uncommitted = new Set<ShareGroupRecord>();
   #endCode: number = errorCode.none;
 
   constructor(environment: ShareGroupEnvironment, shard: Shard, id: string) {
@@ -55,7 +55,7 @@ export class ShareMembers implements Members, ShareGroupLog {
   }
 
   get state(): string {
-    return this.isEmpty ? 'Empty' : 'Stable';
+    return this.committed.tables.member.size === 0 ? 'Empty' : 'Stable';
   }
 
   isSubscribed(topic: string): boolean {
@@ -87,15 +87,20 @@ export class ShareMembers implements Members, ShareGroupLog {
 
   apply(record: ShareGroupRecord): void {
     this.stored.apply(record);
-    this.#appended++;
+    if (this.#shard.problem === errorCode.coordinatorLoadInProgress) this.committed.apply(record);
+    else this.#uncommitted.add(record);
     if (record.kind !== 'member' || record.value !== null) return;
     this.#timers.get(record.memberId)?.cancel();
     this.#timers.delete(record.memberId);
   }
 
+  onCommitted(record: GroupRecord): void {
+    if (record.kind === 'share' && this.#uncommitted.delete(record.record))
+      this.committed.apply(record.record);
+  }
+
   /** The coordinator has loaded the group. */
   restore(): void {
-    this.#committed = this.#appended;
     for (const memberId of this.stored.tables.member.keys()) this.#expireAfter(memberId);
   }
 
@@ -115,20 +120,16 @@ export class ShareMembers implements Members, ShareGroupLog {
   write(records: readonly ShareGroupRecord[], done: Settle): void {
     if (
       this.#endCode !== errorCode.none ||
-      (records.length === 0 && this.#committed === this.#appended)
+      (records.length === 0 && this.#uncommitted.size === 0)
     ) {
       done(this.#endCode);
       return;
     }
     // Repeating the epoch changes nothing, and waits for the earlier records.
     const all = records.length > 0 ? records : [shareEpochRecord(this.stored.epoch)];
-    const count = this.#appended + all.length;
     const group = this.#shard.groupOf(this.id);
     if (group.members === null) group.successor = this;
-    this.#shard.write(this.#wrap(all), (code) => {
-      if (code === errorCode.none) this.#committed = Math.max(this.#committed, count);
-      done(toldOfAppend(code));
-    });
+    this.#shard.write(this.#wrap(all), (code) => done(toldOfAppend(code)));
     if (group.successor === this) group.successor = null;
     this.#shard.dropIfGone(group);
   }

@@ -76,7 +76,7 @@ export class ShareSessions {
     if (session === undefined) return errorCode.shareSessionNotFound;
     if (epoch === shareSessionEpoch.close) return session;
     if (epoch !== session.epoch) return errorCode.invalidShareSessionEpoch;
-    session.epoch = epoch === 2 ** 31 - 1 ? 1 : epoch + 1;
+    session.epoch = epoch === 0x7fffffff ? 1 : epoch + 1;
     return session;
   }
 

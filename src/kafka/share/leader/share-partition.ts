@@ -244,7 +244,7 @@ export class SharePartition {
       stateEpoch,
       leaderEpoch: this.#leaderEpoch,
       startOffset: start,
-      deliveryCompleteCount: Math.min(completeCount, 2 ** 31 - 1),
+      deliveryCompleteCount: Math.min(completeCount, 0x7fffffff),
       stateBatches: unstored.map(batchOfSpan),
     };
     this.#environment.persister.call(writeShareGroupStateApi, this.#key, fields, (result) => {
