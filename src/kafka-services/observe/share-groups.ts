@@ -1,6 +1,6 @@
 /** Follows the settings of share groups, and the state that leaders read and write for them. */
 
-import { appendTo, getOrCreate } from '../../base/collections.ts';
+import { appendTo, getOrCreate, groupBy } from '../../base/collections.ts';
 import type { AlterConfigsRequest } from '../../kafka/protocol/apis/33-alter-configs.ts';
 import type { readShareGroupStateApi } from '../../kafka/protocol/apis/84-read-share-group-state.ts';
 import type { writeShareGroupStateApi } from '../../kafka/protocol/apis/85-write-share-group-state.ts';
@@ -77,15 +77,23 @@ export class ShareGroups {
     },
     WriteShareGroupState: ({ request, answer, peer }) => {
       const { groupId, topics } = request as RequestOf<Write>;
-      for (const topic of (answer as ResponseOf<Write>).results) {
-        const written = topics.flatMap((one) =>
-          one.topicId === topic.topicId ? one.partitions : [],
-        );
-        for (const { partition } of topic.partitions.filter(({ errorCode }) => !errorCode)) {
-          const share = this.of(groupId, this.#parts.recorder.partitionOf(topic, partition));
-          for (const state of written)
-            if (state.partition === partition) this.#store(share, state, peer);
-        }
+      const named = <T extends { partition: number }>(topic: {
+        topicId: string;
+        partitions: T[];
+      }) =>
+        topic.partitions.map((one) => ({
+          ...one,
+          name: this.#parts.recorder.partitionOf(topic, one.partition),
+        }));
+      const results = groupBy(
+        (answer as ResponseOf<Write>).results.flatMap(named),
+        ({ name }) => name,
+      );
+      for (const state of topics.flatMap(named)) {
+        // A request can write a partition twice. Apache Kafka then returns one result for both.
+        const own = results.get(state.name) ?? [];
+        const result = own.length > 1 ? own.shift() : own[0];
+        if (result?.errorCode === 0) this.#store(this.of(groupId, state.name), state, peer);
       }
     },
   };

@@ -3,6 +3,7 @@
 import { secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
+import { groupConfig } from '../../kafka/metadata/group-configs.ts';
 import type { KafkaContext } from '../../kafka-services/context.ts';
 import type { Experiment } from '../run/experiment.ts';
 
@@ -44,8 +45,12 @@ export function noteUnusedConfigs({ scenario }: Experiment, context: KafkaContex
     const members = observer.processes.all.flatMap(({ groups }) => groups.get(group) ?? []);
     for (const name of Object.keys(configs)) {
       const [type] = name.split('.');
-      if (members.some(({ isShared }) => type === (isShared ? 'share' : 'consumer'))) continue;
-      const message = `${name} had no effect: no service joined a ${type} group called ${group}`;
+      const isJoined = members.some(({ isShared }) => type === (isShared ? 'share' : 'consumer'));
+      const reason = isJoined
+        ? groupConfig(name)?.idle
+        : `no service joined a ${type} group called ${group}`;
+      if (!reason) continue;
+      const message = `${name} had no effect: ${reason}`;
       findings.warnings.add('setting-without-effect', `groupConfigs.${group}`, message, 1, name);
     }
   }
