@@ -30,6 +30,11 @@ const cases = [
     { version: '4.1.2', protocol: 1, outcome: 'Abort', state: 'PrepareAbort' },
     { version: '4.2.0' },
   ],
+  [
+    'share-leader-stores',
+    { problem: 'a write has it as the start offset' },
+    { problem: 'another' },
+  ],
   ['heartbeat-reconciles', { what: 'epoch 3 has no target assignment' }, { what: 'another' }],
   [
     'wakes-waiting-requests',

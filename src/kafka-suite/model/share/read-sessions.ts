@@ -4,7 +4,7 @@ import { shareFetchApi } from '../../../kafka/protocol/apis/78-share-fetch.ts';
 import { shareAcknowledgeApi } from '../../../kafka/protocol/apis/79-share-acknowledge.ts';
 import type { RequestOf, ResponseInput } from '../../../kafka/protocol/schema.ts';
 import { acquireMode } from '../../../kafka/protocol/share-fields.ts';
-import { baseOffset, crc, lastOffset } from '../../../kafka/records/batch.ts';
+import { baseOffset, crc, lastOffset, recordCount } from '../../../kafka/records/batch.ts';
 import { forEachBatch } from '../../../kafka/records/reader.ts';
 import type { Acknowledgement, Acquisition, PartitionFacts, SessionStep } from './facts.ts';
 import { recordAt, type ShareTraffic } from './traffic.ts';
@@ -77,6 +77,8 @@ function delivered(
   const ranges = result.acquiredRecords.map((one) => ({ ...one }));
   const batches: Acquisition['batches'][number][] = [];
   forEachBatch(result.records ?? new Uint8Array(0), (bytes, position) => {
+    // Compaction can leave a batch without records.
+    if (recordCount(bytes, position) === 0) return;
     batches.push({
       baseOffset: baseOffset(bytes, position),
       lastOffset: lastOffset(bytes, position),
