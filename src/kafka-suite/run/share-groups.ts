@@ -67,6 +67,16 @@ export class ShareGroups {
     });
   }
 
+  /** A group that got no record has shown nothing. */
+  get whyUnchecked(): string | null {
+    const idle = [...this.#traffic.groups.values()].find(({ sessions }) =>
+      [...sessions.values()].flat().every(({ acquired }) => acquired.length === 0),
+    );
+    return idle
+      ? `share group ${idle.name} got no record: write to its topics while its members run`
+      : null;
+  }
+
   start(isHealing: () => boolean): void {
     const {
       arena,

@@ -2,6 +2,7 @@
 
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import { isBefore } from './versions.ts';
 
 /** These damage synced bytes, or replace a node's identity or settings. */
 const simulatedKinds: ReadonlySet<string> = new Set([
@@ -38,7 +39,11 @@ export function simulatedPartOf({ kind, when }: PlannedFault, isRealTime = false
 const mostNodes = 9;
 
 /** Why the scenario cannot run on Apache Kafka; null if it can. */
-export function whySimulatedOnly(scenario: Scenario, isRealTime = false): string | null {
+export function whySimulatedOnly(
+  scenario: Scenario,
+  isRealTime = false,
+  version = '4.4',
+): string | null {
   const { faults, cluster, topics, requires = [], judge } = scenario;
   // The first kind of a list is the scenario's subject.
   const main = [
@@ -60,6 +65,7 @@ export function whySimulatedOnly(scenario: Scenario, isRealTime = false): string
       'its checks must know what compaction removed',
     ],
     [judge.invariants.length > 0, "its invariants read the nodes' own events"],
+    [scenario.workload.shareGroups && isBefore(version, '4.2'), 'its share groups need Kafka 4.2'],
     [scenario.security, 'it has users or quotas'],
     [nodes > mostNodes, `it has more than ${mostNodes} nodes`],
   ];

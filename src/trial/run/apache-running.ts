@@ -34,7 +34,11 @@ export class ApacheRunning extends KafkaRunning {
   constructor(trial: TrialContext<Scenario, Plan>, options: KafkaOptions) {
     super(trial, options);
     const { experiment } = this;
-    this.#whySkipped = whySimulatedOnly(experiment.scenario, options.isRealTime);
+    this.#whySkipped = whySimulatedOnly(
+      experiment.scenario,
+      options.isRealTime,
+      options.apache!.version,
+    );
     // No node starts, so there is nothing to check.
     if (this.#whySkipped !== null) this.checks.length = 0;
     this.nodes = new ApacheNodes(experiment, options.apache!);

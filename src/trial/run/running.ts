@@ -220,7 +220,8 @@ export class KafkaRunning implements Running {
   summarize(): Summary {
     const summary = summarize(this.experiment);
     if (this.#hasRunOutOfMemory) return { ...summary, whyUnchecked: outOfMemory };
-    return { ...summary, whyUnchecked: summary.whyUnchecked ?? this.#calm.whyUnchecked };
+    const whyUnchecked = summary.whyUnchecked ?? this.shareGroups?.whyUnchecked;
+    return { ...summary, whyUnchecked: whyUnchecked ?? this.#calm.whyUnchecked };
   }
 
   #isOutOfMemory(): boolean {

@@ -90,7 +90,8 @@ export function runOnce(
   options: KafkaOptions,
 ): Promise<FinishedTrial> {
   const isSkipped =
-    options.apache !== undefined && whySimulatedOnly(scenario, options.isRealTime) !== null;
+    options.apache !== undefined &&
+    whySimulatedOnly(scenario, options.isRealTime, options.apache.version) !== null;
   if (!options.isRealTime || isSkipped) return finished(new Trial(kafka, scenario, seed, options));
   return withUsualAddress({ scenario, seed, options, run: inRealTime });
 }

@@ -56,7 +56,11 @@ export class Completion {
       const written = starts[0] && !isStored(starts[0].at.fromUs) ? starts[0].startOffset : 0;
       this.base = Math.max(this.base, written, first?.offset ?? 0);
     }
-    if (records.size === 0 && loads.every(({ startOffset }) => startOffset < 0))
+    if (
+      records.size === 0 &&
+      !writes.some(({ sender }) => sender >= 0) &&
+      loads.every(({ startOffset }) => startOffset < 0)
+    )
       this.base = logs.committed.end;
   }
 

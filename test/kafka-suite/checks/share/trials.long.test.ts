@@ -7,6 +7,7 @@ import { runTrial } from '../../../../src/explain/explained-trial.ts';
 import { versionOfPlan } from '../../../../src/harness/scenario/plan.ts';
 import { scenario } from '../../../../src/index.ts';
 import * as properties from '../../../../src/kafka-suite/checks/share/properties.ts';
+import { whySimulatedOnly } from '../../../../src/trial/apache/limits.ts';
 import { smaller } from '../../../../src/trial/search/shrink/smaller.ts';
 
 describe('trials with share groups', () => {
@@ -18,6 +19,28 @@ describe('trials with share groups', () => {
     expect((await runTrial(chaos, '1', { plan })).result.digest).toBe(result.digest);
     const counts = [...smaller(plan)].map(({ workload }) => workload.shareGroups?.length ?? 0);
     expect(new Set(counts)).toEqual(new Set([0, 1, 2]));
+  });
+
+  it('do not pass if a group gets no record', async () => {
+    const idle = scenario({
+      name: 'idle',
+      description: 'Nobody writes to the topic of the group.',
+      cluster: { settings: { offsetsTopicNumPartitions: 1 } },
+      topics: [{ name: 'orders' }, { name: 'empty' }],
+      phases: { chaosMs: 1_000 },
+      workload: {
+        producers: 1,
+        script: [{ by: 'p1', atMs: 0, topic: 'orders', key: 0 }],
+        shareGroups: [{ name: 'jobs', topics: ['empty'] }],
+      },
+    });
+    const { result } = await runTrial(idle, '1');
+    expect(result.reason).toMatch(/share group jobs got no record/);
+  });
+
+  it('are skipped on Apache Kafka before 4.2', () => {
+    expect(whySimulatedOnly(abortedWindow, false, '4.1.2')).toMatch(/need Kafka 4.2/);
+    expect(whySimulatedOnly(abortedWindow, false, '4.2.0')).toBeNull();
   });
 
   it.each([abortedWindow, deletedGap, lateInitialization])(
