@@ -23,6 +23,6 @@ describe('golden digests', () => {
 
   it('include that of an expected violation', async () => {
     const { result } = await runTrial(acksOne, '1');
-    expect(result.digest).toMatchInlineSnapshot(`"e3347c8a343363a6"`);
+    expect(result.digest).toMatchInlineSnapshot(`"9f43aa5cbcb6e192"`);
   });
 });

@@ -23,10 +23,10 @@ async function workOf(scenario, seed) {
 
 it('does the same amount of work for three fixed seeds', async () => {
   expect(await workOf(reference, '1')).toMatchInlineSnapshot(
-    `"pass: 91042 events, 23838 requests, 133673 ms"`,
+    `"pass: 90841 events, 23775 requests, 133676 ms"`,
   );
   expect(await workOf(groupSteady, '2')).toMatchInlineSnapshot(
-    `"pass: 47235 events, 12797 requests, 33654 ms"`,
+    `"pass: 46981 events, 12789 requests, 33659 ms"`,
   );
   expect(await workOf(kafkajsChaos, '3')).toMatchInlineSnapshot(
     `"pass: 25543 events, 3543 requests, 43363 ms"`,
