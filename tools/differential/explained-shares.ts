@@ -69,8 +69,9 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
   {
     what: 'Ranges of acquired records',
     why:
-      'The offsets and delivery counts are the same. Apache keeps the boundaries of earlier ' +
-      'deliveries, and adds an empty range for a batch size below 1.',
+      'The offsets and delivery counts are the same. Ordeal joins adjacent offsets into one ' +
+      'range, where Apache repeats the ranges of their first delivery. Apache also adds an ' +
+      'empty range if the request’s `batchSize` is below 1.',
     cases: /^ShareFetch v\d: mode \d, (?!{"batchSize":[1-9])/,
     path: /\.acquiredRecords\[/,
   },

@@ -160,6 +160,6 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
   [
     'The assignment of a share group with several members and partitions',
     'Balanced.',
-    'Balanced, but a member may get other partitions.',
+    'Balanced, but a member may get other partitions than on Apache.',
   ],
 ];
