@@ -6,8 +6,8 @@ export const quorumExplanations: readonly Explanation[] = [
     standing: 'beyond',
     what: 'Voter changes in a quorum that began with `controller.quorum.voters`',
     why:
-      'Ordeal is always at `kraft.version` 1 and judges the change. Apache returns ' +
-      'UNSUPPORTED_VERSION until that feature is upgraded.',
+      'Ordeal is always at `kraft.version` 1 and accepts or rejects the change itself. Apache ' +
+      'returns UNSUPPORTED_VERSION until that feature is upgraded.',
     cases: /^(Add|Remove)RaftVoter v\d: (an unknown node|a voter)$/,
     path: /\.error(Code|Message)$/,
   },

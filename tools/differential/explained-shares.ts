@@ -6,7 +6,7 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
     what: 'Epochs after AlterShareGroupOffsets',
     why:
       'Ordeal raises the group and state epochs, which fences leaders that hold the old state. ' +
-      'Apache keeps both.',
+      'Apache changes neither epoch.',
     cases: /^Share offsets: altered/,
     path: /\.(group|state)Epoch$/,
     apache: /^1$/,
@@ -15,8 +15,8 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
   {
     what: 'A share session outlives a reset or the deletion of its group',
     why:
-      'Ordeal’s leader drops the old state at its next write. Apache’s delivers from it, and ' +
-      'after a reset also confirms acknowledgements.',
+      'Ordeal’s leader drops the old state at its next write. Apache’s leader keeps delivering ' +
+      'from the old state, and after a reset also confirms acknowledgements.',
     cases: /^Share session: (offsets are altered|the group is deleted)$/,
     path: /^step [678] /,
   },
@@ -28,13 +28,15 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
   },
   {
     what: 'WriteShareGroupState with a higher state epoch',
-    why: 'FENCED_STATE_EPOCH. Apache accepts the write.',
+    why: 'Ordeal returns FENCED_STATE_EPOCH. Apache accepts the write.',
     cases: /^WriteShareGroupState v\d: {"stateEpoch":6}$/,
     ours: /^124$/,
   },
   {
     what: 'Reading or writing the share state of an unknown partition',
-    why: 'UNKNOWN_TOPIC_OR_PARTITION, as in the other state APIs. Apache returns INVALID_REQUEST.',
+    why:
+      'Ordeal returns UNKNOWN_TOPIC_OR_PARTITION, as in the other state APIs. Apache returns ' +
+      'INVALID_REQUEST.',
     cases: /^(Read|Write)ShareGroupState v\d: (an unknown topic|partition 9)$/,
     apache: /^42$/,
     ours: /^3$/,
@@ -52,7 +54,7 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
     apache: /^-1$/,
   },
   {
-    what: '`by_duration` when all records are older',
+    what: 'An offset reset `by_duration` when all records are older than the duration',
     why: 'Ordeal starts at the end of the log. Apache returns OFFSET_NOT_AVAILABLE.',
     cases: /=by_duration:PT1M$/,
     apache: /^78$/,
@@ -61,8 +63,8 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
   {
     what: 'New partitions of a share group’s topic',
     why:
-      'Ordeal raises the group epoch when they can be assigned. Apache also does so when they ' +
-      'appear.',
+      'Ordeal raises the group epoch once, when the partitions can be assigned. Apache also ' +
+      'raises it earlier, when they appear.',
     cases: /^A share member gets new partitions$/,
     path: /(member|group|assignment)Epoch$/,
   },
@@ -96,7 +98,9 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
   },
   {
     what: 'ShareFetch of a deleted topic',
-    why: 'UNKNOWN_TOPIC_ID, as in ShareAcknowledge. Apache returns UNKNOWN_TOPIC_OR_PARTITION.',
+    why:
+      'Ordeal returns UNKNOWN_TOPIC_ID, as in ShareAcknowledge. Apache returns ' +
+      'UNKNOWN_TOPIC_OR_PARTITION.',
     cases: /^Share session: the topic is deleted$/,
     apache: /^3$/,
     ours: /^100$/,
@@ -104,21 +108,22 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
   {
     what: 'Acknowledging a negative offset, or the same records in two entries of a request',
     why:
-      'Ordeal rejects the partition’s acknowledgements. Apache ignores the offset, or the first' +
-      ' entry.',
+      'Ordeal rejects the partition’s acknowledgements. Apache ignores the negative offset, and' +
+      ' the first of the two entries.',
     cases: /^Share\w+ v\d: (acknowledges a negative offset|{"partitions":\[0,0\]})$/,
     path: /^step 3 .*rrorCode$|\.(stateBatches\[\]|lag)$/,
   },
   {
     what: 'ShareFetch with an unknown mode, negative `maxBytes`, or a new partition twice',
     why:
-      'Ordeal returns INVALID_REQUEST, no records, or the partition once. Apache fails with ' +
-      'UNKNOWN_SERVER_ERROR.',
+      'Ordeal returns INVALID_REQUEST for the unknown mode, and no records for negative ' +
+      '`maxBytes`. It lists a repeated partition once. Apache fails with UNKNOWN_SERVER_ERROR ' +
+      'in all three cases.',
     cases: /^ShareFetch .*(an unknown mode|{"maxBytes":-1}|\[0,0\]} without a session)$/,
     path: /^step [236] /,
   },
   {
-    what: 'Share offsets of an unknown partition, or of none',
+    what: 'Share offsets of an unknown partition, or of an empty list of partitions',
     why:
       'Ordeal responds for each partition. Apache fails with UNKNOWN_SERVER_ERROR, or does not ' +
       'respond in time.',
@@ -133,7 +138,7 @@ const intentional: readonly Omit<Explanation, 'standing'>[] = [
     ours: /^-1$/,
   },
   {
-    what: 'AlterShareGroupOffsets of a denied topic',
+    what: 'AlterShareGroupOffsets of a topic that the user is not authorized for',
     why: 'Ordeal does not reveal the topic’s id.',
     cases: /^AlterShareGroupOffsets.* writer/,
     path: /\.topicId$/,

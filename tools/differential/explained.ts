@@ -26,7 +26,7 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: 'An ACL with ANY or MATCH',
-    why: 'INVALID_REQUEST; Apache fails with UNKNOWN_SERVER_ERROR.',
+    why: 'Ordeal returns INVALID_REQUEST. Apache fails with UNKNOWN_SERVER_ERROR.',
     cases: /^CreateAcls /,
     apache: /^-1$/,
     ours: /^42$/,
@@ -46,7 +46,9 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: '`p.q` and `p_q` in one CreateTopics',
-    why: 'Ordeal rejects colliding metric names within one request too. Apache creates both topics.',
+    why:
+      'The two topics would have the same metric names. Ordeal rejects that collision even ' +
+      'within one request. Apache creates both topics.',
     cases: /^CreateTopics .*: names that collide in metrics/,
   },
   {
@@ -59,7 +61,9 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: 'Metadata by the zero id',
-    why: 'INVALID_TOPIC_EXCEPTION for that topic; Apache fails with UNKNOWN_SERVER_ERROR.',
+    why:
+      'Ordeal returns INVALID_TOPIC_EXCEPTION for that topic. Apache fails with ' +
+      'UNKNOWN_SERVER_ERROR.',
     cases: /^Metadata v1[23]: by the zero id$/,
     path: /rrorCode$/,
     apache: /^-1$/,
@@ -68,7 +72,7 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: 'IncrementalAlterConfigs with an operation that does not exist',
-    why: 'INVALID_REQUEST; Apache fails with UNKNOWN_SERVER_ERROR.',
+    why: 'Ordeal returns INVALID_REQUEST. Apache fails with UNKNOWN_SERVER_ERROR.',
     cases: /^IncrementalAlterConfigs v\d: operation (4|−1)/,
     path: /\.errorCode$/,
     apache: /^-1$/,
@@ -77,7 +81,7 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: 'Malformed records',
-    why: 'INVALID_RECORD; Apache fails with UNKNOWN_SERVER_ERROR.',
+    why: 'Ordeal returns INVALID_RECORD. Apache fails with UNKNOWN_SERVER_ERROR.',
     cases: /^Produce v\d+: (length 2147483647(, acks 1)?|bytes ff|a varint of eleven bytes)$/,
     path: /\.errorCode$/,
     apache: /^-1$/,
@@ -86,7 +90,9 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: '`queued.max.request.bytes`',
-    why: 'Bounded by default, so that requests cannot exhaust memory. Apache’s default is unlimited.',
+    why:
+      'Ordeal bounds it by default, so that requests cannot exhaust memory. Apache’s default is' +
+      ' unlimited.',
     cases: /^DescribeConfigs v\d: broker 1, all keys$/,
     path: /\.configs\[queued\.max\.request\.bytes\]\.value$/,
     ours: /^268435456$/,
@@ -124,8 +130,8 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'A base time of 2^63 − 1',
     why:
-      'INVALID_TIMESTAMP, as in Apache, but without naming the records: their timestamps ' +
-      'exceed JavaScript’s exact integers.',
+      'Both return INVALID_TIMESTAMP. Ordeal does not name the records, because their ' +
+      'timestamps exceed JavaScript’s exact integers.',
     cases: /^Produce v(9|13): base time 2\^63 − 1$/,
     path: /\.recordErrors\[\d+\]$/,
     ours: /^\(absent\)$/,
@@ -151,15 +157,17 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'A join on an older connection, of a member that holds partitions',
     why:
-      'COORDINATOR_NOT_AVAILABLE once, and a retry succeeds. Apache accepts a join that the ' +
-      'client has abandoned, and can then assign a partition to two members.',
+      'Ordeal returns COORDINATOR_NOT_AVAILABLE once, and a retry succeeds. Apache accepts a ' +
+      'join that the client has abandoned, and can then assign a partition to two members.',
     cases: /^Connections: a consumer joins again on its older connection$/,
     path: /^step 3 /,
   },
   {
     standing: 'better',
     what: 'A consumer joins without a topic',
-    why: 'Every new member raises the group epoch. Apache raises it when the member subscribes.',
+    why:
+      'In Ordeal, every new member raises the group epoch. Apache raises it when the member ' +
+      'subscribes.',
     cases: /^ConsumerGroupHeartbeat v\d: an empty subscription$/,
     path: /Epoch$/,
     apache: /^1$/,
@@ -169,15 +177,17 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'CreatePartitions to more than 10,000',
     why:
-      'POLICY_VIOLATION: a request adds at most 10,000 partitions, and a cluster holds at ' +
-      'most 4,000 replicas per broker. Apache adds the first 10,000 and fails beyond with ' +
-      'UNKNOWN_SERVER_ERROR.',
+      'Ordeal returns POLICY_VIOLATION: a request adds at most 10,000 partitions, and a cluster' +
+      ' holds at most 4,000 replicas per broker. Apache adds the first 10,000 and fails beyond ' +
+      'with UNKNOWN_SERVER_ERROR.',
     cases: /^CreatePartitions v\d: to (10001|20000|2147483647)$/,
   },
   {
     standing: 'better',
     what: 'One partition twice in one AlterPartitionReassignments',
-    why: 'The second gets INVALID_REQUEST. Apache applies both to the original state.',
+    why:
+      'Ordeal returns INVALID_REQUEST for the second entry. Apache accepts both entries, and ' +
+      'computes each change from the partition’s state before the request.',
     cases: /^AlterPartitionReassignments v\d: one partition twice$/,
     path: /\.errorCode$/,
     apache: /^0$/,
@@ -187,15 +197,16 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'Creating the topics of Kafka’s coordinators',
     why:
-      'INVALID_REQUEST, because a manually created topic lacks the settings that its ' +
-      'coordinator needs.',
+      'Ordeal returns INVALID_REQUEST, because a manually created topic lacks the settings that' +
+      ' its coordinator needs. It does allow a request with an explicit replica assignment, so ' +
+      'that an operator can choose the brokers.',
     cases: /^CreateTopics v\d: __(transaction_state|share_group_state)$/,
   },
   {
     standing: 'better',
-    what: 'DescribeQuorum for another partition',
+    what: 'DescribeQuorum for a partition other than the metadata log',
     why:
-      'Leader, epoch and high watermark in the error response are −1. Apache returns 0, ' +
+      'Leader, epoch and high watermark in Ordeal’s error response are −1. Apache returns 0, ' +
       'which is a valid node id.',
     cases:
       /^DescribeQuorum v\d: (partition 1|another topic|partitions 0 and 1|partition 0 twice|two topics)$/,
@@ -206,14 +217,16 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'DescribeTopicPartitions with an empty name',
     why:
-      'That name gets INVALID_TOPIC_EXCEPTION and the other topics succeed. Apache fails the ' +
-      'whole request with UNKNOWN_SERVER_ERROR.',
+      'In Ordeal, that name gets INVALID_TOPIC_EXCEPTION and the other topics succeed. Apache ' +
+      'fails the whole request with UNKNOWN_SERVER_ERROR.',
     cases: /^DescribeTopicPartitions v0: an empty name/,
   },
   {
     standing: 'better',
     what: 'Fetch responses end with a complete batch',
-    why: 'Apache truncates at the byte limit, and clients drop the partial batch.',
+    why:
+      'Ordeal sends only whole batches. Apache truncates at the byte limit, and clients drop ' +
+      'the partial batch.',
     cases: /^Fetch /,
     path: /\.records\[rest\]$/,
     ours: /^\(absent\)$/,
@@ -238,8 +251,9 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'A group with only a pending member',
     why:
-      'The group is Empty and can be deleted. Apache shows it only after another write to ' +
-      'its offsets partition.',
+      'A pending member has got its id, but has not joined with it yet. In Ordeal, the group is' +
+      ' Empty and can be deleted. Apache shows the group only after another write to its ' +
+      'offsets partition.',
     cases: /told its id/,
     path: /(Describe|List)Groups\.groups\[[^\]]*\](\.(errorCode|groupState|authorizedOperations))?$/,
   },
@@ -265,29 +279,29 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'A consumer joins a classic group that is rebalancing',
     why:
-      'COORDINATOR_NOT_AVAILABLE until the group is stable. Apache converts the group ' +
-      'immediately, using the last assignment.',
+      'Ordeal returns COORDINATOR_NOT_AVAILABLE until the group is stable. Apache converts the ' +
+      'group immediately, using the last assignment.',
     cases: /^Consumer group .*: a consumer beside a classic member without assignment$/,
   },
   {
     standing: 'better',
     what: 'A pending member leaves',
-    why: 'The other members continue. Apache rebalances.',
+    why: 'In Ordeal, the other members continue without a rebalance. Apache rebalances.',
     cases: /^Classic group .*: a member that was told its id joins a stable group and leaves$/,
   },
   {
     standing: 'better',
     what: 'A heartbeat with a subscription pattern',
     why:
-      'The first response has the partitions. Apache resolves the pattern later and bumps ' +
-      'the epoch again.',
+      'Ordeal’s first response already assigns the matching partitions. Apache resolves the ' +
+      'pattern later and bumps the epoch again.',
     cases: /^Consumer group .*: a regular expression/,
     path: /(\.(memberEpoch|groupEpoch|groupState|assignmentEpoch|assignment|topicPartitions)$|topicPartitions\[)/,
   },
   {
     standing: 'better',
     what: 'A rebalance timeout of −2',
-    why: 'INVALID_REQUEST, as for −1. Apache accepts it.',
+    why: 'Ordeal returns INVALID_REQUEST, as for −1. Apache accepts it.',
     cases: /^ConsumerGroupHeartbeat .*: a rebalance timeout of −2$/,
   },
   {
@@ -343,7 +357,9 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: 'A coordinator whose topic was just created',
-    why: 'Ordeal’s is available immediately. Apache returns COORDINATOR_NOT_AVAILABLE for a while.',
+    why:
+      'Ordeal’s coordinator is available immediately. Apache returns COORDINATOR_NOT_AVAILABLE ' +
+      'for a while.',
     cases:
       /^(FindCoordinator .*: (type [01]|two keys|one key)|InitProducerId .*: a transactional id)/,
     path: /\.(errorCode|nodeId|host|port|producerId|producerEpoch)$/,
@@ -352,7 +368,7 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'not yet',
     what: 'Settings of brokers for security',
-    why: 'DescribeConfigs does not list them. Ordeal reads them only at the start.',
+    why: 'Ordeal’s DescribeConfigs does not list them. Ordeal reads them only at the start.',
     cases: /^DescribeConfigs .*: (broker|all brokers)/,
     path: /\.configs\[(ssl|sasl|security|delegation|authorizer|principal|listener\.security|connection\.failed|connections\.max\.reauth)\.[a-z0-9._]+\]$/,
     ours: /^\(absent\)$/,
@@ -361,7 +377,7 @@ export const explanations: readonly Explanation[] = [
     standing: 'better',
     what: 'A static member comes back and wants other topics',
     why:
-      'The group rebalances. Apache returns the old assignment, and the new topics stay ' +
+      'Ordeal rebalances the group. Apache returns the old assignment, and the new topics stay ' +
       'unread until the next rebalance.',
     cases: /^Classic group v\d: a static member is replaced with another subscription$/,
   },
@@ -376,7 +392,9 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: 'The shortest DescribeAcls',
-    why: 'It is compared as bytes, and the text of SECURITY_DISABLED differs.',
+    why:
+      'The responses to this minimal request are compared as bytes. Both are SECURITY_DISABLED,' +
+      ' but their error messages differ.',
     cases: /^DescribeAcls v1: the shortest request$/,
     apache: /^0000004d000000000036/,
     ours: /^0000004d000000000036/,

@@ -56,7 +56,8 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
   ],
   ['64-bit numbers', 'Offsets, timestamps and durations are exact up to 2^53.', 'Exact.'],
   [
-    'Deleting or growing `__consumer_offsets` and `__transaction_state`',
+    'Deleting, or adding partitions to, `__consumer_offsets`, `__transaction_state` or ' +
+      '`__share_group_state`',
     'INVALID_REQUEST.',
     'Allowed, although groups and transactions then lose their state.',
   ],
@@ -68,7 +69,7 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
   [
     'The first batch of a transactional producer that a partition does not know',
     'Any sequence number is accepted.',
-    'With transaction version 2, only 0.',
+    'With transaction version 2, only sequence number 0 is accepted.',
   ],
   [
     'A JoinGroup that a later one of the same member replaces',
@@ -88,7 +89,8 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
   [
     'A broker that restarts within its session',
     'It takes on its replicas once it is registered.',
-    'It leads its predecessor’s partitions at once, before it listens.',
+    'It at once leads the partitions that it led before the restart, even before its ' +
+      'listeners are open.',
   ],
   [
     'A transaction whose start lies further in the future than its timeout',
@@ -112,7 +114,8 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
   ],
   [
     '`.index` and `.snapshot` files',
-    'Ordeal has its own formats, which DumpLogSegments cannot read. It can read `.log` files.',
+    'Ordeal has its own formats, which DumpLogSegments cannot read. That tool can read ' +
+      'Ordeal’s `.log` files.',
     'DumpLogSegments reads all of them.',
   ],
   ['SASL PLAIN', 'It accepts SCRAM users too.', 'Only the users of its login module.'],
@@ -124,12 +127,12 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
   [
     'A `PLAINTEXT` controller listener beside a listener that authenticates',
     'It requires SASL.',
-    'It is open.',
+    'It requires no authentication.',
   ],
   [
     'A SASL token, or a repeated re-authentication',
     'A SCRAM message has at most 8 KiB. A session can be renewed at any time.',
-    '512 KiB, and once a second.',
+    'A token has at most 512 KiB. A session can be renewed at most once a second.',
   ],
   [
     'A fetch over its quota',
@@ -159,7 +162,7 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
   ],
   [
     'The assignment of a share group with several members and partitions',
-    'Balanced.',
-    'Balanced, but a member may get other partitions than on Apache.',
+    'It is balanced, but a member may get other partitions than on Apache.',
+    'It is balanced.',
   ],
 ];

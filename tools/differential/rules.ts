@@ -30,12 +30,13 @@ const known = (value: unknown): string | null => (Number(value) >= 0 ? 'known' :
 export const rules: readonly Rule[] = [
   {
     sentence:
-      'Which node is controller, coordinator or leader of the quorum is not compared, only that one is.',
+      'Which node is controller, coordinator or leader of the quorum is not compared, only ' +
+      'whether the response names a node.',
     path: /(\.controllerId|^FindCoordinator.*\.(nodeId|port)|^DescribeQuorum.*\.leaderId)$/,
     general: (value) => (Number(value) >= 0 ? 'a node' : null),
   },
   {
-    sentence: 'A port stands for its node.',
+    sentence: 'Ports are compared by the node that listens on them.',
     path: /\.port$/,
     general: (value, view) => {
       const node = view.nodeOfPort.get(Number(value));
@@ -43,7 +44,9 @@ export const rules: readonly Rule[] = [
     },
   },
   {
-    sentence: 'A topic id stands for its topic. The id of a topic that a case created is “an id”.',
+    sentence:
+      'Topic ids are compared by the topic that they name. For a topic that a test case ' +
+      'created, only the presence of an id is compared.',
     path: /\.topicId$/,
     general: (value, view) => {
       if (value === zeroUuid) return 'zero';
@@ -53,7 +56,8 @@ export const rules: readonly Rule[] = [
   },
   {
     sentence:
-      'The cluster’s id and the ids of directories, producers and fetch sessions are “an id”.',
+      'The cluster’s id and the ids of directories, producers and fetch sessions are compared ' +
+      'only as present or absent.',
     path: /\.(clusterId|replicaDirectoryId|producerId|sessionId)$/,
     general: (value, _, path) => {
       if (typeof value === 'string') return value === zeroUuid ? 'zero' : 'an id';
@@ -62,7 +66,9 @@ export const rules: readonly Rule[] = [
     },
   },
   {
-    sentence: 'A member id stands for the order in which the case first saw it.',
+    sentence:
+      'Member ids are numbered in the order in which a case first sees them, and those numbers ' +
+      'are compared.',
     path: /\.(memberId|leader)$/,
     general: (value, { members }) => {
       const id = String(value);
@@ -73,13 +79,15 @@ export const rules: readonly Rule[] = [
     },
   },
   {
-    sentence: 'Offsets and epochs of the metadata log are compared as known or not.',
+    sentence:
+      'Offsets and epochs of the metadata log are compared only as known or unknown (negative).',
     path: /(^DescribeQuorum.*\.(leaderEpoch|highWatermark|logEndOffset)|\.finalizedFeaturesEpoch)$/,
     general: known,
   },
   {
     sentence:
-      'A timestamp within the run is “now”. Timestamps that a case chooses are outside the run.',
+      'All timestamps from the time of the run count as equal. Timestamps that a case chooses ' +
+      'lie outside that time, and are compared exactly.',
     path: /(Timestamp|TimeMs|\.timestamp)$/,
     general: (value, view) => {
       const aboutMs = Number(value) - view.startMs;
