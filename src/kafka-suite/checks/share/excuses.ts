@@ -34,5 +34,5 @@ export const releaseDelayed: Excuse = {
 export const evictionDelayed: Excuse = {
   name: 'share-eviction-delayed',
   reason: 'A member is listed until its eviction is committed.',
-  scope: "A session during which a fault affected a replica of the group's coordinator.",
+  scope: 'A coordinator with uncommitted records, or with a fault on a replica in that session.',
 };

@@ -86,7 +86,7 @@ function checkListed(given: GroupCase, member: string, all: readonly Heartbeat[]
   const later = descriptions.filter(
     ({ at, members }) => at.fromUs > last.at.toUs && members.includes(member),
   );
-  for (const { at } of later) {
+  for (const { at, isPending } of later) {
     if (last.epoch < 0 && last.code === 0 && isBefore(all.at(-2), last))
       return find(given, `${last.at.by} is listed after it has left`, last.at, at);
     // A new coordinator starts the session again when it has loaded the group.
@@ -99,7 +99,10 @@ function checkListed(given: GroupCase, member: string, all: readonly Heartbeat[]
     if (since && at.fromClockUs - since.toClockUs > sessionUs + slackUs)
       given.finds(membership, `${last.at.by} is listed after its session has expired`, {
         shownBy: [last.at, at],
-        excusedBy: given.wasImpaired(coordinator, since.fromUs, at.toUs) ? evictionDelayed : null,
+        excusedBy:
+          isPending || given.wasImpaired(coordinator, since.fromUs, at.toUs)
+            ? evictionDelayed
+            : null,
       });
   }
 }

@@ -122,12 +122,13 @@ export class ShareTraffic {
       };
     });
     exchanges.on(shareGroupDescribeApi, (_, at) => (response) => {
-      for (const { groupId, groupEpoch: epoch, members } of response.groups.filter(
-        (one) => one.errorCode === 0,
-      ))
-        groups
-          .get(groupId)
-          ?.descriptions.push({ at, epoch, members: members.map((one) => one.memberId) });
+      for (const { groupId, groupEpoch: epoch, members: all, errorCode } of response.groups) {
+        const group = groups.get(groupId);
+        if (group === undefined || errorCode !== 0) continue;
+        const logs = this.parts.logs.find(group.coordinator);
+        const isPending = (logs?.replicas.get(at.node)?.end ?? 0) > (logs?.committed.end ?? 0);
+        group.descriptions.push({ at, epoch, members: all.map((one) => one.memberId), isPending });
+      }
     });
     exchanges.on(describeShareGroupOffsetsApi, (_, at) => (response) => {
       for (const { groupId, topics } of response.groups.filter((one) => groups.has(one.groupId)))

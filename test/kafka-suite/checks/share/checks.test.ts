@@ -135,6 +135,11 @@ const cases: [string, Wire, ...string[]][] = [
     withFault(joined().describe().wait(5_000).describe()),
     excused('membership', 'share-eviction-delayed'),
   ],
+  [
+    'the same before a commit',
+    joined().describe().wait(5_000).append().describe(),
+    excused('membership', 'share-eviction-delayed'),
+  ],
   ['a member that has left', joined().heartbeat(-1, {}).describe(), 'membership'],
   ['other members in the same epoch', idle().describe().describe('q2'), 'membership'],
 ];

@@ -157,6 +157,13 @@ export class Wire {
     }));
   }
 
+  /** The group coordinator appends a record that is not committed. */
+  append(): this {
+    const logs = this.#logs.partition('__consumer_offsets-0', '__consumer_offsets-0');
+    logs.replica(1).append({ baseOffset: 0, lastOffset: 0, leaderEpoch: 0, crc: 0 });
+    return this;
+  }
+
   describe(memberId = 'q1'): this {
     const groups = [{ groupId, errorCode: 0, groupEpoch: 2, members: [{ memberId }] }];
     return this.send('ShareGroupDescribe', 'a1', {}, () => ({ groups }));
