@@ -60,7 +60,8 @@ export interface TrialContext<
   runWhile(condition: () => boolean, limit: Micros): Promise<void>;
   /**
    * Call it when a deadline of `withinUs` has passed. Runs on for ten times as long, and returns
-   * whether `isStuck` ended. If a missed deadline decides the trial anyway, it returns false at once.
+   * whether `isStuck` ended. If a missed deadline decides the trial anyway, it returns false at
+   * once.
    */
   recovers(
     property: { readonly name: string },
@@ -80,6 +81,8 @@ export interface Running {
   readonly promises?: Promises;
   /** If false, diagnostics and missed deadlines are suspicions. Absent if the system has none. */
   readonly isStrict?: boolean;
+  /** See `Strictness`. */
+  readonly doubtsDiagnostics?: boolean;
   /** The trial runs on after a missed deadline, or has done so. Its load can rest meanwhile. */
   onOverdue?(isRunningOn: boolean): void;
   /** Subscribes whatever must see an event after the checks. */

@@ -119,7 +119,9 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
     heads.push(`! suspicion  ${record.scenario}  seed ${record.seed}\n  ${printable(line)}\n`);
   if (record.verdict === 'pass' && hasSuspicions(record))
     heads.push(
-      "  A suspicion is about Ordeal's own cluster, and fails a trial only with --strict.\n",
+      record.apacheKafka
+        ? "  On Apache Kafka, a suspicion may only show a difference from Ordeal's own broker.\n"
+        : "  A suspicion is about Ordeal's own cluster, and fails a trial only with --strict.\n",
     );
   if (record.reason !== null) {
     heads.push(

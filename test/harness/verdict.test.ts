@@ -146,3 +146,14 @@ it('passes on the expected violation, however little else was checked', () => {
   });
   expect(verdictOf({}, { breaks }).verdict).toBe('fail');
 });
+
+it('fails a strict trial on Apache Kafka for a guarantee or its deadline, not for a diagnostic', () => {
+  const judged = (one) =>
+    verdictOf({ violations: [one] }, { isStrict: true, doubtsDiagnostics: true });
+  expect(judged(found('wakes-waiting-requests'))).toMatchObject({
+    verdict: 'pass',
+    suspicions: [{ property: 'wakes-waiting-requests' }],
+  });
+  expect(judged(found('lost-write')).verdict).toBe('fail');
+  expect(judged(found('converges', { isLate: true })).verdict).toBe('fail');
+});

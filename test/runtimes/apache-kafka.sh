@@ -72,7 +72,11 @@ case ${1:-} in
     bash test/runtimes/apache-kafka.sh $mode || status=1
   done ;;
   findings) passes findings $(ls scenarios/apache/*.ts | grep -v /kafka-) --seed 1 --kafka 4.4.0 ;;
-  share-steady) passes share-steady share-steady --seed 1 --strict --kafka 4.4.0 ;;
+  share-steady)
+    passes share-steady share-steady --seed 1 --strict --kafka 4.4.0
+    node -e 'process.exit(require(process.argv[1]).runs[0].suspicions?.length ? 1 : 0)' \
+      ./reports/apache-kafka/share-steady/latest/results.json || status=1
+    ;;
   upgrades) for from in 3.9 4.3; do
     passes "upgrade-$from" upgrade --seeds "${2:-1..5}" --kafka $from:4.4
   done ;;

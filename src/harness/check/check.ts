@@ -66,3 +66,15 @@ export interface FailedCheck {
 
 export const isSuspicion = ({ definition, isLate }: BaseViolation): boolean =>
   isLate || definition.tier === 'diagnostic';
+
+export interface Strictness {
+  /** If false, a suspicion does not affect the verdict. */
+  readonly isStrict?: boolean | undefined;
+  /** The diagnostics describe another implementation, so they fail not even a strict trial. */
+  readonly doubtsDiagnostics?: boolean | undefined;
+}
+
+export const staysSuspicion = (one: BaseViolation, trial: Strictness): boolean =>
+  trial.isStrict === false
+    ? isSuspicion(one)
+    : trial.doubtsDiagnostics === true && one.definition.tier === 'diagnostic';

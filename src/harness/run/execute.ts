@@ -94,7 +94,8 @@ function gather(trial: Trial, unfinished: string | null): Finished {
 export function judge({ trial, facts, measured }: Finished): BaseOutcome {
   const { system, world, checks, running } = trial;
   const { breaks, mayBreak } = trial.scenario;
-  const expectations = { breaks, mayBreak, isStrict: running.isStrict, labelOf: system.labelOf };
+  const { isStrict, doubtsDiagnostics } = running;
+  const expectations = { breaks, mayBreak, isStrict, doubtsDiagnostics, labelOf: system.labelOf };
   const { verdict, reason, violations, suspicions, excused, needsStrict } = verdictOf(
     facts,
     expectations,

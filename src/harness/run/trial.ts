@@ -10,7 +10,7 @@ import { SimRandom } from '../../sim/random.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
 import { World } from '../../sim/world.ts';
 import { Channel } from '../check/channel.ts';
-import { type BaseViolation, isSuspicion } from '../check/check.ts';
+import { type BaseViolation, staysSuspicion } from '../check/check.ts';
 import { converges, unhandledException } from '../check/properties.ts';
 import { CheckRunner } from '../check/runner.ts';
 import type { BaseFaultReport } from '../faults/executor.ts';
@@ -125,7 +125,7 @@ export class Trial implements TrialContext {
 
   readonly #counts = (violation: BaseViolation): boolean => {
     const { breaks, mayBreak } = this.scenario;
-    const isOptional = this.running.isStrict === false && isSuspicion(violation);
+    const isOptional = staysSuspicion(violation, this.running);
     return !mayBreak.includes(violation.property) && (violation.property === breaks || !isOptional);
   };
 

@@ -5,7 +5,12 @@
  */
 
 import { microsToMs } from '../../base/time.ts';
-import { type BaseViolation, type FailedCheck, isSuspicion } from '../check/check.ts';
+import {
+  type BaseViolation,
+  type FailedCheck,
+  type Strictness,
+  staysSuspicion,
+} from '../check/check.ts';
 import { notProvided, slowHost } from '../check/excuses.ts';
 import { causesOf, foldConsequences } from '../check/fold.ts';
 import type { Anomalies } from '../check/ledger.ts';
@@ -33,12 +38,10 @@ export interface Facts {
   readonly guessed?: ReadonlyMap<BaseViolation, string>;
 }
 
-export interface Expectations {
+export interface Expectations extends Strictness {
   /** The property that must be violated, and those that may be. */
   readonly breaks?: string | undefined;
   readonly mayBreak?: readonly string[];
-  /** If false, a diagnostic that is violated or throws does not affect the verdict. */
-  readonly isStrict?: boolean | undefined;
   readonly labelOf?: ((property: string) => string) | undefined;
 }
 
@@ -61,7 +64,7 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   const isExpected = (one: BaseViolation): boolean =>
     one.property === breaks || causesOf(one, all).some(isExpected);
   const isOptional = (one: BaseViolation): boolean =>
-    isStrict === false && isSuspicion(one) && !isExpected(one);
+    staysSuspicion(one, expectations) && !isExpected(one);
   const classOf = (one: BaseViolation): Class => {
     const isTolerated = mayBreak.includes(one.property);
     if (lackOf(one) !== undefined && !isTolerated && !isExpected(one) && !isOptional(one))
@@ -111,7 +114,10 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
       `${namesOf([failure])} was violated, but only ${labelOf(breaks!)} is expected`,
     );
   const needed = failedChecks.filter(
-    (one) => isStrict !== false || !one.isDiagnostic || one.properties.includes(breaks!),
+    (one) =>
+      (isStrict !== false && !expectations.doubtsDiagnostics) ||
+      !one.isDiagnostic ||
+      one.properties.includes(breaks!),
   );
   const thrown = needed.map((one) => describeFailedCheck(one, labelOf)).join('; ') || null;
   const reason = doubt ?? facts.unfinished ?? thrown;

@@ -26,6 +26,7 @@ const metadataLagUs = msToMicros(1_000);
 
 export class ApacheRunning extends KafkaRunning {
   readonly nodes: ApacheNodes;
+  readonly doubtsDiagnostics = true;
   override readonly faults: FaultRules;
   override readonly isHopeless: () => boolean;
   readonly #whySkipped: string | null;
