@@ -59,15 +59,15 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
         for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
         expect(stdout).toContain(runs[2].violations[0].message);
         expect(stdout).toContain(runs[2].faults[0].effect);
-      } else if (commit !== '2ca0dccc') {
-        for (const { scenario, violations } of runs.filter((one) => one.violations.length > 0))
-          expect(text(`reports/${scenario}/1/replay/report.html`)).toContain(
-            violations[0].property,
-          );
       } else {
         // Brokers list more APIs since then, so no seed has the same digest.
-        expect(stdout).toContain('offset 1 of orders-0 was acknowledged (acks=1) for value 1');
-        expect(stdout).toContain(`digest ${runs[0].digest}`);
+        const failures = runs.filter((one) => one.violations.length > 0);
+        expect(failures).not.toEqual([]);
+        for (const { digest, violations } of failures) {
+          // The end of one message was reworded after 2ca0dccc.
+          expect(stdout).toContain(violations[0].message.replace(', which nobody ever read', ''));
+          expect(stdout).toContain(`digest ${digest}`);
+        }
         expect(stdout).toContain('This is the recorded result');
       }
       expect(text('reports/latest/results.json')).toBe(before);
