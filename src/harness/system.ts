@@ -82,7 +82,7 @@ export interface Running {
   /** If false, diagnostics and missed deadlines are suspicions. Absent if the system has none. */
   readonly isStrict?: boolean;
   /** See `Strictness`. */
-  readonly doubtsDiagnostics?: boolean;
+  readonly doubted?: ReadonlySet<string>;
   /** The trial runs on after a missed deadline, or has done so. Its load can rest meanwhile. */
   onOverdue?(isRunningOn: boolean): void;
   /** Subscribes whatever must see an event after the checks. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { verdictOf } from '../../src/harness/run/verdict.ts';
+import { builtInDiagnostics, isChecked } from '../../src/trial/apache/unchecked.ts';
 import { propertyOf } from '../../src/trial/checks/registry.ts';
 
 const found = (property, more = {}) => ({
@@ -147,13 +148,18 @@ it('passes on the expected violation, however little else was checked', () => {
   expect(verdictOf({}, { breaks }).verdict).toBe('fail');
 });
 
-it('fails a strict trial on Apache Kafka for a guarantee or its deadline, not for a diagnostic', () => {
+it('fails a strict trial on Apache Kafka for everything but a built-in diagnostic', () => {
   const judged = (one) =>
-    verdictOf({ violations: [one] }, { isStrict: true, doubtsDiagnostics: true });
+    verdictOf({ violations: [one] }, { isStrict: true, doubted: builtInDiagnostics });
   expect(judged(found('wakes-waiting-requests'))).toMatchObject({
     verdict: 'pass',
     suspicions: [{ property: 'wakes-waiting-requests' }],
   });
+  const definition = { ...found('wakes-waiting-requests').definition, name: 'own' };
+  const own = { ...found('wakes-waiting-requests'), property: 'own', definition };
+  expect(judged(own).verdict).toBe('fail');
+  expect(isChecked(definition, true)).toBe(true);
+  expect(isChecked({ name: 'wakes-waiting-requests' }, true)).toBe(false);
   expect(judged(found('lost-write')).verdict).toBe('fail');
   expect(judged(found('converges', { isLate: true })).verdict).toBe('fail');
 });

@@ -70,11 +70,9 @@ export const isSuspicion = ({ definition, isLate }: BaseViolation): boolean =>
 export interface Strictness {
   /** If false, a suspicion does not affect the verdict. */
   readonly isStrict?: boolean | undefined;
-  /** The diagnostics describe another implementation, so they fail not even a strict trial. */
-  readonly doubtsDiagnostics?: boolean | undefined;
+  /** Diagnostics that describe another implementation. They do not fail even a strict trial. */
+  readonly doubted?: ReadonlySet<string> | undefined;
 }
 
 export const staysSuspicion = (one: BaseViolation, trial: Strictness): boolean =>
-  trial.isStrict === false
-    ? isSuspicion(one)
-    : trial.doubtsDiagnostics === true && one.definition.tier === 'diagnostic';
+  trial.isStrict === false ? isSuspicion(one) : trial.doubted?.has(one.property) === true;

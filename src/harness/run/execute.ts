@@ -94,8 +94,8 @@ function gather(trial: Trial, unfinished: string | null): Finished {
 export function judge({ trial, facts, measured }: Finished): BaseOutcome {
   const { system, world, checks, running } = trial;
   const { breaks, mayBreak } = trial.scenario;
-  const { isStrict, doubtsDiagnostics } = running;
-  const expectations = { breaks, mayBreak, isStrict, doubtsDiagnostics, labelOf: system.labelOf };
+  const { isStrict, doubted } = running;
+  const expectations = { breaks, mayBreak, isStrict, doubted, labelOf: system.labelOf };
   const { verdict, reason, violations, suspicions, excused, needsStrict } = verdictOf(
     facts,
     expectations,

@@ -113,9 +113,12 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
       'fail',
       `${namesOf([failure])} was violated, but only ${labelOf(breaks!)} is expected`,
     );
+  const { doubted } = expectations;
+  const isDoubted = (one: FailedCheck): boolean =>
+    doubted !== undefined && one.properties.every((name) => doubted.has(name));
   const needed = failedChecks.filter(
     (one) =>
-      (isStrict !== false && !expectations.doubtsDiagnostics) ||
+      (isStrict !== false && !isDoubted(one)) ||
       !one.isDiagnostic ||
       one.properties.includes(breaks!),
   );

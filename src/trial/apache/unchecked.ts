@@ -1,6 +1,6 @@
 /** The properties that a trial on Apache Kafka cannot judge, each with the reason. */
 
-import type { PropertyName } from '../checks/registry.ts';
+import { type PropertyName, properties } from '../checks/registry.ts';
 
 export const uncheckedOnApache: readonly (readonly [
   why: string,
@@ -92,8 +92,11 @@ export const uncheckedOnApache: readonly (readonly [
 
 const unchecked: ReadonlySet<string> = new Set(uncheckedOnApache.flatMap(([, names]) => names));
 
-/** In real time, the order of appends and responses is unknown, so only guarantees are checked. */
-export const isChecked = (
-  { name, tier }: { name: string; tier?: string | undefined },
-  isRealTime = false,
-): boolean => !unchecked.has(name) && !(isRealTime && tier === 'diagnostic');
+/** These describe Ordeal's broker. A scenario's own diagnostics are not among them. */
+export const builtInDiagnostics: ReadonlySet<string> = new Set(
+  properties.flatMap(({ name, tier }) => (tier === 'diagnostic' ? name : [])),
+);
+
+/** In real time, the order of appends and responses is unknown, so those are not checked. */
+export const isChecked = ({ name }: { name: string }, isRealTime = false): boolean =>
+  !unchecked.has(name) && !(isRealTime && builtInDiagnostics.has(name));

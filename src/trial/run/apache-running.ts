@@ -12,7 +12,7 @@ import { closeMembers } from '../../kafka-suite/run/clients.ts';
 import { ApacheNodes } from '../apache/apache-nodes.ts';
 import type { ApacheReport } from '../apache/distribution.ts';
 import { simulatedPartOf, whySimulatedOnly } from '../apache/limits.ts';
-import { isChecked } from '../apache/unchecked.ts';
+import { builtInDiagnostics, isChecked } from '../apache/unchecked.ts';
 import { Upgrade } from '../apache/upgrade.ts';
 import { isBefore } from '../apache/versions.ts';
 import { properties } from '../checks/registry.ts';
@@ -26,7 +26,7 @@ const metadataLagUs = msToMicros(1_000);
 
 export class ApacheRunning extends KafkaRunning {
   readonly nodes: ApacheNodes;
-  readonly doubtsDiagnostics = true;
+  readonly doubted = builtInDiagnostics;
   override readonly faults: FaultRules;
   override readonly isHopeless: () => boolean;
   readonly #whySkipped: string | null;
