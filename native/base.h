@@ -85,3 +85,12 @@ static inline u64 random_next(u64 *state) {
   z = (z ^ z >> 27) * 0x94d049bb133111eb;
   return z ^ z >> 31;
 }
+
+static inline void add_to_hash(u64 *hash, const void *bytes, size_t length) {
+  for (size_t done = 0; done < length; done += sizeof(u64)) {
+    u64 word = 0;
+    memcpy(&word, (const char *)bytes + done, LEAST(length - done, sizeof word));
+    word ^= *hash;
+    *hash = random_next(&word);
+  }
+}

@@ -153,6 +153,9 @@ void reset_watchdog(void);
 bool needs_inspection(Thread *t);
 int inspect(Thread *t);
 
+/* spin.c */
+bool is_spinning(Thread *t, int *stop);
+
 /* cores.c */
 void release_core(void);
 void share_core(Thread *t);

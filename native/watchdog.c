@@ -10,7 +10,6 @@
 #define FIRST_INSPECTION (300 * MS)
 #define LONGEST_RUN (5 * SECOND)
 #define LONGEST_SLEEP (3 * SECOND)
-#define LONGEST_CYCLE 400
 
 /* Since the running thread's last call. `from` is its CPU time at the first tick. */
 static struct { Nanos from, inspected_after, asleep; } watch;
@@ -43,20 +42,6 @@ bool needs_inspection(Thread *t) {
   return true;
 }
 
-typedef struct {
-  Registers general;
-  struct user_fpregs_struct floating;
-  char stack[512];
-} State;
-
-static void read_state(Thread *t, State *state) {
-  memset(state, 0, sizeof *state);
-  ptrace(PTRACE_GETREGS, t->tid, 0, &state->general);
-  ptrace(PTRACE_GETFPREGS, t->tid, 0, &state->floating);
-  peek(t, state->general.rsp - sizeof state->stack / 4, state->stack, sizeof state->stack);
-  state->general.eflags = state->general.orig_rax = 0;
-}
-
 static void park(Thread *t) {
   has_parked = true;
   t->state = BLOCKED;
@@ -65,28 +50,17 @@ static void park(Thread *t) {
 }
 
 /*
- * Steps an interrupted thread. If its state repeats, it spins, and is parked at the least state of
- * the cycle, so that the moment of the interrupt has no effect. Returns the status of another stop
- * if one came first, and otherwise 0.
+ * Parks an interrupted thread if it spins, or has run for too long. Returns the status of another
+ * stop if one came first, and otherwise 0.
  */
 int inspect(Thread *t) {
-  State first = {0}, least = {0}, now;
-  bool is_cycle = false;
-  for (int step = 0; step < (is_cycle ? 2 : 1) * LONGEST_CYCLE; step++) {
-    int status = next_stop(t, PTRACE_SINGLESTEP);
-    if (status == ENDED || status >> 8 != SIGTRAP) return status;
-    read_state(t, &now);
-    if (step == 0) first = least = now;
-    else if (memcmp(&now, &first, sizeof now) == 0) is_cycle = true;
-    int order = memcmp(&now, &least, sizeof now);
-    if (is_cycle && order == 0) {
-      park(t);
-      return 0;
-    }
-    if (order < 0) least = now;
+  int stop = 0;
+  if (has_preempted || is_spinning(t, &stop)) {
+    park(t);
+    return 0;
   }
-  if (!has_preempted && watch.inspected_after < LONGEST_RUN) return 0;
-  if (!has_preempted) emit(M_PREEMPTED, 0, 0, NULL, 0);
+  if (stop || watch.inspected_after < LONGEST_RUN) return stop;
+  emit(M_PREEMPTED, 0, 0, NULL, 0);
   has_preempted = true;
   park(t);
   return 0;

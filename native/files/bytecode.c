@@ -21,15 +21,6 @@ static char script[] =
     "code = compile(sys.stdin.buffer.read(), name, 'exec', optimize=int(level or 0))\n"
     "sys.stdout.buffer.write(e.MAGIC_NUMBER + bytes([1] + 11 * [0]) + marshal.dumps(code))\n";
 
-static void add_to_hash(u64 *hash, const void *bytes, size_t length) {
-  for (size_t done = 0; done < length; done += sizeof(u64)) {
-    u64 word = 0;
-    memcpy(&word, (const char *)bytes + done, LEAST(length - done, sizeof word));
-    word ^= *hash;
-    *hash = random_next(&word);
-  }
-}
-
 static u64 key_of(const char *path, const struct stat *python, int source) {
   static char part[1 << 16];
   u64 hash = python->st_size;

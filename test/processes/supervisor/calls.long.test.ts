@@ -147,6 +147,12 @@ describe.runIf(hasSupervisor())('the supervisor', () => {
     expect(lines[1] - wallEpochMs / 1000).toBe(seconds);
   });
 
+  it('lets no virtual time pass in a long loop whose counter is in memory', async () => {
+    const run = await supervised([compiled('virtual'), 'compute']);
+    // One read of the time counter costs 2,000 ticks.
+    expect(run).toMatchObject({ lines: ['2000'], whyInexact: null });
+  });
+
   it('says that it has preempted a thread', async () => {
     const run = await supervised([compiled('virtual'), 'count']);
     expect(run).toMatchObject({ code: 0, whyInexact: expect.stringContaining('preempted') });

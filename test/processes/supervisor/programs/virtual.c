@@ -32,6 +32,13 @@ int main(int count, char **words) {
     return dprintf(1, "%x %d %d\n", model, !!(c & bit_RDRND), !!__builtin_cpu_supports("avx512f")) <
            0;
   }
+  if (strcmp(name, "compute") == 0) {
+    /* The counter is only in memory, so every turn has the same registers. */
+    static long left = 600000000;
+    unsigned long long before = __builtin_ia32_rdtsc();
+    __asm__ volatile("1: decq %0; jnz 1b" : "+m"(left));
+    return dprintf(1, "%llu\n", __builtin_ia32_rdtsc() - before) < 0;
+  }
   if (strcmp(name, "block") == 0)
     semop(semget(IPC_PRIVATE, 1, 0600), &(struct sembuf){0, -1, 0}, 1);
   pthread_create(&(pthread_t){0}, NULL, race, "a");
