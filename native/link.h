@@ -11,7 +11,8 @@ typedef enum {
   M_TRACE,    /* text: a file that gets a line for each call */
   M_USER,     /* id: the user of the program; value: its group */
   M_ADDRESS,  /* value: the IPv4 address of the machine */
-  M_START,    /* texts: root, directory, host name, start date; id: seed; value: the real start */
+  M_START,    /* texts: root, directory, host name, start date, bytecode cache;
+                 id: seed; value: the real start */
   /* To the supervisor. */
   M_RUN,    /* value: the time. The program runs until M_IDLE. */
   M_WALL,   /* value: the wall clock at time 0 */

@@ -33,6 +33,7 @@ static Process *set_up(void) {
   if (!texts) _exit(0);
   add_text(&words, NULL);
   add_text(&variables, NULL);
+  open_bytecode_cache(text_at(texts, 4));
   enter_root(texts, text_at(texts, 1), text_at(texts, 2));
   seed_scheduler(m.id);
   seed_entropy(~(u64)m.id);

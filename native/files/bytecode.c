@@ -6,20 +6,36 @@
 #include "files.h"
 #include <linux/sched.h>
 #include <regex.h>
+#include <sys/random.h>
+#include <sys/resource.h>
 
-#define CACHE "/ordeal/bytecode"
+/* Where the program sees the cache, which is read-only there. */
+#define CACHE "/ordeal/bytecode/"
 /* The compiler gets an id from here down, so the program's next thread keeps its id. */
 #define COMPILER_PID 32767
 #define COMPILER_PIDS 1000
+/* CPU time, so a busy host does not shorten it. */
 #define COMPILER_SECONDS 60
+/* The script's exit code if it cannot write its output. */
+#define WRITE_FAILED 3
 
 /* Flag 1 marks bytecode that Python does not check against its source (PEP 552). */
 static char script[] =
-    "import sys, marshal, _frozen_importlib_external as e\n"
+    "import sys, marshal, posix, _frozen_importlib_external as e\n"
     "_, name, tag, level = sys.argv\n"
     "assert tag == sys.implementation.cache_tag and sys.version_info >= (3, 7)\n"
     "code = compile(sys.stdin.buffer.read(), name, 'exec', optimize=int(level or 0))\n"
-    "sys.stdout.buffer.write(e.MAGIC_NUMBER + bytes([1] + 11 * [0]) + marshal.dumps(code))\n";
+    "data = e.MAGIC_NUMBER + bytes([1] + 11 * [0]) + marshal.dumps(code)\n"
+    "try: assert posix.write(1, data) == len(data)\n"
+    "except Exception: sys.exit(3)\n";
+
+static int cache = -1;
+
+/* Call it before `enter_root`. Only this descriptor can write to the cache. */
+void open_bytecode_cache(const char *path) {
+  cache = open(path, O_PATH | O_CLOEXEC);
+  if (cache < 0) fail(path);
+}
 
 static u64 key_of(const char *path, const struct stat *python, int source) {
   static char part[1 << 16];
@@ -53,25 +69,33 @@ static char *variable_of(const Thread *t, const char *prefix) {
 
 /* Each module gets a new process, because marshal's output depends on what ran before it. */
 static void compile(const Thread *t, char **words, int source, const char *target) {
-  char draft[] = CACHE "/draft.XXXXXX";
-  SCOPED_FD output = mkstemp(draft);
-  long pid = output < 0 ? -1 : fork_unnoticed();
+  const char *task = "fill the cache of Python bytecode in node_modules/.cache/ordeal";
+  char draft[32];
+  u64 unique;
+  if (getrandom(&unique, sizeof unique, 0) < 0) fail("getrandom");
+  snprintf(draft, sizeof draft, "draft.%lx", unique);
+  SCOPED_FD output = openat(cache, draft, O_WRONLY | O_CREAT | O_EXCL, 0644);
+  if (output < 0) fail(task);
+  long pid = fork_unnoticed();
   if (pid == 0) {
     char *variables[] = {"PYTHONHASHSEED=0", "PYTHONUTF8=1", variable_of(t, "PYTHONHOME="),
                          variable_of(t, "LD_LIBRARY_PATH="), NULL};
     dup2(source, STDIN_FILENO);
     dup2(output, STDOUT_FILENO);
     dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
-    alarm(COMPILER_SECONDS);
+    setrlimit(RLIMIT_CPU, &(struct rlimit){COMPILER_SECONDS, COMPILER_SECONDS});
     if (chdir("/") == 0 && drop_capabilities()) execve(words[0], words, variables);
     _exit(1);
   }
   int status = -1;
   if (pid > 0) TEMP_FAILURE_RETRY(waitpid((pid_t)pid, &status, 0));
   /* If another worker was first, its file stays. */
-  if (status == 0 && fchmod(output, 0644) == 0 && link(draft, target) && errno != EEXIST)
-    rename(draft, target);
-  unlink(draft);
+  if (status == 0 && linkat(cache, draft, cache, target, 0) && errno != EEXIST)
+    renameat(cache, draft, cache, target);
+  unlinkat(cache, draft, 0);
+  /* Unlike a syntax error, these failures depend on the host, so going on would change the run. */
+  errno = status == SIGKILL ? ECANCELED : ENOSPC;
+  if (status == SIGKILL || WEXITSTATUS(status) == WRITE_FAILED) fail(task);
 }
 
 /* The file to open in place of `path`, or NULL. The text is valid until the next call. */
@@ -101,9 +125,9 @@ const char *bytecode_for(const Thread *t, const Path *path) {
   SCOPED_FD source = open(real, O_RDONLY | O_NONBLOCK);
   /* A program that embeds Python cannot be used as its compiler. */
   if (source < 0 || !starts_with(basename(python), "python") || fstat(program, &file)) return NULL;
-  snprintf(cached, sizeof cached, CACHE "/%016lx", key_of(path->text, &file, source));
+  snprintf(cached, sizeof cached, CACHE "%016lx", key_of(path->text, &file, source));
   char *words[] = {python, "-SsBc", script, module.text, tag, level, NULL};
-  if (access(cached, F_OK)) compile(t, words, source, cached);
+  if (access(cached, F_OK)) compile(t, words, source, cached + strlen(CACHE));
   if (stat(cached, &file)) return NULL;
   inode_for(&file)->is_library = true;
   return cached;

@@ -56,6 +56,7 @@ Handler on_getdents;
 const char *system_file_for(const Thread *t, const Path *path);
 
 /* bytecode.c */
+void open_bytecode_cache(const char *path);
 const char *bytecode_for(const Thread *t, const Path *path);
 
 /* programs.c */

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { trial } from '../../src/index.ts';
 import { keptCapabilities, withoutPrivileges } from '../../src/processes/capabilities.ts';
+import { cachePath } from '../../src/processes/workspace.ts';
 import { ScenarioFolder } from '../cli/scenario-folder.ts';
 import { hasSupervisor, phases } from './kit.ts';
 
@@ -67,6 +68,39 @@ describe.runIf(hasSupervisor())('the power of a process', () => {
       expect([fs.readdirSync(other), fs.readdirSync(named)]).toEqual([[], ['file']]);
     },
   );
+
+  it.each([{}, { hostFiles: true }])('cannot write to the bytecode cache: %o', async (mode) => {
+    const cwd = folderWith({ 'own.py': `print('${folderWith()}')` });
+    const count = 'ls /ordeal/bytecode | wc -l';
+    const command = shell(`${count}; python3 -c 'import own'; ${count}; touch /ordeal/bytecode/a`);
+    const [before, , after, error] = await outputOf({ command, cwd, ...mode });
+    expect(Number(after)).toBeGreaterThan(Number(before));
+    expect(error).toContain('Read-only file system');
+  });
+
+  it.each([{}, { realTime: true }])(
+    'leaves no file in a toolchain, beside the project or in /var/tmp: %o',
+    async (mode) => {
+      const [packages, parent, other] = [folderWith(), folderWith(), folderWith({}, '/var/tmp')];
+      const writes = [packages, parent, other].map((one) => `echo a >${one}/a && cat ${one}/a`);
+      const cwd = folderWith({ 'write.sh': writes.join('\n') }, parent);
+      vi.stubEnv('PYTHONPATH', packages);
+      expect(await outputOf({ command: shell('sh write.sh'), cwd, ...mode })).toEqual([
+        'a',
+        'a',
+        'a',
+      ]);
+      expect([packages, parent, other].filter((one) => fs.existsSync(`${one}/a`))).toEqual([]);
+    },
+  );
+
+  it("leaves no file in Ordeal's cache, even if a variable names that folder", async () => {
+    const file = cachePath('left-by-a-trial');
+    onTestFinished(() => fs.rmSync(file, { force: true }));
+    const command = shell('echo a >$FILE && cat $FILE');
+    expect(await outputOf({ command, env: { FILE: file } })).toEqual(['a']);
+    expect(fs.existsSync(file)).toBe(false);
+  });
 
   it.each([{}, { realTime: true }])("does not reach the host's processes: %o", async (mode) => {
     const look = `kill -0 ${process.pid} 2>/dev/null || test -e /proc/${process.pid} || echo hidden`;

@@ -11,7 +11,7 @@ export function requireCached(path: string, version: string): unknown {
   const require = createRequire(path);
   if ('Deno' in globalThis || 'Bun' in globalThis) return require(path);
   // The tag covers V8's version and flags, which differ between the command and its workers.
-  const file = cacheFile(`bytecode/${basename(path)}-${version}-${cachedDataVersionTag()}`);
+  const file = cacheFile(`v8-code/${basename(path)}-${version}-${cachedDataVersionTag()}`);
   if (file === null) return require(path);
   const cachedData = readCached(file) ?? undefined;
   const code = `(function (exports, require, module, __filename, __dirname) {${readOnce(path)}\n})`;

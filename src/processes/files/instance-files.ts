@@ -11,8 +11,8 @@ import type { Launch } from '../../services/commands/wiring.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
 import { cwdOf, mapTexts, pathsOf } from '../launch.ts';
 import { isRoot } from '../user.ts';
-import type { Workspace } from '../workspace.ts';
-import { protectFiles, protectKernel } from './host-protection.ts';
+import { cachePath, type Workspace } from '../workspace.ts';
+import { protectFiles, protectKernel, settingsOf } from './host-protection.ts';
 import { isFolder, isReadable, isWithin, Root, resolved, upFrom } from './root.ts';
 import type { SharedFiles } from './shared-files.ts';
 
@@ -71,7 +71,7 @@ export class InstanceFiles {
     const added = mounts.filter((one) => !isInProject(one) && !existsSync(one.at));
     const own = ['/ordeal', ...temporary, ...hidden, ...added.map(({ at }) => at)];
     this.root = new Root(() => workspace.numberedFolder(), own, parts.shared);
-    if (isRoot() && !usesHostFiles) protectFiles(this.root, parts.below, launches);
+    if (!usesHostFiles) protectFiles(this.root, parts.below, launches);
     if (parts.isSupervised) this.root.mount('proc', '/proc', '');
     if (isRoot()) protectKernel(this.root, parts.isSupervised);
     this.#addTemporary();
@@ -168,14 +168,21 @@ export class InstanceFiles {
     if (usesHostFiles) root.bind('/tmp');
     else if (root.shared) root.bind(root.shared.temporary, '/tmp');
     const texts = launches.flatMap((launch) => pathsOf(launch, this.hostCwd)).join('\n');
-    const isNamed = (path: string): boolean =>
-      texts.split(path).some((rest, at) => at > 0 && !/^[\w.-]/.test(rest));
+    const settings = launches.flatMap(settingsOf).join('\n');
+    const isNamed = (path: string, within = texts): boolean =>
+      within.split(path).some((rest, at) => at > 0 && !/^[\w.-]/.test(rest));
+    // The scenario did not ask for a folder that only holds the project or a toolchain.
+    const needsOverlay = (path: string): boolean =>
+      !usesHostFiles && isFolder(path) && !isNamed(path, settings) && path !== this.#project;
     for (const folder of temporary.filter(isFolder))
       for (const entry of readdirSync(folder, { withFileTypes: true })) {
         const path = join(folder, entry.name);
         if (usesHostFiles && folder === '/tmp') {
           if (entry.isSocket() && !isNamed(path)) root.bind('/dev/null', path);
-        } else if (isNamed(path) && existsSync(path)) root.bind(path);
+        } else if (isNamed(path) && existsSync(path)) {
+          if (needsOverlay(path)) root.cover(path, this.#parts.below);
+          else root.bind(path);
+        }
       }
   }
 
@@ -204,6 +211,9 @@ export class InstanceFiles {
       this.root.overlay(folder, this.#parts.below);
       this.#private.push(folder);
     }
+    // Ordeal runs code from its cache, which may lie in a folder that stays the host's.
+    const cache = resolved(cachePath(''));
+    if (isFolder(cache) && this.root.isOfHost(cache)) this.root.cover(cache, this.#parts.below);
     if (home === undefined) this.root.folder(fixedHome);
     else this.#add(home, fixedHome);
   }

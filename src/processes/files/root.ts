@@ -56,10 +56,15 @@ export class Root {
   readonly #newFolder: () => string;
   /** The files and folders that are bound in place of an overlay. */
   readonly #copies = new Set<string>();
-  readonly hostMounts = fs
-    .readFileSync('/proc/self/mounts', 'utf8')
-    .split('\n')
-    .map((line) => line.split(' ')[1]?.replaceAll('\\040', ' ') ?? '');
+  /** By mount point of the host, the type of its file system. */
+  readonly hostTypes: ReadonlyMap<string, string> = new Map(
+    fs
+      .readFileSync('/proc/self/mounts', 'utf8')
+      .split('\n')
+      .map((line) => line.split(' '))
+      .map(([, path = '', type = '']) => [path.replaceAll('\\040', ' '), type]),
+  );
+  readonly hostMounts = [...this.hostTypes.keys()];
 
   /** It shows all of the host's files, except that the paths in `own` do not exist yet. */
   constructor(newFolder: () => string, own: readonly string[], shared?: SharedFiles) {
@@ -90,6 +95,15 @@ export class Root {
 
   bind(source: string, at: string = source, isFile: boolean = !isFolder(source)): void {
     this.mounts.push({ source, target: join(this.path, at), isFile });
+  }
+
+  bindReadOnly(folder: string, at: string): void {
+    this.mounts.push({
+      source: folder,
+      target: join(this.path, at),
+      isFile: false,
+      isReadOnly: true,
+    });
   }
 
   mount(type: string, at: string, options: string): void {
@@ -127,6 +141,17 @@ export class Root {
     this.#addLayers(source, below, at, upper, false);
   }
 
+  /** The topmost mount that covers a path inside. */
+  mountAt(path: string): Mount | undefined {
+    return this.mounts.findLast(({ target }) => isWithin(join(this.path, path), target));
+  }
+
+  /** Whether a path inside leads to the host's file of that path, and not to an overlay. */
+  isOfHost(path: string): boolean {
+    const mount = this.mountAt(path);
+    return mount !== undefined && !mount.layers && mount.target === join(this.path, mount.source);
+  }
+
   isCopy(source: string): boolean {
     return this.#copies.has(source);
   }
@@ -160,7 +185,7 @@ export class Root {
 
   /** A new folder whose files replace those of `folder`. Undefined if that is in no own overlay. */
   patchOf(folder: string): string | undefined {
-    const mount = this.mounts.findLast(({ target }) => isWithin(join(this.path, folder), target));
+    const mount = this.mountAt(folder);
     if (mount?.layers === undefined) return undefined;
     const layer = this.#newFolder();
     mount.layers.lower.splice(-1, 0, layer);
@@ -206,9 +231,12 @@ export class Root {
   }
 }
 
-export function isReadable(path: string): boolean {
+export const isReadable = (path: string): boolean => permits(path, fs.constants.R_OK);
+export const isWritable = (path: string): boolean => permits(path, fs.constants.W_OK);
+
+function permits(path: string, mode: number): boolean {
   try {
-    fs.accessSync(path, fs.constants.R_OK);
+    fs.accessSync(path, mode);
     return true;
   } catch {
     return false;

@@ -44,8 +44,7 @@ export function withClassArchive(launch: Launch, { files, host }: Sandbox): Laun
     [java, ...[source, join(source, 'lib')].flatMap(jarsIn)],
   );
   if (archive === null || !existsSync(join(archive, name))) return launch;
-  files.root.bind(archive, folder);
-  files.root.makeReadOnly(folder);
+  files.root.bindReadOnly(archive, folder);
   return {
     ...launch,
     words: launch.words.toSpliced(1, 0, `-XX:SharedArchiveFile=${folder}/${name}`),

@@ -39,6 +39,7 @@ export class Sandbox {
   readonly #parts: SandboxParts;
   /** By the clock of the file system, which lags behind `Date.now`. */
   readonly #trialStartUs: number;
+  readonly #bytecodeCache: string;
 
   constructor(parts: SandboxParts) {
     this.#parts = parts;
@@ -46,7 +47,8 @@ export class Sandbox {
     this.files = new InstanceFiles({ ...parts, nameServer: loopback, isSupervised: true });
     const user = userOf(parts.inherits && parts.hasOwnServer === true);
     this.host = new FixedHost(this.files, parts.launches, parts.inherits, user);
-    this.files.root.bind(bytecodeCache(parts.workspace), '/ordeal/bytecode');
+    this.#bytecodeCache = bytecodeCache(parts.workspace);
+    this.files.root.bindReadOnly(this.#bytecodeCache, '/ordeal/bytecode');
     addSystemFiles(this.files.root, parts.machine, parts.startDateMs);
     addUser(this.files.root, user);
   }
@@ -89,7 +91,7 @@ export class Sandbox {
       'start',
       seed,
       this.#trialStartUs,
-      texts(root.path, cwd, machine, `${startDateMs * 1000}`),
+      texts(root.path, cwd, machine, `${startDateMs * 1000}`, this.#bytecodeCache),
     );
     return link;
   }
@@ -97,10 +99,11 @@ export class Sandbox {
 
 /** native/files/bytecode.c fills it. In a read-only installation, it lasts for one trial. */
 function bytecodeCache(workspace: Workspace): string {
+  const folder = cachePath('python-bytecode');
   try {
-    mkdirSync(cachePath('bytecode'), { recursive: true });
-    accessSync(cachePath('bytecode'), constants.W_OK);
-    return cachePath('bytecode');
+    mkdirSync(folder, { recursive: true });
+    accessSync(folder, constants.W_OK);
+    return folder;
   } catch {
     return workspace.folder('.bytecode');
   }
