@@ -35,6 +35,8 @@ interface Line {
 }
 
 export class OutsideCalls {
+  /** The virtual time that the calls have lost only by taking turns: two steps for each response. */
+  overheadUs: Micros = 0;
   readonly #kernel: Kernel;
   readonly #onInexact: (why: string) => void;
   readonly #starts: (() => void)[] = [];
@@ -120,6 +122,7 @@ export class OutsideCalls {
       this.#onInexact('keeps a connection open between its calls');
     const outputs = this.#outputs.splice(0);
     for (const output of outputs) output();
+    if (outputs.length > 0) this.overheadUs += 2 * stepUs;
     if (this.#turn !== null && (await this.#awaitSign()) && outputs.length === 0)
       this.#onInexact('acts by a timer while it waits for a process');
     while (this.#starts.length > 0) {

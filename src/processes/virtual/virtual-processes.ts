@@ -114,6 +114,10 @@ export class VirtualProcesses implements CommandRunner {
     return this.#outside.call(call);
   }
 
+  get outsideOverheadUs(): number {
+    return this.#outside.overheadUs;
+  }
+
   strain(): null {
     return null;
   }

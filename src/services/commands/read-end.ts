@@ -22,11 +22,13 @@ import type { ServiceTrial } from '../machines/trial.ts';
 import type { StoryStep } from '../story/steps.ts';
 import type { Story } from '../story/story.ts';
 import type { CommandRunner } from './runner.ts';
+import { timeLimit } from './time-limit.ts';
 
 type Request = EventOrigin & { readonly server?: string };
 
 const mostFailures = 4;
 const readsWithinUs = secondsToMicros(30);
+const tooSlow = 'it did not return within 30 s, or needed over 30,000 round trips: read in batches';
 
 export class ReadEnd implements EndSource {
   problem: string | null = null;
@@ -66,8 +68,9 @@ export class ReadEnd implements EndSource {
     void this.#read()
       .catch(String)
       .then((result) => results.push(result));
-    await pollWhile(trial, () => results.length === 0, readsWithinUs);
-    this.#take(results[0] ?? 'it did not return within 30 s', true);
+    const hasTime = timeLimit(trial, readsWithinUs);
+    await pollWhile(trial, () => results.length === 0 && hasTime());
+    this.#take(results[0] ?? tooSlow, true);
   }
 
   /** A problem ends the wait for outputs, so it stands even if a later read succeeds. */

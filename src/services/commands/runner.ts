@@ -76,6 +76,8 @@ export interface CommandRunner {
   add(machine: CommandMachine): Promise<RunningCommand>;
   /** Runs a function of the scenario that uses real files or sockets. */
   outside<T>(call: () => T | Promise<T>): Promise<T>;
+  /** The virtual time that Ordeal has added to the round trips of those functions so far. */
+  readonly outsideOverheadUs?: number;
   /** Stalls before `chaosUs`, when code is loaded, weigh less. */
   strain(chaosUs: number): Strain | null;
   /** Ends all processes and frees their ports and files. Virtual time runs freely again. */

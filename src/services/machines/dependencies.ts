@@ -3,6 +3,7 @@
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { noteDiskLimits } from '../commands/disks.ts';
+import { timeLimit } from '../commands/time-limit.ts';
 import type { DependencyTrial } from '../dependency.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import { intercepted } from '../effects/intercept.ts';
@@ -112,10 +113,10 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
 /** Throws Inconclusive if one does not become ready. */
 export async function awaitDependencies(trial: ServiceTrial, { context }: Services): Promise<void> {
   const { world } = trial;
-  const deadlineUs = world.now + readyWithinUs;
+  const hasTime = timeLimit(trial, readyWithinUs);
   for (const [name, running] of context.dependencies) {
     while (world.machine(name).state !== 'running' || !running.isReady()) {
-      if (world.now >= deadlineUs)
+      if (!hasTime())
         throw new Inconclusive(
           `${name} was not ready within 60 s: ${running.whyNotReady?.() ?? 'see its log with replay --logs'}`,
         );
