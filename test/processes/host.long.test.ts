@@ -162,6 +162,22 @@ describe.runIf(hasSupervisor())('the host of a process', () => {
     expect(await outputOf({ command: shell('date; expr 1 + 1') })).toEqual(['own', '2']);
   });
 
+  it("gets the host's PATH if a script looks for files beside its entry there", async () => {
+    const serve = `exec node -e 'http.createServer((_, response) => response.end()).listen(8080)'`;
+    const tools = folderWith({
+      'bin/start': 'cd "$(dirname "$BASH_SOURCE")/.." && . lib/first',
+      'lib/first': '. "$(dirname "$(command -v start)")/../lib/second"',
+      'lib/second': serve,
+    });
+    vi.stubEnv('PATH', `${tools}/bin:${process.env.PATH}`);
+    const load = [{ http: 'http://one:8080/', request: () => ({}) }];
+    const machine = { command: ['bash', 'start'], mayIdle: false, cwd: folderWith() };
+    const { result, plan } = await trial(idle(machine, { load, sharedFiles: undefined }));
+    expect(result.verdict, result.reason).toBe('pass');
+    expect([plan.hostPath, plan.startDate]).toEqual([true, undefined]);
+    expect(result.toolchain.variables.PATH).toContain(`${tools}/bin`);
+  });
+
   it('gives Python one heap, wherever its environment is and whatever bytecode there is', async () => {
     // The text is new, so the first trial finds no bytecode in Ordeal's cache either.
     const cwd = folderWith({ 'own.py': `value = 'a' # ${folderWith()}` });

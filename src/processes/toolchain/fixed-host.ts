@@ -98,6 +98,12 @@ export class FixedHost {
     else if (shell.JAVA_HOME) this.inherited.JAVA_HOME = javaHome;
   }
 
+  /** A script that looks for files beside its entry on the PATH finds none beside a link. */
+  useHostPath(): void {
+    this.inherited.PATH = this.#files.toolInside(this.#path);
+    this.#env.PATH = fixedEnv.PATH.replace(links, () => this.inherited.PATH!);
+  }
+
   /** With the whole environment, and with the paths that the process sees. */
   placed(launch: Launch): Launch {
     const command = this.#commandOf(launch).map((path) => this.#files.toolInside(path));

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
+import { Inconclusive } from '../../harness/system.ts';
 import { isFolder, upFrom } from '../files/root.ts';
 import { findProgram } from '../launch.ts';
 
@@ -59,7 +60,12 @@ export function withoutShim(program: string, cwd: string): string {
   if (question === undefined || basename(dirname(program)) !== 'shims') return program;
   return getOrCreate(behindShims, `${program}\0${cwd}`, () => {
     const [, args, answer, suffix] = question;
-    const { stdout, stderr } = spawnSync(program, args, { cwd, timeout: 30_000 });
+    const { stdout, stderr, signal } = spawnSync(program, args, { cwd, timeout: 30_000 });
+    // Running the shim itself in its place would give a busy host another run.
+    if (signal !== null)
+      throw new Inconclusive(
+        `${program} did not respond within 30 s: use the interpreter's own path`,
+      );
     const found = answer.exec(`${stdout}${stderr}`)?.[1];
     return found && existsSync(found + suffix) ? found + suffix : program;
   });

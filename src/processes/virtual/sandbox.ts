@@ -28,6 +28,7 @@ export interface SandboxParts extends Omit<FileParts, 'nameServer' | 'isSupervis
   readonly startDateMs: number;
   /** Whether the shell's PATH and toolchain variables apply. */
   readonly inherits: boolean;
+  readonly usesHostPath?: boolean;
   readonly hasOwnServer?: boolean;
   readonly showsOwnTraffic?: boolean;
   readonly user?: User | undefined;
@@ -47,6 +48,7 @@ export class Sandbox {
     this.files = new InstanceFiles({ ...parts, nameServer: loopback, isSupervised: true });
     const user = userOf(parts.inherits && parts.hasOwnServer === true);
     this.host = new FixedHost(this.files, parts.launches, parts.inherits, user);
+    if (parts.inherits && parts.usesHostPath) this.host.useHostPath();
     this.#bytecodeCache = bytecodeCache(parts.workspace);
     this.files.root.bindReadOnly(this.#bytecodeCache, '/ordeal/bytecode');
     addSystemFiles(this.files.root, parts.machine, parts.startDateMs);

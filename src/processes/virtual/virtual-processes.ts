@@ -152,6 +152,7 @@ export class VirtualProcesses implements CommandRunner {
       startDateMs: this.#world.network.kernel.wallStartMs,
       showsOwnTraffic: given.showsOwnTraffic === true,
       inherits: !given.ignoresShell,
+      usesHostPath: this.#wiring.layout.usesHostPath === true,
       hasOwnServer: Object.values(this.#wiring.layout.machines).some((one) => one.server),
     };
     const sandbox = new Sandbox(sandboxParts);

@@ -23,6 +23,8 @@ export interface Layout extends HasMachines {
   readonly learnsAddresses?: boolean;
   /** All processes see one overlay of the project, HOME and /tmp. */
   readonly sharesFiles?: boolean;
+  /** The scenario's `hostPath`. */
+  readonly usesHostPath?: boolean;
 }
 
 export interface Launch {

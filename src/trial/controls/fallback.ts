@@ -1,6 +1,7 @@
 /**
- * Real processes start on a fixed date, each with its own files. A scenario that cannot work that
- * way, even without faults, runs with today's date or shared files, and its plan records that.
+ * Real processes start on a fixed date, each with its own files and a fixed PATH. A scenario that
+ * cannot work that way, even without faults, runs with today's date, shared files or the host's
+ * PATH, and its plan records that.
  *
  * A failure can vanish in another run by chance. So a setting counts as needed only if four fixed
  * seeds all fail without it and all pass with it. That depends on the scenario and the date alone,
@@ -52,19 +53,20 @@ export async function withFallback(trial: TrialStart): Promise<FinishedTrial> {
   return isWatched ? run(scenario, seed, options) : first;
 }
 
-/** Shared files come first, because they keep a seed independent of the date. */
+/** Shared files come first, because they keep a seed independent of the host and the date. */
 function candidatesOf(scenario: Scenario, options: KafkaOptions): Environment[] {
   const { plan, isNewPlan, isRegression, today } = options;
   // A regression may be older than both settings.
   const isReplay = plan && !isNewPlan && !isRegression;
-  if (isReplay || Object.keys(environmentOf({ ...scenario, ...scenario.plan, ...plan })).length > 0)
-    return [];
+  const { startDate, sharedFiles, hostPath } = { ...scenario, ...scenario.plan, ...plan };
+  if (isReplay || (startDate ?? sharedFiles ?? hostPath) !== undefined) return [];
   const processes = Object.values(scenario.machines).reduce(
     (sum, { command, realNetwork, count }) => sum + (command && !realNetwork ? count : 0),
     0,
   );
   return [
     ...(processes > 1 ? [{ sharedFiles: true }] : []),
+    ...(processes > 0 && !options.isRealTime ? [{ hostPath: true }] : []),
     ...(processes > 0 && today !== undefined && !options.isRealTime ? [{ startDate: today }] : []),
   ];
 }
@@ -74,11 +76,14 @@ async function neededAmong(
   candidates: readonly Environment[],
   works: (seed: string, change?: Environment) => Promise<boolean>,
 ): Promise<Environment | null> {
-  const all: Environment = Object.assign({}, ...candidates);
-  if ((await works(firstSeed)) || !(await works(firstSeed, all))) return null;
-  let change = all;
-  for (const one of candidates.length > 1 ? candidates : [])
-    if (change === all && (await works(firstSeed, one))) change = one;
+  const merged = (some: readonly Environment[]): Environment => Object.assign({}, ...some);
+  if ((await works(firstSeed)) || !(await works(firstSeed, merged(candidates)))) return null;
+  let kept = candidates;
+  for (const one of candidates.toReversed()) {
+    const others = kept.filter((other) => other !== one);
+    if (others.length > 0 && (await works(firstSeed, merged(others)))) kept = others;
+  }
+  const change = merged(kept);
   for (const seed of confirmingSeeds)
     if ((await works(seed)) || !(await works(seed, change))) return null;
   return change;
@@ -103,7 +108,7 @@ async function worksWithoutFaults(trial: TrialStart): Promise<boolean> {
 export function withFallbackWarnings(scenario: Scenario, done: FinishedTrial): FinishedTrial {
   const added = new Warnings();
   for (const [field, value] of Object.entries(environmentOf(done.experiment.plan))) {
-    if (field in environmentOf(scenario)) continue;
+    if (field in environmentOf(scenario) || field === 'fileSystem') continue;
     const message = `the trial ran with ${field}: ${JSON.stringify(value)}, which Ordeal adds to the plan if real processes do not work without it. If that is right for your services, set it in the scenario`;
     added.add('setting-added', field, message, 1, String(value));
   }

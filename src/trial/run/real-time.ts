@@ -23,6 +23,7 @@ export function wiringOf(experiment: Experiment, nodes: OwnMachines = {}): Wirin
     reads: scenario.expect.flatMap(endsOfExpected).flatMap(({ read }) => read ?? []),
     learnsAddresses: Boolean(experiment.services?.context.router.fallback),
     sharesFiles: scenario.sharedFiles === true,
+    usesHostPath: scenario.hostPath === true,
     loaded: scenario.load.flatMap(({ http }) => (http === undefined ? [] : addressOfUrl(http))),
   });
 }

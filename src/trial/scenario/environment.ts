@@ -19,12 +19,29 @@ export const environmentFields = {
     .optional(),
   /** Whether all real processes of a trial see one copy of the project, `HOME` and `/tmp`. */
   sharedFiles: z.boolean().optional(),
+  /**
+   * Whether real processes get the folders of your own `PATH`, instead of links to their programs.
+   * A seed then repeats only with the same `PATH`.
+   */
+  hostPath: z.boolean().optional(),
+  /**
+   * What the disks of services, real servers and Apache Kafka promise at a power loss. With `posix`,
+   * a new name is durable only after a sync of its directory. Default: `ext4`.
+   */
+  fileSystem: z.enum(['ext4', 'posix']).optional(),
 };
 
 export type Environment = z.output<z.ZodObject<typeof environmentFields>>;
 
 /** Only the fields that are set. */
-export const environmentOf = ({ startDate, sharedFiles }: Environment): Environment => ({
+export const environmentOf = ({
+  startDate,
+  sharedFiles,
+  hostPath,
+  fileSystem,
+}: Environment): Environment => ({
   ...(startDate !== undefined && { startDate }),
   ...(sharedFiles !== undefined && { sharedFiles }),
+  ...(hostPath !== undefined && { hostPath }),
+  ...(fileSystem !== undefined && { fileSystem }),
 });
