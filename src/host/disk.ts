@@ -36,7 +36,12 @@ export interface Disk {
   inode?(path: string): Inode | undefined;
 }
 
+/** What a simulated disk promises at a power loss. docs/reference/disks.md has the rules. */
+export type FileSystem = 'ext4' | 'posix';
+
 export interface Inode {
+  /** Set if a trial has chosen the rules of the disk. */
+  readonly fileSystem?: FileSystem | undefined;
   /** The same object under every name of the file, and after a restart. */
   readonly identity: object;
   /** A sync that blocks the process, and throws a DiskError if it fails. */

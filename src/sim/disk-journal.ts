@@ -31,6 +31,7 @@ interface Operation {
   readonly changes: readonly EntryChange[];
   /** What it builds on beside those that share an entry with it. */
   readonly needs: readonly Operation[];
+  readonly onDurable: (() => void) | undefined;
 }
 
 export class DiskJournal {
@@ -56,6 +57,7 @@ export class DiskJournal {
     time: Micros,
     path: readonly Directory[],
     lost: readonly Directory[],
+    onDurable?: () => void,
   ): void {
     const needs =
       path.length === 0 && lost.length === 0
@@ -66,7 +68,7 @@ export class DiskJournal {
               (isRename(earlier) &&
                 earlier.changes.some(({ directory }) => lost.includes(directory))),
           );
-    this.#pending.push({ sequence: ++this.#sequence, time, changes, needs });
+    this.#pending.push({ sequence: ++this.#sequence, time, changes, needs, onDurable });
   }
 
   /** Operations on this directory up to this one are durable, and what they build on. */
@@ -93,6 +95,15 @@ export class DiskJournal {
     this.#pending = this.#pending.filter((operation) => !chosen.has(operation));
   }
 
+  /** Settles each directory in which an entry on the path to `target` is not durable yet. */
+  settlePathTo(target: TreeNode, sequence: number): void {
+    const directories = new Set<Directory>();
+    for (const operation of this.#pending)
+      for (const { directory, node } of operation.changes)
+        if (operation.sequence <= sequence && leadsTo(node, target)) directories.add(directory);
+    for (const directory of directories) this.settle(directory, sequence);
+  }
+
   /** Those from before this time are durable. */
   settleBefore(time: Micros): void {
     while (this.#pending[0] !== undefined && this.#pending[0].time < time) {
@@ -111,8 +122,13 @@ const noOperations: readonly Operation[] = [];
 
 const isRename = ({ changes }: Operation): boolean => changes.length > 1;
 
+const leadsTo = (node: TreeNode | null, target: TreeNode): boolean =>
+  node === target ||
+  (node instanceof Directory && [...node.entries.values()].some((one) => leadsTo(one, target)));
+
 /** What is durable, too, is now as the operation has it. */
 function perform(operation: Operation): void {
+  operation.onDurable?.();
   for (const { directory, name, node } of operation.changes) {
     if (node === null) directory.durable.delete(name);
     else directory.durable.set(name, node);

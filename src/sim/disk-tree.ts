@@ -1,5 +1,5 @@
 import type { Micros } from '../base/ids.ts';
-import { DiskError } from '../host/disk.ts';
+import { DiskError, type FileSystem } from '../host/disk.ts';
 import { FileContent } from './disk-file.ts';
 import { Directory, DiskJournal, type EntryChange, type TreeNode } from './disk-journal.ts';
 
@@ -7,9 +7,12 @@ import { Directory, DiskJournal, type EntryChange, type TreeNode } from './disk-
  * The directories of a disk as processes see them, and as a power loss leaves them. Strict as POSIX
  * is: an entry (a create, rename or remove) is durable once its directory was synced, and syncing a
  * file does not sync its entry. What was not synced is kept in order, as by a journal.
+ * With ext4, a sync also makes the path to its file durable, and a rename that replaces a file is
+ * never durable before the new file's bytes (`auto_da_alloc` in ext4(5)).
  */
 export class DiskTree {
   root = new Directory();
+  fileSystem: FileSystem | undefined;
   readonly #durableBefore: (time: Micros) => Micros;
   readonly #journal = new DiskJournal();
 
@@ -107,6 +110,9 @@ export class DiskTree {
       time,
       into,
       directoriesOf(replaced),
+      this.fileSystem === 'ext4' && replaced !== null && node instanceof FileContent
+        ? node.settle.bind(node, node.sequence)
+        : undefined,
     );
     return replaced;
   }
@@ -122,6 +128,11 @@ export class DiskTree {
   /** Operations on this directory up to this one are durable. */
   settle(directory: Directory, sequence: number): void {
     this.#journal.settle(directory, sequence);
+  }
+
+  /** Call it when a sync of `target` has succeeded, with the `sequence` at which it began. */
+  onSynced(target: TreeNode, sequence: number): void {
+    if (this.fileSystem === 'ext4') this.#journal.settlePathTo(target, sequence);
   }
 
   settleBefore(time: Micros): void {
@@ -162,13 +173,14 @@ export class DiskTree {
     time: Micros,
     into: readonly Directory[] = [],
     lost: readonly Directory[] = [],
+    onDurable?: () => void,
   ): void {
     this.writeback(time);
     for (const { directory, name, node } of changes) {
       if (node === null) directory.entries.delete(name);
       else directory.entries.set(name, node);
     }
-    this.#journal.add(changes, time, into, lost);
+    this.#journal.add(changes, time, into, lost, onDurable);
   }
 }
 

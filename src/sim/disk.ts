@@ -114,10 +114,11 @@ export class SimDisk {
   sync(owner: SimProcess, target: FileContent | Directory, path: string): Promise<void> {
     if (this.#kernel.trace !== null)
       this.#kernel.tell(this.machine, { is: 'disk', call: 'sync', path });
-    const upTo = target instanceof Directory ? this.tree.sequence : target.sequence;
+    const namesUpTo = this.tree.sequence;
+    const upTo = target instanceof Directory ? namesUpTo : target.sequence;
     return new Promise((resolve, reject) => {
       const askedUs = owner.localNow();
-      this.#submit({ disk: this, owner, target, path, upTo, askedUs, resolve, reject });
+      this.#submit({ disk: this, owner, target, path, upTo, namesUpTo, askedUs, resolve, reject });
     });
   }
 
@@ -130,10 +131,10 @@ export class SimDisk {
       this.effects.syncsStalled++;
       return;
     }
-    const { owner, target, upTo, path } = request;
+    const { owner, target, upTo, namesUpTo, path } = request;
     // A real process is not gone before its sync is over: none fails unheard under its successor.
     if (owner.ended && this.faults.failsNextSync) return;
-    event.payload = this.#settle(target, upTo, path);
+    event.payload = this.#settle(target, upTo, namesUpTo, path);
     if (owner.enter(event, answerKind)) answerSync(event);
   }
 
@@ -145,11 +146,11 @@ export class SimDisk {
     this.faults.charge(owner);
     owner.block(this.#syncDurationUs());
     const { sequence } = target instanceof Directory ? this.tree : target;
-    const error = this.#settle(target, sequence, path);
+    const error = this.#settle(target, sequence, this.tree.sequence, path);
     if (error !== null) throw error;
   }
 
-  #settle(target: TreeNode, upTo: number, path: string): DiskError | null {
+  #settle(target: TreeNode, upTo: number, namesUpTo: number, path: string): DiskError | null {
     let error: DiskError | null = null;
     if (this.faults.refusesSync(path)) {
       mark('sync-failed');
@@ -157,10 +158,10 @@ export class SimDisk {
       if (!(target instanceof Directory)) this.#lose(() => this.#drop(target, upTo));
     } else if (this.faults.ignoresSyncs) {
       this.effects.syncsIgnored++;
-    } else if (target instanceof Directory) {
-      this.tree.settle(target, upTo);
     } else {
-      target.settle(upTo);
+      if (target instanceof Directory) this.tree.settle(target, upTo);
+      else target.settle(upTo);
+      this.tree.onSynced(target, namesUpTo);
     }
     if (this.#kernel.trace !== null) {
       const failure = error === null ? {} : { error: error.code };
@@ -305,6 +306,8 @@ interface SyncRequest {
   readonly path: string;
   /** The last change it covers. */
   readonly upTo: number;
+  /** The last operation on a directory before the request. */
+  readonly namesUpTo: number;
   /** Before then its process had not asked for it. */
   readonly askedUs: Micros;
   readonly resolve: () => void;

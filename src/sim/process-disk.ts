@@ -93,7 +93,11 @@ export class SimProcessDisk implements Disk {
   inode(path: string): Inode | undefined {
     const identity = this.#disk.tree.get(path);
     if (identity === null) return undefined;
-    return { identity, syncNow: () => this.#disk.syncNow(this.#owner, identity, path) };
+    return {
+      identity,
+      fileSystem: this.#disk.tree.fileSystem,
+      syncNow: () => this.#disk.syncNow(this.#owner, identity, path),
+    };
   }
 
   /** Throws where the directory has failed. */

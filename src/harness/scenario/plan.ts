@@ -29,6 +29,8 @@ export interface BasePlan extends z.output<z.ZodObject<typeof planFields>> {
   limp?: string[] | undefined;
   /** Delay points that are active during chaos. */
   points?: BasePoint[] | undefined;
+  /** The release whose disks the plan runs on, unless it or its scenario sets `fileSystem`. */
+  disksOf?: '0.8.0' | '0.9.0' | undefined;
 }
 
 export interface BasePoint {
@@ -52,10 +54,11 @@ export function pointSettings(points: readonly BasePoint[]): PointSetting[] {
 export type SchemaOfPlan = (json: unknown) => z.ZodObject;
 
 /** The newest format of plan files. Older ones are subsets of it, and 1 and 2 have no `version`. */
-export const planVersion = 4;
+export const planVersion = 5;
 
-/** A plan without the fields of format 4 keeps format 3, so that earlier releases still read it. */
+/** The oldest format from 3 on that has the plan's fields, so that earlier releases still read it. */
 export function versionOfPlan(plan: BasePlan): number {
+  if (['fileSystem', 'disksOf', 'hostPath'].some((field) => field in plan)) return 5;
   const hasEffects = plan.faults.some((one) => one.kind === 'at-each-effect' && 'effects' in one);
   const { cluster, topics, workload } = plan as {
     cluster?: { fixedPlacement?: boolean; settings?: object };
@@ -95,7 +98,8 @@ export function readPlanJson(
   } catch (error) {
     throw new InvalidInputError((error as Error).message);
   }
-  const parsed = schemaOf(json)
+  const schema = schemaOf(json);
+  const parsed = schema
     .extend({ version: z.int().optional(), ...recordedSchema.shape })
     .safeParse(json);
   if (parsed.success) {
@@ -105,7 +109,8 @@ export function readPlanJson(
       digest,
       ...plan
     } = parsed.data as unknown as BasePlan & Recorded & { version?: number };
-    return { plan, recorded: { ordealVersion, digest } };
+    const disksOf = 'disksOf' in schema.shape ? oldDisksOf(plan, ordealVersion) : undefined;
+    return { plan: disksOf ? { ...plan, disksOf } : plan, recorded: { ordealVersion, digest } };
   }
   const { issues } = parsed.error;
   const problems = issues.slice(0, mostProblems).map((issue) => {
@@ -114,6 +119,13 @@ export function readPlanJson(
   });
   if (issues.length > mostProblems) problems.push(`and ${issues.length - mostProblems} more`);
   throw new InvalidInputError(`plan ${source}: ${problems.join('; ')}`);
+}
+
+/** Disks follow ext4 since 0.10.0. That matters to a power loss, and to a fault at a sync. */
+function oldDisksOf({ faults }: BasePlan, ordealVersion = ''): BasePlan['disksOf'] {
+  if (!/^0\.\d\./.test(ordealVersion)) return undefined;
+  if (!/"(power-loss|file-sync)"/.test(JSON.stringify(faults))) return undefined;
+  return ordealVersion.startsWith('0.9.') ? '0.9.0' : '0.8.0';
 }
 
 /** Reads the text of a saved or hand-edited plan. Errors name each wrong field and its line. */

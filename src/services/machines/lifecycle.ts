@@ -8,6 +8,7 @@ import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import { realProcessHint } from '../commands/advice.ts';
 import type { ServiceContext } from '../context.ts';
 import type { Services } from '../services.ts';
+import { addMachineWithDisk } from './file-system.ts';
 import { Instance } from './instance.ts';
 import { missingPackages } from './packages.ts';
 import type { ServiceProcess } from './processes.ts';
@@ -44,12 +45,16 @@ export async function startOwnMachines(
   services: Services,
   surroundings: Surroundings,
 ): Promise<void> {
-  const { scenario, world } = trial;
+  const { scenario } = trial;
   const isSetUp = (service: string): boolean => scenario.machines[service]!.setUp === true;
   const all = [...ownMachinesOf(scenario)].sort(([a], [b]) => +isSetUp(b) - +isSetUp(a));
   for (const [service, names] of all) {
     for (const [index, name] of names.entries()) {
-      const machine = world.addMachine(name);
+      const machine = addMachineWithDisk(
+        trial,
+        name,
+        scenario.machines[service]!.command !== undefined,
+      );
       await new Instance({ trial, services, surroundings, service, machine }).start(index + 1);
       if (isSetUp(service)) await awaitSetUp(trial, services.context, name);
     }

@@ -4,6 +4,7 @@ import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
 import type { BaseFault } from '../../harness/faults/fields.ts';
 import type { ProcessHistory } from '../../harness/run/process-history.ts';
 import type { TrialContext } from '../../harness/system.ts';
+import type { FileSystem } from '../../host/disk.ts';
 import type { Host } from '../../host/host.ts';
 import type { NodeProgramOptions } from '../../node-runtime/node-program.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
@@ -20,7 +21,10 @@ import type { HasMachines } from './schema.ts';
 export interface ServiceTrial
   extends Pick<TrialContext, 'world' | 'plan' | 'times' | 'runUntil' | 'runWhile'> {
   readonly scenario: HasMachines &
-    Record<'load' | 'expect', readonly unknown[]> & { readonly sharedFiles?: boolean | undefined };
+    Record<'load' | 'expect', readonly unknown[]> & {
+      readonly sharedFiles?: boolean | undefined;
+      readonly fileSystem?: FileSystem | undefined;
+    };
   readonly arena: {
     readonly supervisor: Supervisor;
     readonly faultPoints: FaultPoints;

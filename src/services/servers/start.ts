@@ -4,6 +4,7 @@ import type { Address } from '../../host/network.ts';
 import type { DependencyTrial, RunningDependency } from '../dependency.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import { intercepted } from '../effects/intercept.ts';
+import { addMachineWithDisk } from '../machines/file-system.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
 import type { Services } from '../services.ts';
 import { observed } from './observed.ts';
@@ -17,7 +18,10 @@ export async function startServer(
   defaultEnv: Readonly<Record<string, string>>,
 ): Promise<RunningDependency> {
   const { name, context } = own;
-  const [machine, settings] = [trial.world.addMachine(name), trial.scenario.machines[name]!];
+  const [machine, settings] = [
+    addMachineWithDisk(trial, name, true),
+    trial.scenario.machines[name]!,
+  ];
   const { processes } = trial.history;
   const { program, whyNotReady, settle } = await trial.commands!.add({
     machine,

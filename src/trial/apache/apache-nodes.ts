@@ -9,6 +9,7 @@ import { MalformedError } from '../../kafka/protocol/malformed.ts';
 import { showSent, tapOf } from '../../kafka/rpc/tap.ts';
 import { property } from '../../kafka-suite/checks/property.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
+import { addMachineWithDisk } from '../../services/machines/file-system.ts';
 import type { OwnMachines } from '../../services/machines/schema.ts';
 import type { Experiment } from '../run/experiment.ts';
 import { wiringOf } from '../run/real-time.ts';
@@ -55,7 +56,7 @@ export class ApacheNodes {
     const settles: (() => void)[] = [];
     const directories = new Map<NodeId, string[]>();
     for (const { machine: name, config } of cluster.nodes) {
-      const [machine, log] = [world.addMachine(name), [] as string[]];
+      const [machine, log] = [addMachineWithDisk(this.#experiment, name, true), [] as string[]];
       this.logs.set(name, log);
       const { program, settle } = await commands!.add({
         machine,

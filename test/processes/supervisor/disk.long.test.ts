@@ -66,7 +66,7 @@ function stepsFor(found, round) {
   });
 }
 
-async function simulated(script) {
+async function simulated(script, fields) {
   const seen = [];
   const program = ({ disk, exit }) => {
     const fileAt = (path) => {
@@ -97,26 +97,29 @@ async function simulated(script) {
       calls[name](...values);
     return { stop: () => exit(0, 'done') };
   };
-  await run({ store: { program, mayIdle: true } }, script);
+  await run({ store: { program, mayIdle: true } }, script, fields);
   return seen;
 }
 
 describe.runIf(hasSupervisor())('the disk of a real process', () => {
-  it.each(['{{scratch}}', 'data'])(
-    'loses in %s exactly what a simulated process loses',
-    async (folder) => {
-      const lineOf = ([name, ...values]) =>
-        `${/write|sync/.test(name) ? '' : 'os.'}${name}(*${JSON.stringify(values)})`;
-      const { said, result } = await python(
-        (files, round) => stepsFor(files, round).map(lineOf).join('\n'),
-        losses(25),
-        folder,
-      );
-      expect(said).toEqual(await simulated(losses(25)));
-      for (const name of ['writesLost', 'writesTorn', 'entriesLost'])
-        expect(JSON.stringify(result.faults)).toMatch(new RegExp(`"${name}":[1-9]`));
-    },
-  );
+  it.each([
+    ['{{scratch}}', 'ext4'],
+    ['data', 'ext4'],
+    ['{{scratch}}', 'posix'],
+  ])('loses in %s exactly what a simulated process loses, with %s', async (folder, fileSystem) => {
+    const lineOf = ([name, ...values]) =>
+      `${/write|sync/.test(name) ? '' : 'os.'}${name}(*${JSON.stringify(values)})`;
+    const { said, result } = await python(
+      (files, round) => stepsFor(files, round).map(lineOf).join('\n'),
+      losses(25),
+      folder,
+      {},
+      { fileSystem },
+    );
+    expect(said).toEqual(await simulated(losses(25), { fileSystem }));
+    for (const name of ['writesLost', 'writesTorn', 'entriesLost'])
+      expect(JSON.stringify(result.faults)).toMatch(new RegExp(`"${name}":[1-9]`));
+  });
 
   it('keeps what O_SYNC and msync cover, and can lose the rest of the file', async () => {
     const of = await outcomesOf(`

@@ -14,7 +14,7 @@ export const fault = (kind, atMs, durationMs = 100, more = {}) => ({
 export const losses = (count) =>
   Array.from({ length: count }, (_, at) => fault('power-loss', 1_000 + at * everyMs));
 
-export const run = async (machines, script) => {
+export const run = async (machines, script, fields = {}) => {
   const phases = { warmUpMs: 0, chaosMs: script.at(-1).atMs + everyMs, calmMs: 0 };
   const given = {
     name: 'disk',
@@ -24,11 +24,11 @@ export const run = async (machines, script) => {
     machines,
     phases,
   };
-  return (await trial({ ...given, faults: { script } })).result;
+  return (await trial({ ...given, faults: { script }, ...fields })).result;
 };
 
 /** `codeFor` gets the files that a process finds at its start. */
-export async function python(codeFor, script, DATA = '{{scratch}}', more = {}) {
+export async function python(codeFor, script, DATA = '{{scratch}}', more = {}, fields = {}) {
   const said = [];
   const program = (host, { report }) => {
     report('started');
@@ -50,7 +50,7 @@ export async function python(codeFor, script, DATA = '{{scratch}}', more = {}) {
   };
   const command = ['sh', '-c', 'mkdir -p "$DATA"; sync; exec /usr/bin/python3 -S steps.py'];
   const store = { command, cwd: import.meta.dirname, env: { DATA }, ...more };
-  const result = await run({ driver: { program }, store }, script);
+  const result = await run({ driver: { program }, store }, script, fields);
   expect(result.verdict, result.reason).toBe('pass');
   return { said, result };
 }

@@ -99,7 +99,8 @@ export class ProjectFiles {
 
   /**
    * The first sync of a new file or directory makes its path durable too, as on ext4, XFS and
-   * Btrfs. A later rename still needs a sync of its directory.
+   * Btrfs. A later rename still needs a sync of its directory. This applies only to a disk without
+   * a `fileSystem`: that of a custom system, or of an earlier release's plan.
    */
   parentsToSync(absolute: string): string[] {
     return this.#newAlong(absolute).map(([parent]) => parent);
@@ -111,6 +112,7 @@ export class ProjectFiles {
   }
 
   #newAlong(absolute: string): [parent: string, identity: object][] {
+    if (this.#disk.inode?.('')?.fileSystem !== undefined) return [];
     const parts = this.onDisk(absolute).split('/').filter(Boolean);
     return parts.flatMap((_, at): [string, object][] => {
       const identity = this.#disk.inode?.(parts.slice(0, at + 1).join('/'))?.identity;

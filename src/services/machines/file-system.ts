@@ -1,0 +1,27 @@
+/** Chooses what the disk of a service, a real server or a node of Apache Kafka promises. */
+
+import type { BasePlan } from '../../harness/scenario/plan.ts';
+import type { FileSystem } from '../../host/disk.ts';
+import type { Machine } from '../../sim/machine.ts';
+import type { World } from '../../sim/world.ts';
+
+interface DiskTrial {
+  readonly world: World;
+  readonly plan: BasePlan;
+  readonly scenario: { readonly fileSystem?: FileSystem | undefined };
+}
+
+/**
+ * The disks of an earlier release's plan have no file system, as in that release. But before 0.9.0
+ * a real process lost nothing, and ext4 comes closest to that.
+ */
+export function addMachineWithDisk(
+  { world, plan: { disksOf }, scenario }: DiskTrial,
+  name: string,
+  isReal: boolean,
+): Machine {
+  const machine = world.addMachine(name);
+  const hasOldDisk = disksOf === '0.9.0' || (disksOf === '0.8.0' && !isReal);
+  machine.disk.tree.fileSystem = scenario.fileSystem ?? (hasOldDisk ? undefined : 'ext4');
+  return machine;
+}
