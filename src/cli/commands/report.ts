@@ -16,7 +16,7 @@ import {
   replayDiffered,
   writePages,
 } from '../../sweep/results/pages/sweep-pages.ts';
-import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
+import { reportCommand, reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { readSweepResults } from '../../sweep/results/result-file.ts';
 import { keptTrial, UnknownScenarioFile } from '../../sweep/results/result-folder.ts';
 import { parseCount } from '../../sweep/seeds.ts';
@@ -71,6 +71,9 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
       if (written.problem === replayDiffered && version !== packageVersion()) {
         const versions = `Ordeal ${packageVersion()} runs this seed differently than ${printable(version)}`;
         withoutPage(written.record, versions);
+        const { scenario, seed } = written.record;
+        const command = reportCommand(runFolder(directory, scenario, seed));
+        process.stdout.write(`For a page of its plan as this release runs it: ${command}\n`);
         continue;
       }
       isWhole &&= written.problem === null;

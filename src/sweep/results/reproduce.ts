@@ -31,7 +31,7 @@ export function resumeCommand(outputDirectory: string | null): string {
   return [...commandWords[runtime], 'run', '--resume', ...where].map(shellWord).join(' ');
 }
 
-/** Writes the pages of the last sweep. */
+/** Writes the pages of the last sweep, or the page of the trial whose folder is given. */
 export function reportCommand(outputDirectory: string | null): string {
   const where = outputDirectory === null ? [] : [outputDirectory];
   return [...commandWords[runtime], 'report', ...where].map(shellWord).join(' ');
