@@ -44,6 +44,7 @@ export type { Flow, FlowDestination, FlowEnd, FlowRecord } from './services/flow
 export { flow } from './services/flow/flow.ts';
 export type { OpenOperation, ProcessTrial } from './services/machines/process-trial.ts';
 export type { OwnProgram } from './services/machines/schema.ts';
+export { type DependencyTrialOverrides, mockDependencyTrial } from './services/mock-trial.ts';
 export {
   type Explained,
   type ExplainOptions,

@@ -3,7 +3,7 @@
 import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import type { NodeSettings } from '../kafka/config.ts';
-import { messagingOf, type Rejection, type Waits } from '../services/messaging.ts';
+import type { Rejection, Waits } from '../services/messaging.ts';
 import type { KafkaContext } from './context.ts';
 import type { KafkaProcess } from './observe/process-state.ts';
 
@@ -28,7 +28,7 @@ export function waitsOf({ groups }: KafkaProcess, settings: NodeSettings): Waits
 /** Until when a coordinator can count a process as a member, although it ended at `endUs`. */
 export function heldUntilUs(context: KafkaContext, ended: KafkaProcess, endUs: Micros): Micros {
   const { messaging, now } = context;
-  const { noticeUs, recoveryUs } = messagingOf(context).waitsOf(ended);
+  const { noticeUs, recoveryUs } = context.messaging.waitsOf(ended);
   const heldUs = msToMicros(ended.sessionMs ?? 0) + recoveryUs;
   // The session of a member that waits in a JoinGroup request starts with the response.
   const joinsUs = [...ended.groups.values()].map((one) =>

@@ -9,7 +9,7 @@ import type { WatchedQuery } from './flow/watched-query.ts';
 import type { ServiceProcesses } from './machines/processes.ts';
 import type { Router } from './machines/router.ts';
 import type { OwnMachines } from './machines/schema.ts';
-import type { PublicMessaging } from './messaging.ts';
+import type { Messaging } from './messaging.ts';
 import type { Scene } from './story/story.ts';
 
 /** A call of `report()` from `ordeal/process`. */
@@ -27,7 +27,7 @@ export interface ServiceContext extends Scene {
   /** Where each entry of `load` goes. `topic` is empty for requests. */
   readonly loads: readonly { readonly topic: string; readonly http?: string | undefined }[];
   readonly router: Router;
-  readonly messaging: PublicMessaging;
+  readonly messaging: Messaging;
   readonly processes: ServiceProcesses;
   readonly effects: Effects;
   readonly findings: Findings;

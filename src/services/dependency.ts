@@ -88,13 +88,13 @@ export interface DependencyWrite {
 }
 
 /** What a dependency can do in its trial. */
-export type DependencyTrial<Context extends ServiceContext = ServiceContext> =
-  DependencyTrialMembers<Context> & {
-    // biome-ignore lint/suspicious/noExplicitAny: optional, yet callable without a check
-    wrote?: any;
-  };
+export interface DependencyTrial<Context extends ServiceContext = ServiceContext>
+  extends DependencyTrialMembers<Context> {
+  /** Records a write when it has taken effect. `peer` is that of the accepted connection. */
+  wrote(peer: string, write: DependencyWrite): void;
+}
 
-/** The members of `DependencyTrial`. Every trial has `wrote`, and only a mock may omit it. */
+/** The members of `DependencyTrial`, with an optional `wrote`. */
 export interface DependencyTrialMembers<Context extends ServiceContext> {
   /** Its machine. */
   readonly name: string;
@@ -105,7 +105,6 @@ export interface DependencyTrialMembers<Context extends ServiceContext> {
   readonly queries: readonly WatchedQuery[];
   /** The process and source line that last wrote to an accepted connection. */
   originOf(peer: string): EventOrigin;
-  /** Records a write when it has taken effect. `peer` is that of the accepted connection. */
   wrote?(peer: string, write: DependencyWrite): void;
   /** The wall time at which the trial starts, in milliseconds since 1970. */
   readonly startMs?: number;

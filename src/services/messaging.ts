@@ -44,22 +44,6 @@ export interface Messaging extends FormerMessaging {
   tellIdempotence?(story: Story, write: EventOrigin): void;
 }
 
-type Added = 'waitsOf' | 'rejectionOf' | 'messageAt';
-
-/**
- * `Messaging` in the public types. A mock for 0.7.0 lacks the `Added` members, and code for 0.8.0
- * calls them without a check. Only an optional `any` allows both. `Partial` types a mock's parameters.
- */
-export type PublicMessaging = Omit<Messaging, Added> &
-  Partial<Pick<Messaging, Added>> & {
-    // biome-ignore lint/suspicious/noExplicitAny: see above
-    [Name in Added]?: any;
-  };
-
-/** A trial provides every member. */
-export const messagingOf = (context: { readonly messaging: PublicMessaging }): Messaging =>
-  context.messaging as Messaging;
-
 export interface Waits {
   /** Until the servers have taken over from one that failed. */
   readonly recoveryUs: Micros;

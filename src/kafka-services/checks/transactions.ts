@@ -9,7 +9,6 @@ import type { Narrated } from '../../services/checks/findings.ts';
 import { explainingFault } from '../../services/checks/runs.ts';
 import { isSameProcess } from '../../services/effects/effects.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
-import { messagingOf } from '../../services/messaging.ts';
 import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
@@ -29,7 +28,7 @@ export function checkUnended(context: KafkaContext, transaction: ObservedTransac
   if (owner === undefined) return false;
   atRisk(serviceEndsTransactions);
   const { service, machine } = owner;
-  const { recoveryUs } = messagingOf(context).waitsOf(owner);
+  const { recoveryUs } = context.messaging.waitsOf(owner);
   const { transactionalId } = begin;
   const endUs = end?.atUs ?? context.now();
   const hasEnded = owner.end !== null && owner.end.atUs <= endUs;

@@ -11,7 +11,6 @@ import type { Disturbance } from '../faults/disturbance.ts';
 import { faultsReaching } from '../faults/reach.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { instancesOf } from '../machines/schema.ts';
-import { messagingOf } from '../messaging.ts';
 import { Story } from '../story/story.ts';
 import { exitDuringFault, sessionNotExpired } from './excuses.ts';
 import type { Narrated } from './findings.ts';
@@ -27,7 +26,7 @@ export function explainingFault(
   exited: ServiceProcess,
 ): Disturbance | undefined {
   const { machine, startedUs, end } = exited;
-  const { recoveryUs, noticeUs } = messagingOf(context).waitsOf(exited);
+  const { recoveryUs, noticeUs } = context.messaging.waitsOf(exited);
   const exitUs = end?.atUs ?? context.now();
   const fromUs = Math.max(startedUs - recoveryUs, exitUs - noticeUs);
   // Nothing shows yet who depends on a service that has never run.
@@ -64,7 +63,7 @@ export class RunsCheck {
       warnings.add(exitDuringFault, service, `${machine} exited after ${cause}: ${error}`);
       return false;
     }
-    const { error: rejection, holder } = messagingOf(this.#context).rejectionOf(exited) ?? {};
+    const { error: rejection, holder } = this.#context.messaging.rejectionOf(exited) ?? {};
     if (holder !== undefined) {
       const why = `${rejection}, because the session of an earlier process had not expired`;
       warnings.add(sessionNotExpired, service, `${machine} exited after ${why}: ${error}`);
@@ -168,7 +167,7 @@ export class RunsCheck {
     const { machines, sourceRoot } = this.#context;
     const refused = realProcessHint(last.error, machines[last.service]!, sourceRoot);
     if (refused !== '') return refused;
-    const rejection = messagingOf(this.#context).rejectionOf(last);
+    const rejection = this.#context.messaging.rejectionOf(last);
     if (rejection !== undefined) return ` (its group rejected it with ${rejection.error})`;
     const { messaging, findings } = this.#context;
     const hint = messaging.hint(last.service) ?? findings.lacks.get(last.service);

@@ -5,7 +5,6 @@ import { msToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../context.ts';
 import { faultsReaching } from '../faults/reach.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
-import { messagingOf } from '../messaging.ts';
 import { stillStarting } from './excuses.ts';
 
 /** What a start may take while a fault affects another machine that it needs. */
@@ -31,7 +30,7 @@ export function excusesStartUp(
   );
   const isCutShort = (one: ServiceProcess): boolean => {
     const endUs = one.sigtermUs ?? one.end?.atUs ?? context.now();
-    const fromUs = one.startedUs - messagingOf(context).waitsOf(one).recoveryUs;
+    const fromUs = one.startedUs - context.messaging.waitsOf(one).recoveryUs;
     const isDisturbed = faultsReaching(context, [machine], fromUs, endUs).some(
       ({ kind, machines }) => !machines.includes(machine) || ['pause', 'isolate'].includes(kind),
     );

@@ -4,7 +4,7 @@ import type { ServiceContext } from '../context.ts';
 import { doneFor, type EventOrigin } from '../effects/effects.ts';
 import { rowOfMessage } from '../effects/table/table.ts';
 import { oncePer } from '../flow/end.ts';
-import { messagingOf, type Position } from '../messaging.ts';
+import type { Position } from '../messaging.ts';
 import { tellInterruption } from './interruption.ts';
 import { StoryBuilder } from './journey/builder.ts';
 import { type Effect, effectOfRow, type FlowCase } from './journey/effects.ts';
@@ -23,7 +23,7 @@ const withoutFlow = oncePer((context: ServiceContext): FlowCase => {
 
 function inputOf(context: ServiceContext, subject: Subject): Effect | undefined {
   if (!('machine' in subject)) {
-    const message = messagingOf(context).messageAt(subject);
+    const message = context.messaging.messageAt(subject);
     return message && effectOfRow(context, rowOfMessage(message), []);
   }
   const handling = subject[doneFor]?.handlings[0];
