@@ -76,7 +76,7 @@ describe.each(endings)('a data directory (%s)', (ending) => {
     ]);
   });
 
-  it.each(['2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27e856'])(
+  it.each(['2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27e856', '6bb45ef1'])(
     'of %s opens with its group and transactions',
     async (commit) => {
       const topics = ['__consumer_offsets', '__transaction_state', 'orders', 'payments', 'single'];

@@ -54,3 +54,10 @@ it("replays 0.7.0's MySQL responses with lock timeouts, GET_LOCK and KILL withou
   const { status, stdout, stderr } = upgraded('29b77c07').ordeal(words, noServers);
   expect([status, stdout], stderr).toEqual([1, expect.stringContaining('order-3 never reached')]);
 });
+
+it("replays 0.9.0's plan in which a power loss removes a file whose directory was not synced", () => {
+  const plan = join(fixtures, '6bb45ef1/unsynced-directory/plan.json');
+  const words = ['replay', 'scenarios/unsynced-directory.mjs', '--seed', '1', '--plan', plan];
+  const { status, stdout, stderr } = upgraded('6bb45ef1').ordeal(words);
+  expect([status, stdout], stderr).toEqual([1, expect.stringMatching(/order-\d+ never reached/)]);
+});

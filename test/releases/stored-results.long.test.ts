@@ -1,14 +1,20 @@
 /**
  * Opens the results that each release wrote. `fixtures/released/<commit>/results` is the output of
  * that commit for `ordeal run --seed 1` on three files of `fixtures/released/scenarios`, with
- * `--keep all --no-shrink` where those flags exist. The replay folders and the store were removed.
+ * `--keep all --no-shrink` where those flags exist, and in strict mode.
+ * The replay folders and the store were removed.
  */
+import { spawnSync } from 'node:child_process';
 import {
   cpSync,
+  existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
+  symlinkSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
@@ -44,7 +50,7 @@ afterEach(() => {
   if (project !== home) rmSync(project, { recursive: true, force: true });
 });
 
-describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27e856'])(
+describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27e856', '6bb45ef1'])(
   'the results of %s',
   (commit) => {
     it('give a report with every recorded failure, and stay unchanged', async () => {
@@ -59,6 +65,12 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
         for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
         expect(stdout).toContain(runs[2].violations[0].message);
         expect(stdout).toContain(runs[2].faults[0].effect);
+      } else if (commit === '6bb45ef1') {
+        // A seed gets its page for as long as it keeps its digest.
+        for (const scenario of ['slow-heal', 'small-loss'])
+          expect(stdout).toMatch(
+            new RegExp(`reports/${scenario}/1/replay/report.html|report reports/${scenario}/1\n`),
+          );
       } else {
         // Brokers list more APIs since then, so no seed has the same digest.
         const failures = runs.filter((one) => one.violations.length > 0);
@@ -102,6 +114,22 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
     });
   },
 );
+
+it('prints a shell command that writes the page of an older failure', async () => {
+  enterProject('aa27e856');
+  const folder = "Ann's old $reports";
+  renameSync('reports', folder);
+  mkdirSync('node_modules/.bin', { recursive: true });
+  symlinkSync(join(home, 'bin/ordeal.js'), 'node_modules/.bin/ordeal');
+  const { stdout } = await captured('report', folder);
+  const page = join(folder, 'slow-heal/1/replay/report.html');
+  expect(existsSync(page)).toBe(false);
+  const [, command] = /^For a page [^:]+: (.*slow-heal.*)$/m.exec(stdout)!;
+  const env = { ...process.env, npm_config_offline: 'true' };
+  const { status, stderr } = spawnSync(command!, { shell: true, encoding: 'utf8', env });
+  expect(status, stderr).toBe(0);
+  expect(text(page)).toContain('converges');
+});
 
 describe('a replay', () => {
   const replay = (folder: string) =>

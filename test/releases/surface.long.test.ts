@@ -1,6 +1,7 @@
 /**
- * Fails when a name of a release disappears, or a type gains a required member. `surface/record.ts`
- * wrote each release's `names.json` and `types.json` from its checkout. Each `program.ts` and
+ * Fails when a name of a release disappears, or a type becomes `any`, optional or narrower, or gains
+ * a required member. `surface/record.ts` wrote each release's `names.json`, `types.json` and
+ * `shapes.json.br` from its checkout. Each `program.ts` and
  * `implementations.ts` was written against its release: never edit one to make this test pass.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -10,6 +11,7 @@ import { cluster } from 'ordeal/cluster';
 import { afterAll, describe, expect, it } from 'vitest';
 import { captured } from '../cli/captured.ts';
 import { keepWorkersWarm } from '../cli/warm-workers.ts';
+import { mockErrors, notAdmitted } from './surface/admitted.ts';
 import {
   commandNames,
   jsonFields,
@@ -18,6 +20,8 @@ import {
   scenarioNames,
   uses,
 } from './surface/names.ts';
+import { shapeChanges } from './surface/shape-changes.ts';
+import { readShapes } from './surface/shapes.ts';
 import { Types } from './surface/types.ts';
 
 keepWorkersWarm();
@@ -39,11 +43,13 @@ const today = {
   fields: await jsonFields(release, commands),
   routes: await routeNames(release),
 };
+const typedMock = join(fixtures, '../mock-trial-types.ts');
 const types = new Types(
   resolve(import.meta.dirname, '../..'),
-  [...commits.map(programOf), ...commits.map(implementationsOf)].filter(existsSync),
+  [typedMock, ...commits.map(programOf), ...commits.map(implementationsOf)].filter(existsSync),
 );
 afterAll(() => types.close());
+const shapes = types.shapes();
 
 /**
  * Names to which 2ca0dccc gave another meaning. The meaning of 2ca8315d is checked under the name
@@ -56,16 +62,6 @@ function renamed(commit: string, name: string): string {
     .replace('.evidence[]', '.evidenceText[]');
 }
 
-/** Members that became required up to 0.7.0. Code for later releases relies on their types. */
-const admitted: Record<string, RegExp> = {
-  '2ca8315d': /is required$/,
-  '2ca0dccc': /is required$/,
-  c3e5548e: /is required$/,
-  '7b1d7bca': /\.(sent|receipts|topicsReadBy|commitOf|tell(Missed|Resumed|Settings)) is required$/,
-};
-/** Only Ordeal makes this value: the complete rules, which it passes to a user's rule. */
-const passedIn = /\.judgeCommit\(argument 2\)\.\w+ is required$/;
-
 it('covers every release so far', () => {
   expect(commits).toEqual(
     expect.arrayContaining([
@@ -75,6 +71,7 @@ it('covers every release so far', () => {
       '7b1d7bca',
       '29b77c07',
       'aa27e856',
+      '6bb45ef1',
     ]),
   );
 });
@@ -95,12 +92,23 @@ describe.each(commits)('release %s', (commit) => {
     const [{ edges }, ...nodes] = recorded(commit, 'types.json');
     const exports = Object.entries(edges).map(([name, node]) => [renamed(commit, name), node]);
     const breaks = types.breaksOf([{ edges: Object.fromEntries(exports) }, ...nodes]);
-    expect(breaks.filter((one) => !admitted[commit]?.test(one) && !passedIn.test(one))).toEqual([]);
+    expect(notAdmitted(commit, breaks)).toEqual([]);
   });
 
-  it.runIf(existsSync(implementationsOf(commit)))('has implementations that still compile', () => {
-    expect(types.errorsIn(implementationsOf(commit))).toEqual([]);
+  it('has no type that became any, optional or narrower, or gained a required member', () => {
+    const [first, ...others] = readShapes(join(fixtures, commit));
+    const exports = Object.entries(first.parts).map(([name, one]) => [renamed(commit, name), one]);
+    const released = [{ ...first, parts: Object.fromEntries(exports) }, ...others];
+    expect(notAdmitted(commit, shapeChanges(released, shapes))).toEqual([]);
   });
+
+  it.runIf(existsSync(implementationsOf(commit)))(
+    'has implementations with only the admitted compile errors',
+    () => {
+      const errors = (mockErrors[commit] ?? []).map((one) => expect.stringMatching(one));
+      expect(types.errorsIn(implementationsOf(commit))).toEqual(errors);
+    },
+  );
 
   it.runIf(existsSync(programOf(commit)))(
     'has a program that still compiles and runs',
@@ -110,6 +118,10 @@ describe.each(commits)('release %s', (commit) => {
       await program.main(captured);
     },
   );
+});
+
+it('types a mock of a trial and its overrides', () => {
+  expect(types.errorsIn(typedMock)).toEqual([]);
 });
 
 it('notices an export, a member and a literal that are gone', () => {

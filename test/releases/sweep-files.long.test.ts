@@ -81,13 +81,16 @@ describe('a store', () => {
     expect(readStore(folder, expect.fail)[0]!.muted).toBeNull();
   });
 
-  it.each(['29b77c07', 'aa27e856'])('of %s opens with its plan and its mute', (commit) => {
-    const folder = copyOf(`${commit}/store`);
-    const [known] = readStore(folder, expect.fail);
-    expect(known).toMatchObject({ muted: 'ticket 7', mutedWith: ['converges'] });
-    const plan = readFileSync(join(folder, known!.id, known!.smallest.plan), 'utf8');
-    expect(parsePlan(plan, 'plan').faults).toHaveLength(1);
-  });
+  it.each(['29b77c07', 'aa27e856', '6bb45ef1'])(
+    'of %s opens with its plan and its mute',
+    (commit) => {
+      const folder = copyOf(`${commit}/store`);
+      const [known] = readStore(folder, expect.fail);
+      expect(known).toMatchObject({ muted: 'ticket 7', mutedWith: ['converges'] });
+      const plan = readFileSync(join(folder, known!.id, known!.smallest.plan), 'utf8');
+      expect(parsePlan(plan, 'plan').faults).toHaveLength(1);
+    },
+  );
 
   it.each([['triage', id, '--unmute'], ['hunt'], ['run', 'steady', '-j', '1']])(
     'of a later release is refused untouched by %s',

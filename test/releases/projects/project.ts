@@ -10,7 +10,7 @@ import type { TrialResult } from 'ordeal';
 
 export const fixtures = resolve(import.meta.dirname, '../../fixtures/released');
 /** The oldest first. */
-export const releases = ['7b1d7bca', '29b77c07', 'aa27e856'];
+export const releases = ['7b1d7bca', '29b77c07', 'aa27e856', '6bb45ef1'];
 
 export interface Outcome {
   readonly code: number | null;

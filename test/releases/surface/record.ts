@@ -18,6 +18,7 @@ import {
   scenarioNames,
   uses,
 } from './names.ts';
+import { writeShapes } from './shapes.ts';
 import { entryPoints, Types } from './types.ts';
 
 const [checkout, commit] = process.argv.slice(2);
@@ -33,6 +34,7 @@ const programs = ['program.ts', 'implementations.ts']
   .filter(existsSync);
 const types = new Types(root, programs);
 const graph = types.record();
+const shapes = types.shapes();
 const errors = programs.flatMap((program) => types.errorsIn(program));
 types.close();
 if (errors.length > 0) throw new Error(`a program does not fit ${commit}:\n${errors.join('\n')}`);
@@ -64,6 +66,7 @@ const names = {
   routes: await routeNames(release),
 };
 mkdirSync(folder, { recursive: true });
+writeShapes(folder, shapes);
 writeFileSync(join(folder, 'names.json'), `${JSON.stringify(names, null, 1)}\n`);
 writeFileSync(
   join(folder, 'types.json'),

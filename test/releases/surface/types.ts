@@ -15,6 +15,7 @@ import {
   TypeFlags,
   type TypeReference,
 } from 'typescript/unstable/sync';
+import { type Shapes, shapesOf } from './shapes.ts';
 
 /** Node 0 is the package. An edge is the index of another node, or -1 for a leaf. */
 export type TypeGraph = {
@@ -72,6 +73,10 @@ export class Types {
     return this.#project.program
       .getSemanticDiagnostics(file)
       .map((one) => `line ${text.slice(0, one.pos).split('\n').length}: ${one.text}`);
+  }
+
+  shapes(): Shapes {
+    return shapesOf(this.#project.checker, this.#exports());
   }
 
   record(): TypeGraph {
