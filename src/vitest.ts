@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { shellWord } from './base/shell-word.ts';
-import { suspicionLines } from './report/checked-note.ts';
+import { acceptedNote, suspicionLines } from './report/checked-note.ts';
 import { describeFailure } from './report/terminal.ts';
 import { anyTrial } from './sweep/library.ts';
 import { checkLibraryVersion } from './sweep/library-version.ts';
@@ -19,6 +19,8 @@ export interface TrialsOptions {
   readonly seeds?: number | readonly (number | string)[];
   /** Whether a suspicion fails the test. Otherwise it is an annotation. */
   readonly strict?: boolean;
+  /** If true, a gap makes a trial inconclusive, as with the scenario's `complete`. */
+  readonly complete?: boolean;
   /** Wall-time limit of each trial. Default: 120,000. */
   readonly timeoutMs?: number;
 }
@@ -29,7 +31,7 @@ export interface TrialsOptions {
  */
 export function trials(
   given: AnyScenarioInput,
-  { seeds: asked, timeoutMs = 120_000, strict }: TrialsOptions = {},
+  { seeds: asked, timeoutMs = 120_000, strict, complete }: TrialsOptions = {},
 ): void {
   const { version } = createRequire(import.meta.url)('vitest/package.json');
   checkLibraryVersion('vitest', version, '3.2');
@@ -40,9 +42,11 @@ export function trials(
   describe(checked.name, () => {
     for (const seed of wanted) {
       it(`seed ${seed}`, { timeout: timeoutMs }, async (context) => {
-        const outcome = await anyTrial(checked, { seed, strict, signal: context.signal });
+        const outcome = await anyTrial(checked, { seed, strict, complete, signal: context.signal });
         if (outcome.result.verdict !== 'pass') throw await failure(outcome, context);
         for (const line of suspicionLines(outcome.result)) await context.annotate(line, 'warning');
+        const accepted = acceptedNote([outcome.result]);
+        if (accepted !== null) await context.annotate(accepted);
       });
     }
   });

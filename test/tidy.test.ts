@@ -317,7 +317,8 @@ describe('excuses', () => {
     // The linter rejects an unused import, so a second mention is a use.
     const isUsed = (name: string): boolean => {
       const [, constant] =
-        new RegExp(`const (\\w+)[^=]*= \\{\\s+name: '${name}',\\s+reason`).exec(source) ?? [];
+        new RegExp(`const (\\w+)[^=]*= \\{\\s+name: '${name}',\\s+(class|reason)`).exec(source) ??
+        [];
       return (
         (source.match(new RegExp(`\\b${constant}\\b`, 'g')) ?? []).length > 1 &&
         constant !== undefined

@@ -74,6 +74,12 @@ const strict = (more = ''): Option =>
     `fail on suspicions too: violated diagnostics and missed deadlines${more}`,
   );
 
+const complete = (): Option =>
+  new Option(
+    '--complete',
+    'make a trial inconclusive if it leaves something unchecked or falls back to real time',
+  );
+
 const onApacheKafka = (): Option =>
   single(
     '--kafka <release>',
@@ -115,6 +121,7 @@ function addTrials(ordeal: Command, done: Done): void {
     )
     .addOption(single('--bail <count>', 'stop after <count> failures'))
     .addOption(strict())
+    .addOption(complete())
     .option('--verify', 'check determinism: run each seed again in another process and compare')
     .option(
       '--coverage',
@@ -182,6 +189,7 @@ function addReplay(ordeal: Command, done: Done): void {
     .addOption(single('--until <seconds>', 'virtual time for --inspect and --step'))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
     .addOption(strict(' (default with --bug)'))
+    .addOption(complete())
     .addOption(onApacheKafka().conflicts(['bug', 'debug']))
     .addOption(outputDir())
     .action(async (name: string, flags: ReplayFlags) => {
@@ -327,6 +335,7 @@ function addSearches(ordeal: Command, done: Done): void {
     )
     .option('--built-in', "search swarm instead of the project's own scenarios")
     .addOption(strict(' (default for swarm)'))
+    .addOption(complete())
     .addOption(
       single(
         '--budget <amount>',
@@ -357,7 +366,7 @@ function addSearches(ordeal: Command, done: Done): void {
       single(
         '--kafka <release>',
         "search with Apache Kafka's unsafe rules for violated guarantees, and run each shrunk plan on this release (default scenario: mixed-chaos)",
-      ).conflicts(['strict', 'coverage', 'untilStable', 'corpus']),
+      ).conflicts(['strict', 'complete', 'coverage', 'untilStable', 'corpus']),
     )
     .addOption(outputDir())
     .action(async (names: string[], flags: HuntFlags) => {
@@ -520,6 +529,7 @@ function addExplore(ordeal: Command, done: Done): void {
       single('--budget <amount>', 'stop after a time (default: 10m) or a number of trials (500t)'),
     )
     .addOption(single('--seed <seed>', 'seed of all trials (default: 1)'))
+    .addOption(complete())
     .addOption(
       single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
     )

@@ -40,6 +40,7 @@ import {
   type Reader,
   readersOf,
 } from './checks/readers.ts';
+import { noteSchemaMismatches } from './checks/schemas.ts';
 import { checkSkips } from './checks/skips.ts';
 import { checkUnended } from './checks/transactions.ts';
 import { checkWrites } from './checks/writes.ts';
@@ -257,6 +258,7 @@ export class KafkaServices extends Services<KafkaContext> {
       checkWrites(context, logs, (machine) => services.get(machine)),
     );
     isolated(serviceChecks.skips, () => this.#checkSkips());
+    isolated(serviceChecks.works, () => noteSchemaMismatches(context));
     for (const [index, unsent] of this.load.unsent) {
       const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
       if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);

@@ -1,4 +1,5 @@
 /** Allowed and excused anomalies as text, from a note in a verdict to full tables. */
+
 import { groupBy } from '../base/collections.ts';
 import type { Anomalies } from '../harness/check/ledger.ts';
 import * as services from '../kafka-services/checks/properties.ts';
@@ -6,6 +7,7 @@ import * as delivery from '../kafka-suite/checks/delivery/properties.ts';
 import { excuses } from '../trial/checks/excuses.ts';
 import type { TrialResult } from '../trial/run/result.ts';
 import type { AnomalySum, Checked } from './checked.ts';
+import { acceptedNote } from './checked-note.ts';
 import { counted, firstFew, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
 import { propertyLabel } from './text/words.ts';
@@ -43,10 +45,10 @@ export function lossNote(runs: readonly TrialResult[]): string | null {
   return printable(`${writes} lost, allowed by ${[...rules].sort().join(' and ')}`);
 }
 
-/** The verdict of one trial, with its allowed losses if it passed. */
+/** The verdict of one trial, with its allowed losses and accepted gaps if it passed. */
 export function verdictInWords(run: TrialResult): string {
-  const note = run.verdict === 'pass' && run.expected === null ? lossNote([run]) : null;
-  return note === null ? run.verdict : `pass (${note})`;
+  const notes = [run.expected === null && lossNote([run]), acceptedNote([run])].filter(Boolean);
+  return run.verdict === 'pass' && notes.length > 0 ? `pass (${notes.join('; ')})` : run.verdict;
 }
 
 const ofServices: ReadonlySet<string> = new Set(

@@ -113,6 +113,13 @@ const leftOutLines = (runs: readonly TrialResult[]): string =>
     )
     .join('');
 
+/** The gaps of `acceptGaps` that the runs had. */
+export function acceptedNote(runs: readonly TrialResult[]): string | null {
+  const all = runs.flatMap(({ gaps = [] }) => gaps);
+  const names = new Set(all.flatMap(({ name, accepted }) => (accepted ? name : [])));
+  return names.size === 0 ? null : printable(`accepted gaps: ${[...names].join(', ')}`);
+}
+
 /** The properties of `mayBreak` that passing trials violated. */
 export function toleratedNote(runs: readonly TrialResult[]): string | null {
   const violated = runs.flatMap(({ violations }) =>

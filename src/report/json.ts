@@ -76,6 +76,8 @@ function runOf(record: RunRecord) {
     ...withTexts(record),
     expected,
     strict: record.strict,
+    gaps: record.gaps,
+    incomplete: record.incomplete,
     notChecked: record.notChecked,
     exercised: record.exercised,
     anomalies: record.anomalies,

@@ -93,6 +93,20 @@ const run = z.looseObject({
     .optional()
     .describe('violated diagnostics and missed deadlines; they fail only a strict run'),
   strict: z.literal(true).optional().describe('set if the run may pass without --strict'),
+  gaps: z
+    .array(
+      z.looseObject({
+        name: z.string(),
+        message: z.string(),
+        remedy: z.string(),
+        accepted: z.boolean(),
+      }),
+    )
+    .optional()
+    .describe(
+      'set with complete: what the run did not check, and whether the scenario accepts that',
+    ),
+  incomplete: z.literal(true).optional().describe('set if only its gaps kept the run from passing'),
   notChecked: z
     .array(z.string())
     .optional()
@@ -145,6 +159,7 @@ const run = z.looseObject({
       z.looseObject({
         rule: z.string(),
         kind: z.enum(['allowed', 'excused', 'warning']),
+        class: z.enum(['allowed', 'advice', 'not-checked']).optional(),
         subject: z.string().describe('the service or flow'),
         count,
         message: z.string().describe('the first case, in one sentence'),

@@ -7,6 +7,7 @@ import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../trial/
 import { anomalyLine, lossNote } from './anomalies.ts';
 import { checkedOf } from './checked.ts';
 import {
+  acceptedNote,
   checkedNote,
   failedDiagnostics,
   hasSuspicions,
@@ -325,9 +326,11 @@ function verdictOf(runs: readonly RunRecord[]): string {
 /** What passing runs of one scenario say beside their verdict. */
 function passNote(runs: readonly RunRecord[]): string | null {
   const { expected } = runs[0]!;
-  if (expected !== null) return `expected violation: ${propertyLabel(expected)}`;
-  const notes = [lossNote(runs), toleratedNote(runs), checkedNote(runs), leftOutNote(runs)];
-  return notes.filter((note) => note !== null).join('; ') || null;
+  const notes =
+    expected === null
+      ? [lossNote(runs), toleratedNote(runs), checkedNote(runs), leftOutNote(runs)]
+      : [`expected violation: ${propertyLabel(expected)}`];
+  return [...notes, acceptedNote(runs)].filter((note) => note !== null).join('; ') || null;
 }
 
 /** Two runs of a seed that were not the same. */

@@ -5,6 +5,7 @@
 
 import type { SystemScenarioInput } from '../harness/custom/schemas.ts';
 import type { TrialOptions } from '../harness/run/options.ts';
+import { verdictWithoutGaps } from '../harness/run/result.ts';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { BasePlan } from '../harness/scenario/plan.ts';
 import { readPlanJson } from '../harness/scenario/plan.ts';
@@ -19,6 +20,7 @@ import type { Scenario, ScenarioInput } from '../trial/scenario/scenario.ts';
 import { failureOf } from '../trial/search/shrink/signature.ts';
 import { UsageError } from './exit.ts';
 import { explainFailure, hitsNodes, needsExactReplays } from './explain/explain-failure.ts';
+import { leavesHuntIncomplete } from './hunt/gaps.ts';
 import type { Found } from './hunt/search.ts';
 import { runSearch } from './hunt/search.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
@@ -36,6 +38,8 @@ export interface TrialInput {
   readonly plan?: Plan | BasePlan;
   /** Whether a suspicion fails the trial. `ORDEAL_STRICT=1` makes every trial strict. */
   readonly strict?: boolean | undefined;
+  /** If true, a gap makes a trial inconclusive, as with the scenario's `complete`. */
+  readonly complete?: boolean | undefined;
   /** Aborts the trial, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
@@ -55,7 +59,7 @@ export function trial(given: AnyScenarioInput, input?: TrialInput): Promise<AnyO
 
 export async function anyTrial(
   given: AnyScenarioInput,
-  { seed, plan, signal, strict = false }: TrialInput = {},
+  { seed, plan, signal, strict = false, complete }: TrialInput = {},
 ): Promise<AnyOutcome> {
   signal?.throwIfAborted();
   let end = (): void => {};
@@ -65,7 +69,7 @@ export async function anyTrial(
   const abort = (): void => end();
   signal?.addEventListener('abort', abort);
   try {
-    const options = { plan: checkedPlan(plan), watch, strict };
+    const options = { plan: checkedPlan(plan), watch, strict, complete };
     const scenario = anyScenario(given);
     const { outcome } = await timedTrial(scenario, seedOf(scenario, seed, plan), options, true);
     // An abort during the replay of a failure ends only that replay.
@@ -79,7 +83,7 @@ export async function anyTrial(
   }
 }
 
-export interface HuntOptions extends Pick<TrialInput, 'strict'> {
+export interface HuntOptions extends Pick<TrialInput, 'strict' | 'complete'> {
   /** Maximum number of trials. */
   readonly trials: number;
   readonly seed?: number;
@@ -87,7 +91,8 @@ export interface HuntOptions extends Pick<TrialInput, 'strict'> {
 
 /**
  * Runs a coverage-guided search. Returns the first failing trial with its plan, or null. Rejects if
- * a check throws or no trial is conclusive, because null would then claim too much.
+ * a check throws, `complete` finds a gap or no trial is conclusive, because null would then claim
+ * too much.
  */
 export function hunt(given: SystemScenarioInput, options: HuntOptions): Promise<AnyOutcome | null>;
 export function hunt(
@@ -96,12 +101,13 @@ export function hunt(
 ): Promise<TrialOutcome | null>;
 export async function hunt(
   given: AnyScenarioInput,
-  { trials, seed = 1, strict = 'swarm' in given && given.swarm }: HuntOptions,
+  { trials, seed = 1, strict = 'swarm' in given && given.swarm, complete }: HuntOptions,
 ): Promise<AnyOutcome | null> {
-  const { runner, name, interrupted } = inProcess(given, strict);
+  const { runner, name, interrupted } = inProcess(given, strict, complete);
   const failed: Found[] = [];
   let hasPassed = false;
   let reason: string | null = null;
+  let incomplete: TrialResult | undefined;
   await runSearch({
     runner,
     seed,
@@ -113,10 +119,12 @@ export async function hunt(
     budget: { trials, wallMs: Infinity },
     onRound(round) {
       failed.push(...round.filter(({ failure }) => failure !== null));
+      incomplete ??= round.map(({ record }) => record).find(leavesHuntIncomplete);
       hasPassed ||= round.some(({ record }) => record.verdict === 'pass');
       reason ??= round.find(({ record }) => record.reason !== null)?.record.reason ?? null;
       const { record } =
-        round.find((one) => one.record.verdict !== 'pass' && one.record.failedChecks) ?? {};
+        round.find((one) => verdictWithoutGaps(one.record) !== 'pass' && one.record.failedChecks) ??
+        {};
       if (failed.length === 0 && record) throw new Error(`seed ${record.seed}: ${record.reason}`);
       return failed.length > 0;
     },
@@ -125,15 +133,17 @@ export async function hunt(
     },
   });
   const [first] = failed;
+  if (first === undefined && incomplete)
+    throw new Error(`seed ${incomplete.seed}: ${incomplete.reason}`);
   if (first === undefined && !hasPassed)
     throw new Error(`no trial of ${name} was conclusive: ${reason ?? 'none ran'}`);
   // A search stops a trial at its first violation.
   return first === undefined
     ? null
-    : anyTrial(given, { seed: first.record.seed, plan: first.plan, strict });
+    : anyTrial(given, { seed: first.record.seed, plan: first.plan, strict, complete });
 }
 
-export interface RunOptions extends Pick<TrialInput, 'strict'> {
+export interface RunOptions extends Pick<TrialInput, 'strict' | 'complete'> {
   /** A count (seeds 1 to n) or a list of seeds. */
   readonly seeds: number | readonly (number | string)[];
 }
@@ -141,9 +151,9 @@ export interface RunOptions extends Pick<TrialInput, 'strict'> {
 /** Runs one trial for each seed, and returns their results in that order. */
 export async function run(
   given: AnyScenarioInput,
-  { seeds, strict }: RunOptions,
+  { seeds, strict, complete }: RunOptions,
 ): Promise<TrialResult[]> {
-  const { runner, name, interrupted } = inProcess(given, strict);
+  const { runner, name, interrupted } = inProcess(given, strict, complete);
   const all = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : seeds;
   if (all.length === 0) throw new InvalidInputError('seeds: give at least one seed');
   const results: TrialResult[] = [];
@@ -205,7 +215,7 @@ export function explain(
   const { result, plan } = given;
   return describeFailure(
     result,
-    `trial(scenario, { seed: '${result.seed}', plan${result.strict ? ', strict: true' : ''} }), plan: ${JSON.stringify(plan)}`,
+    `trial(scenario, { seed: '${result.seed}', plan${result.strict ? ', strict: true' : ''}${result.incomplete ? ', complete: true' : ''} }), plan: ${JSON.stringify(plan)}`,
   );
 }
 
@@ -241,6 +251,7 @@ async function explainScenario(
 function inProcess(
   given: AnyScenarioInput,
   strict?: boolean,
+  complete?: boolean,
 ): {
   runner: TrialRunner;
   name: string;
@@ -249,7 +260,7 @@ function inProcess(
   const scenario = anyScenario(given);
   let previous: Promise<unknown> = Promise.resolve();
   const run: TrialRunner['run'] = (request) => {
-    const response = previous.then(() => runRequest({ ...request, scenario, strict }));
+    const response = previous.then(() => runRequest({ ...request, scenario, strict, complete }));
     previous = response.catch(() => {});
     return response.catch((error: unknown) => {
       throw error instanceof UsageError ? new InvalidInputError(error.message) : error;

@@ -1,12 +1,11 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import * as excuses from '../../src/kafka-services/checks/excuses.ts';
 import { propertyLabel, renamedProperties } from '../../src/kafka-suite/checks/names.ts';
 import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
-import { warningRules } from '../../src/services/checks/warnings.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
+import { builtInWarnings, gapNames } from '../../src/trial/checks/warnings.ts';
 import { anchorsOf, filesIn, guides, pages, read, root, withoutFences } from './pages.ts';
 
 const written = pages.filter(
@@ -48,10 +47,21 @@ describe('the manual', () => {
     }
   });
 
-  it('lists exactly the warning rules and the excuses of services', () => {
-    const cells = read('docs/reference/warnings.md').match(/^\| `[^|]+/gm)!;
-    const rules = [...warningRules, ...Object.values(excuses).map(({ name }) => name)];
-    expect(cells.flatMap((cell) => cell.match(/[\w-]+/g)!).sort()).toEqual(rules.sort());
+  it('lists every warning under its class, and every gap', () => {
+    const sections = read('docs/reference/warnings.md').split(/^## /m);
+    const namesUnder = (heading: string): string[] =>
+      sections
+        .find((one) => one.startsWith(heading))!
+        .match(/^\| `[^|]+/gm)!
+        .flatMap((cell) => cell.match(/[\w-]+/g)!);
+    const classes = { 'Not checked': 'not-checked', Allowed: 'allowed', Advice: 'advice' };
+    const listed = Object.entries(classes).flatMap(([heading, name]) =>
+      namesUnder(heading).map((rule) => `${rule} ${name}`),
+    );
+    expect(listed.sort()).toEqual(
+      [...builtInWarnings].map(([rule, one]) => `${rule} ${one.class}`).sort(),
+    );
+    expect(['Gaps', 'Not checked'].flatMap(namesUnder).sort()).toEqual(gapNames.toSorted());
   });
 
   it('uses no old name outside the reference', () => {

@@ -163,3 +163,45 @@ it('fails a strict trial on Apache Kafka for everything but a built-in diagnosti
   expect(judged(found('lost-write')).verdict).toBe('fail');
   expect(judged(found('converges', { isLate: true })).verdict).toBe('fail');
 });
+
+describe('gaps', () => {
+  const gaps = ['a', 'b', 'b'].map((name) => ({
+    name,
+    message: `no ${name}`,
+    remedy: `Add ${name}`,
+  }));
+  const violations = [found('lost-write')];
+
+  it('ignores gaps without complete', () => {
+    expect(verdictOf({ gaps }, { acceptGaps: ['a'] })).toEqual(verdictOf({}));
+  });
+
+  it('gives the missing check, the remedy and the line that accepts the gap', () => {
+    expect(verdictOf({ gaps }, { complete: true, acceptGaps: ['a'] })).toMatchObject({
+      verdict: 'inconclusive',
+      incomplete: true,
+      reason:
+        "the check is not complete. b: no b (and 1 more). Add b. To accept that instead, give the scenario acceptGaps: ['a', 'b']",
+    });
+  });
+
+  it('passes with accepted gaps, and lists them', () => {
+    expect(verdictOf({ gaps }, { complete: true, acceptGaps: ['a', 'b'] })).toMatchObject({
+      verdict: 'pass',
+      gaps: gaps.map((one) => ({ ...one, accepted: true })),
+    });
+  });
+
+  it.each([
+    ['a violation', { violations }, {}, 'fail', undefined],
+    ['a missing expected violation', {}, { breaks: 'lost-write' }, 'fail', undefined],
+    ['an unfinished trial', { unfinished: 'stalled' }, {}, 'inconclusive', undefined],
+    ['an expected violation', { violations }, { breaks: 'lost-write' }, 'inconclusive', true],
+  ])('lets a gap change only a pass: %s', (_, facts, expectations, ...wanted) => {
+    const { verdict, incomplete } = verdictOf(
+      { ...facts, gaps },
+      { ...expectations, complete: true },
+    );
+    expect([verdict, incomplete]).toEqual(wanted);
+  });
+});

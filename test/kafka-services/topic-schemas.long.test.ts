@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { explain, trial } from '../../src/index.ts';
 import { client, consumer } from '../init/trials/project.ts';
 import { writePackage } from '../node-runtime/stage.ts';
-import { base, paid } from './kit.ts';
+import { base, billing, paid } from './kit.ts';
 
 const payment = { type: 'record', name: 'a-payment', fields: [{ name: 'id', type: 'string' }] };
 const folder = writePackage({
@@ -43,6 +43,23 @@ it('encodes a load and decodes outputs with schema files', async () => {
   expect((await run([orders, payments], {}, { euros: 5 })).result.reason).toContain(
     'Order.price.euros is not a field',
   );
+});
+
+it.each([
+  ['a valid value', [payments], Uint8Array.of(2, 97), []],
+  ['an invalid value', [payments], Uint8Array.of(126), ['schema-mismatch']],
+  ['a malformed input', [payments, { ...payments, topic: 'orders' }], Uint8Array.of(126), []],
+])('checks the schema of the output if a service forwards %s', async (_, schemas, value, gaps) => {
+  const { result } = await trial({
+    ...base,
+    schemas,
+    machines: { billing: { program: billing() } },
+    load: [{ topic: 'orders', count: 5, record: (n) => ({ key: `o${n}`, value }) }],
+    expect: paid({ id: ({ key }) => key }),
+    complete: true,
+  });
+  expect(result.gaps.map(({ name }) => name)).toEqual(gaps);
+  expect(result.verdict).toBe(gaps.length === 0 ? 'pass' : 'inconclusive');
 });
 
 it.each([

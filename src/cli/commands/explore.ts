@@ -1,5 +1,7 @@
 /** `ordeal explore`: injects a fault at every effect of a service, and then pairs of faults. */
+
 import { join } from 'node:path';
+import { acceptedNote } from '../../report/checked-note.ts';
 import { cellsInWords, explorationTable } from '../../report/exploration.ts';
 import { explorationPage } from '../../report/html/exploration-page.ts';
 import { describeFailure } from '../../report/terminal.ts';
@@ -33,6 +35,7 @@ import { Workers } from '../../sweep/workers/workers.ts';
 import { distinct } from './hunt.ts';
 
 export interface ExploreFlags {
+  readonly complete?: boolean;
   readonly budget?: string;
   readonly seed?: string;
   readonly workers?: string;
@@ -53,7 +56,10 @@ export async function explore(name: string, flags: ExploreFlags): Promise<number
   const workers = new Workers(shards ? 1 : workersOf(flags.workers));
   return withWorkers([workers], async (interrupted) => {
     const session = new Session(await describe(workers, name), flags);
-    if (shards) return await session.conclude(mergeExplorations(shards, session.scenario.code));
+    if (shards)
+      return await session.conclude(
+        mergeExplorations(shards, session.scenario.code, flags.complete),
+      );
     const code = await session.run(workers, interrupted);
     return interrupted.aborted ? exitCode.interrupted : code;
   });
@@ -64,6 +70,7 @@ class Session {
   readonly #flags: ExploreFlags;
   readonly #failures = new Failures();
   readonly #listed: StoredExploration['failures'][number][] = [];
+  readonly #accepted = new Set<string>();
   #hadTrouble = false;
 
   constructor(scenario: DescribedScenario, flags: ExploreFlags) {
@@ -86,6 +93,7 @@ class Session {
     let failed = 0;
     const explored = await runExploration({
       ...{ scenario, seed, budget, shard },
+      complete: flags.complete,
       runner: queue ?? workers,
       interrupted,
       hasTime: () => time.allowsTrial(false),
@@ -110,6 +118,7 @@ class Session {
       cluster: scenario.cluster,
       seed,
       shard,
+      complete: flags.complete,
       ...explored,
       problems,
       failures: this.#listed,
@@ -123,7 +132,7 @@ class Session {
   async conclude(result: StoredExploration): Promise<number> {
     const page = explorationPage(result, linesOf, await pageAssets());
     const files = { 'explore.json': `${JSON.stringify(result, null, 2)}\n`, 'index.html': page };
-    process.stdout.write(explorationTable(result));
+    process.stdout.write(explorationTable(result) + [...this.#accepted].join(''));
     for (const { property, faults, reproduce } of this.#flags.merge ? result.failures : [])
       process.stdout.write(`✗ ${property} after ${faults}\n  reproduce: ${reproduce}\n`);
     process.stdout.write(`report: ${join(this.#save('', files), 'index.html')}\n`);
@@ -137,6 +146,8 @@ class Session {
     if (internal !== null) this.#trouble(`trial ${number}: ${internal}`);
     for (const { name, message } of number === 1 ? (record.standIns ?? []) : [])
       process.stdout.write(`stand-in: ${name}: ${message}\n`);
+    const accepted = acceptedNote([record]);
+    if (accepted !== null) this.#accepted.add(`${accepted}\n`);
     if (failure === null) return;
     const file = this.scenario.asked;
     const folder = this.#save(String(number), filesOf({ file, record, plan: failure.plan }));

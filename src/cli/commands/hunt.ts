@@ -6,7 +6,7 @@ import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
 import type { Hunt } from '../../harness/search/hunt/hunt.ts';
 import { mostHuntSeed } from '../../harness/search/hunt/hunt.ts';
 import { CheckedSum } from '../../report/checked.ts';
-import { hasSuspicions } from '../../report/checked-note.ts';
+import { acceptedNote, hasSuspicions } from '../../report/checked-note.ts';
 import { coverageTables } from '../../report/coverage.ts';
 import { counted } from '../../report/format.ts';
 import { lcovFile } from '../../report/lcov.ts';
@@ -18,11 +18,12 @@ import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { makeFolder } from '../../sweep/files/make-folder.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
 import { readCorpus, stockCorpus, writeCorpus } from '../../sweep/hunt/corpus.ts';
+import { leavesHuntIncomplete } from '../../sweep/hunt/gaps.ts';
 import { type Found, runSearch, usualSearch } from '../../sweep/hunt/search.ts';
 import { Stability } from '../../sweep/hunt/stability.ts';
 import { progressLine } from '../../sweep/progress.ts';
 import { filesOf, planName, runFolder } from '../../sweep/results/output.ts';
-import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
 import { type Alike, Failures } from '../../sweep/triage/failures.ts';
 import { isUnshrunk, type Settling, triageFailures } from '../../sweep/triage/settle.ts';
@@ -36,6 +37,7 @@ import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 
 export interface HuntFlags {
   readonly strict?: boolean;
+  readonly complete?: boolean;
   readonly budget: string;
   readonly builtIn?: boolean;
   readonly seed?: string;
@@ -71,7 +73,10 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     const progress = progressLine({ runs: Number.isFinite(most) ? most : null, wallMs });
     const time = new TimeBudget(wallMs);
     const trials = await runSearch({
-      runner: workers,
+      runner: {
+        count: workers.count,
+        run: (request) => workers.run({ ...request, complete: flags.complete }),
+      },
       scenarios,
       seed,
       budget,
@@ -206,6 +211,9 @@ class Findings {
   readonly #reasons = new Map<string, string | null>();
   /** By scenario, a line about the first trial in which a check threw. */
   readonly #threw = new Map<string, string>();
+  /** By scenario, the report of the first trial with a gap that it does not accept. */
+  readonly #incomplete = new Map<string, string>();
+  readonly #accepted = new Set<string>();
   readonly #suspected = new Set<string>();
   #nextTold = 1;
   #reached = 0;
@@ -234,6 +242,10 @@ class Findings {
       process.stdout.write(this.#keep(found));
     if (verdict !== 'pass' && found.record.failedChecks !== undefined && !this.#threw.has(scenario))
       this.#threw.set(scenario, `? ${scenario} seed ${found.record.seed}: ${reason}\n`);
+    if (leavesHuntIncomplete(found.record) && !this.#incomplete.has(scenario))
+      this.#incomplete.set(scenario, this.#keep(found));
+    const accepted = acceptedNote([found.record]);
+    if (accepted !== null) this.#accepted.add(`${scenario}: ${accepted}\n`);
     if (verdict === 'pass') this.#passed.add(scenario);
     else if (!this.#reasons.has(scenario)) this.#reasons.set(scenario, reason);
     this.stability.add(found.features);
@@ -246,12 +258,15 @@ class Findings {
     if (this.#failures.add(found)) process.stdout.write(this.#keep(found));
   }
 
-  /** Scenarios in which a check threw or no trial passed. Other inconclusive trials are normal. */
+  /** Scenarios with a gap, a check that threw or no pass. Other inconclusive trials are normal. */
   unchecked(): string {
-    const names = [...this.known.keys()].filter((name) => !this.#passed.has(name));
+    const names = [...this.known.keys()].filter(
+      (name) => !this.#passed.has(name) && !this.#incomplete.has(name),
+    );
     const why = (name: string): string => this.#reasons.get(name) ?? 'none ran within the budget';
     return [
       ...this.#threw.values(),
+      ...this.#incomplete.values(),
       ...names.map((name) => `? no trial of ${name} was conclusive: ${why(name)}\n`),
     ].join('');
   }
@@ -260,7 +275,8 @@ class Findings {
     const spent = Number.isFinite(budget.trials) ? '' : ' within the time limit';
     return (
       `\n${trials} trials${spent}, ${this.#reached} coverage features reached (by trial number, ` +
-      `${this.#growth.join(', ')}), ${counted(this.failures, 'distinct failure')}\n`
+      `${this.#growth.join(', ')}), ${counted(this.failures, 'distinct failure')}\n` +
+      [...this.#accepted].join('')
     );
   }
 
@@ -276,10 +292,10 @@ class Findings {
     const problem = writeAside(folder, filesOf({ file, record, plan, stoppedEarly: true }));
     if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
     const kept = problem === null ? join(folder, planName) : null;
-    const again = strictIf(
-      record.strict,
+    const again = withFlagsOf(
+      record,
       reproduceCommand(file, record.seed, kept, this.#outputDir ?? null),
     );
-    return `trial ${candidate.number}${describeFailure(record, again)}${cutShort}`;
+    return `trial ${candidate.number}${describeFailure(record, again)}${record.incomplete ? '' : cutShort}`;
   }
 }

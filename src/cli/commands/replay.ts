@@ -30,7 +30,7 @@ import {
   saveComparison,
   toolchainText,
 } from '../../sweep/results/recorded-run.ts';
-import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
+import { reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
 import { inconclusiveResponse } from '../../sweep/trial/inconclusive.ts';
@@ -48,6 +48,7 @@ import { walkTrace } from '../walk-trace.ts';
 
 export interface ReplayFlags {
   readonly strict?: boolean;
+  readonly complete?: boolean;
   readonly seed: string;
   readonly plan?: string;
   readonly trace?: string;
@@ -86,7 +87,7 @@ async function replayIn(
   interrupted: AbortSignal,
 ): Promise<number> {
   const { file, name } = described;
-  const { bug = null, kafka } = flags;
+  const { bug = null, kafka, complete } = flags;
   const folder = replayFolder(flags.outputDir ?? 'reports', name, seed, bug);
   const recorded = flags.plan === undefined ? runIn(dirname(folder)) : ofPlan;
   openFolder(folder);
@@ -97,7 +98,7 @@ async function replayIn(
   const trial = { scenario: file, seed, planFile: plan, bug };
   if (flags.debug) await runUnderDebugger(trial, interrupted);
   const files = { folder, keeps: 'all', trace, digests } as const;
-  const request = { ...trial, kafka, locates: true, files };
+  const request = { ...trial, kafka, complete, locates: true, files };
   const startedMs = performance.now();
   const result = await workers
     .run(request)
@@ -110,8 +111,8 @@ async function replayIn(
   const isKept = record.digest !== '' && unsaved === null;
   const again = flags.plan ?? (isKept ? join(folder, planName) : null);
   const outputDir = flags.outputDir ?? null;
-  const reproduce = strictIf(
-    record.strict && bug === null,
+  const reproduce = withFlagsOf(
+    { ...record, strict: record.strict && bug === null },
     reproduceCommand(described.asked, seed, again, outputDir, bug, kafka),
   );
   if (flags.logs === true) printLogs(described, trace);

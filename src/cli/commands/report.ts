@@ -16,7 +16,7 @@ import {
   replayDiffered,
   writePages,
 } from '../../sweep/results/pages/sweep-pages.ts';
-import { reportCommand, reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
+import { reportCommand, reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts';
 import { readSweepResults } from '../../sweep/results/result-file.ts';
 import { keptTrial, UnknownScenarioFile } from '../../sweep/results/result-folder.ts';
 import { parseCount } from '../../sweep/seeds.ts';
@@ -38,10 +38,10 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
   const most = parseCount(flags.pages, '--pages');
   const kept = keptTrial(directory);
   if (kept !== null) {
-    const { scenario, seed, plan, strict = false } = kept;
+    const { scenario, seed, plan, strict = false, complete = false } = kept;
     const outputDir = join(directory, '..', '..');
     const flags = outputDir === 'reports' ? { seed, plan } : { seed, plan, outputDir };
-    const code = await replay(scenario, { ...flags, strict });
+    const code = await replay(scenario, { ...flags, strict, complete });
     return code === exitCode.violated ? exitCode.ok : code;
   }
   const sweep = readSweep(directory);
@@ -102,7 +102,7 @@ function reproducer(directory: string): Reproduce {
     const folder = runFolder(directory, scenario, seed);
     const file = scenarioOf(directory, record) ?? `${scenario}.ts`;
     const outputDir = directory === 'reports' ? null : directory;
-    return strictIf(record.strict, reproduceCommand(file, seed, join(folder, planName), outputDir));
+    return withFlagsOf(record, reproduceCommand(file, seed, join(folder, planName), outputDir));
   };
 }
 

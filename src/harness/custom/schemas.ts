@@ -1,11 +1,14 @@
 /** The scenarios and plans of custom systems. */
+
 import * as z from 'zod';
 import type { BaseFault } from '../faults/fields.ts';
 import { baseFields } from '../faults/fields.ts';
 import * as general from '../faults/general-kinds.ts';
 import type { Kind } from '../faults/kind.ts';
+import { generalGapNames } from '../run/gaps.ts';
 import { mostFaults, planFields } from '../scenario/plan.ts';
 import {
+  acceptGapsSchema,
   namingFields,
   networkSchema,
   phasesSchema,
@@ -67,6 +70,8 @@ export const customScenarioSchema = z.strictObject({
   plan: z.record(z.string(), z.unknown()).optional(),
   breaks: z.string().optional(),
   mayBreak: z.array(z.string()).default([]),
+  complete: z.boolean().optional(),
+  acceptGaps: acceptGapsSchema(generalGapNames).optional(),
 });
 
 /** A validated scenario of a custom system. */

@@ -8,8 +8,9 @@ import type { BaseViolation } from '../check/check.ts';
 import { unhandledException } from '../check/properties.ts';
 import type { BasePlan } from '../scenario/plan.ts';
 import { Inconclusive } from '../system.ts';
+import { generalGaps } from './gaps.ts';
 import { runPhases } from './phases.ts';
-import type { BaseResult, BaseViolationReport } from './result.ts';
+import type { BaseResult, BaseViolationReport, Gap } from './result.ts';
 import { EndedEarly, type Trial } from './trial.ts';
 import { type Facts, verdictOf } from './verdict.ts';
 
@@ -30,7 +31,8 @@ export interface Finished {
   readonly measured: Omit<BaseResult, 'verdict' | 'reason' | 'violations' | 'expected'>;
 }
 
-export const execute = async (trial: Trial): Promise<BaseOutcome> => judge(await finish(trial));
+export const execute = async (trial: Trial): Promise<BaseOutcome> =>
+  judge(await finish(trial), generalGaps(trial));
 
 export async function finish(trial: Trial): Promise<Finished> {
   const endCount = trial.options.coverage?.begin();
@@ -91,15 +93,23 @@ function gather(trial: Trial, unfinished: string | null): Finished {
   };
 }
 
-export function judge({ trial, facts, measured }: Finished): BaseOutcome {
+/** Only the reported trial is given its `gaps`, so `complete` never changes which trials run. */
+export function judge({ trial, facts, measured }: Finished, gaps?: readonly Gap[]): BaseOutcome {
   const { system, world, checks, running } = trial;
-  const { breaks, mayBreak } = trial.scenario;
+  const { breaks, mayBreak, acceptGaps } = trial.scenario;
+  const complete = gaps && (trial.options.complete || trial.scenario.complete);
   const { isStrict, doubted } = running;
-  const expectations = { breaks, mayBreak, isStrict, doubted, labelOf: system.labelOf };
-  const { verdict, reason, violations, suspicions, excused, needsStrict } = verdictOf(
-    facts,
-    expectations,
-  );
+  const expectations = {
+    breaks,
+    mayBreak,
+    isStrict,
+    doubted,
+    complete,
+    acceptGaps,
+    labelOf: system.labelOf,
+  };
+  const { verdict, reason, violations, suspicions, excused, needsStrict, ...completeness } =
+    verdictOf({ ...facts, gaps }, expectations);
   /** That of a custom property includes its messages. */
   const reportOf = (violation: BaseViolation): BaseViolationReport => {
     const { property, definition, about, subject, atUs, evidence, brokeWith } = violation;
@@ -123,6 +133,7 @@ export function judge({ trial, facts, measured }: Finished): BaseOutcome {
       violations: violations.map(reportOf),
       ...(suspicions.length > 0 && { suspicions: suspicions.map(reportOf) }),
       ...(needsStrict && { strict: true }),
+      ...completeness,
       anomalies: [...anomalies, ...excused],
       expected: breaks ?? null,
     },

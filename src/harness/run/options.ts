@@ -30,6 +30,8 @@ export interface TrialOptions {
   readonly future?: { readonly fromUs: Micros; readonly seed: string } | null;
   /** Strikes by hand while chaos lasts, and says when that is over. */
   readonly hand?: Hand | null;
+  /** If true, a gap makes the trial inconclusive, whatever the scenario's `complete` is. */
+  readonly complete?: boolean | undefined;
   /** Keeps the digest after each event, for comparing two runs. */
   readonly recordDigests?: boolean;
   /** Is told what the trial reaches; without it marks cost next to nothing. */

@@ -29,6 +29,14 @@ export interface BaseViolationReport {
   readonly words?: { readonly sentence: string; readonly said: string };
 }
 
+/** Something that the scenario asked for, and that the trial did not check. */
+export interface Gap {
+  /** The name by which `acceptGaps` accepts it. */
+  readonly name: string;
+  readonly message: string;
+  readonly remedy: string;
+}
+
 export interface BaseResult {
   readonly scenario: string;
   readonly seed: string;
@@ -52,6 +60,10 @@ export interface BaseResult {
   readonly suspicions?: readonly BaseViolationReport[];
   /** Set if the trial was strict, and may pass without that. */
   readonly strict?: true;
+  /** Set with `complete`: what the trial did not check, and whether the scenario accepts that. */
+  readonly gaps?: readonly (Gap & { readonly accepted: boolean })[];
+  /** Set if only its gaps kept the trial from passing. */
+  readonly incomplete?: true;
   /** By property. Those that were never exercised are omitted. Missing in earlier releases. */
   readonly exercised?: Readonly<Record<string, Exercised>>;
   /** What checks saw but allowed or excused. Missing in results of earlier releases. */
@@ -61,6 +73,12 @@ export interface BaseResult {
   /** The property in the scenario's `breaks`, or null. */
   readonly expected: string | null;
 }
+
+/** The verdict that the trial has without `complete`. Searches use it, so that a gap hides no failure. */
+export const verdictWithoutGaps = ({
+  verdict,
+  incomplete,
+}: Pick<BaseResult, 'verdict' | 'incomplete'>): Verdict => (incomplete ? 'pass' : verdict);
 
 export function describeFailedCheck(
   { check, properties, error }: FailedCheck,

@@ -34,6 +34,8 @@ const patience = 10;
 export class Trial implements TrialContext {
   readonly system: System;
   readonly scenario: BaseScenario;
+  /** The scenario before the plan has replaced any of its fields. */
+  readonly given: BaseScenario;
   readonly seed: string;
   readonly options: TrialOptions;
   readonly world: World;
@@ -60,6 +62,7 @@ export class Trial implements TrialContext {
       system.generatePlan(scenario, seed, new SimRandom(worldSeed, 'plan/'));
     this.system = system;
     this.scenario = system.configure(scenario, this.#plan);
+    this.given = scenario;
     this.seed = seed;
     this.options = options;
     this.#future = options.future;

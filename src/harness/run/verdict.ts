@@ -4,6 +4,7 @@
  * consequences folded into causes of their own class, so that no exemption covers a consequence.
  */
 
+import { groupBy } from '../../base/collections.ts';
 import { microsToMs } from '../../base/time.ts';
 import {
   type BaseViolation,
@@ -15,7 +16,7 @@ import { notProvided, slowHost } from '../check/excuses.ts';
 import { causesOf, foldConsequences } from '../check/fold.ts';
 import type { Anomalies } from '../check/ledger.ts';
 import { dependsOnStrict } from '../check/property.ts';
-import { type BaseResult, describeFailedCheck } from './result.ts';
+import { type BaseResult, describeFailedCheck, type Gap } from './result.ts';
 
 /** `behind`: too late for a pass to mean anything. `busy`: too late for a timeout to. */
 export interface Strain {
@@ -30,6 +31,8 @@ export interface Facts {
   readonly unfinished?: string | null;
   /** Why the checks saw too little. */
   readonly unchecked?: string | null;
+  /** They count only with `complete`. */
+  readonly gaps?: readonly Gap[] | undefined;
   /** Set if the host was too slow for real time. */
   readonly strain?: Strain | null;
   /** By service, what it needed and the trial did not provide. */
@@ -42,10 +45,12 @@ export interface Expectations extends Strictness {
   /** The property that must be violated, and those that may be. */
   readonly breaks?: string | undefined;
   readonly mayBreak?: readonly string[];
+  readonly complete?: boolean | undefined;
+  readonly acceptGaps?: readonly string[] | undefined;
   readonly labelOf?: ((property: string) => string) | undefined;
 }
 
-export interface Judgement extends Pick<BaseResult, 'verdict' | 'reason'> {
+export interface Judgement extends Pick<BaseResult, 'verdict' | 'reason' | 'gaps' | 'incomplete'> {
   readonly violations: readonly BaseViolation[];
   readonly suspicions: readonly BaseViolation[];
   readonly excused: readonly Anomalies[];
@@ -57,7 +62,14 @@ type Class = 'expected' | 'tolerated' | 'suspicion' | 'slow' | 'lacking' | 'fail
 
 export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgement {
   const { violations: all = [], failedChecks = [], strain } = facts;
-  const { breaks, mayBreak = [], isStrict, labelOf = String } = expectations;
+  const {
+    breaks,
+    mayBreak = [],
+    isStrict,
+    complete,
+    acceptGaps = [],
+    labelOf = String,
+  } = expectations;
   const lackOf = (one: BaseViolation): string | undefined =>
     one.services.flatMap((service) => facts.lacks?.get(service) ?? [])[0] ??
     facts.guessed?.get(one);
@@ -96,12 +108,17 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
     of(classOf(one)),
   );
   const excused = [...counted(of('slow'), slowHost.name), ...counted(lacking, notProvided.name)];
+  const gaps = (facts.gaps ?? []).map((one) => ({
+    ...one,
+    accepted: acceptGaps.includes(one.name),
+  }));
   const decided = (verdict: Judgement['verdict'], reason: string | null = null): Judgement => ({
     verdict,
     reason,
     violations,
     suspicions: foldConsequences(of('suspicion')),
     excused,
+    ...(complete && { gaps }),
     needsStrict:
       isStrict === true && of('failing').some(({ definition }) => dependsOnStrict(definition)),
   });
@@ -125,11 +142,27 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   const thrown = needed.map((one) => describeFailedCheck(one, labelOf)).join('; ') || null;
   const reason = doubt ?? facts.unfinished ?? thrown;
   if (reason !== null) return decided('inconclusive', reason);
+  const open = complete ? gaps.filter(({ accepted }) => !accepted) : [];
+  const passUnlessOpen = (): Judgement =>
+    open.length === 0
+      ? decided('pass')
+      : { ...decided('inconclusive', whyIncomplete(open, acceptGaps)), incomplete: true };
   // The expected violation is proof enough, however little else happened.
-  if (of('expected').length > 0) return decided('pass');
+  if (of('expected').length > 0) return passUnlessOpen();
   if (facts.unchecked) return decided('inconclusive', facts.unchecked);
-  if (breaks === undefined) return decided('pass');
+  if (breaks === undefined) return passUnlessOpen();
   return decided('fail', `expected a violation of ${labelOf(breaks)}, but there was none`);
+}
+
+/** It describes the first gap of each name. The result lists all gaps. */
+function whyIncomplete(open: readonly Gap[], accepted: readonly string[]): string {
+  const byName = groupBy(open, ({ name }) => name);
+  const parts = [...byName].map(([name, [first, ...more]]) => {
+    const others = more.length === 0 ? '' : ` (and ${more.length} more)`;
+    return `${name}: ${first!.message}${others}. ${first!.remedy}.`;
+  });
+  const list = [...accepted, ...byName.keys()].map((name) => `'${name}'`).join(', ');
+  return `the check is not complete. ${parts.join(' ')} To accept that instead, give the scenario acceptGaps: [${list}]`;
 }
 
 const counted = (excused: readonly BaseViolation[], rule: string): Anomalies[] =>

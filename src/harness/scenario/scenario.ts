@@ -62,6 +62,18 @@ export const randomFaultsSchema = <Name>(kindName: z.ZodType<Name, Name | (strin
       .default([1_000, 12_000]),
   });
 
+export const acceptGapsSchema = (names: readonly string[]): z.ZodArray<z.ZodString> =>
+  z
+    .array(
+      z
+        .string()
+        .refine(
+          (name) => names.includes(name),
+          `expected the name of a gap (${names.toSorted().join(', ')})`,
+        ),
+    )
+    .max(100);
+
 /** What the harness reads of a validated scenario. */
 export interface BaseScenario {
   readonly name: string;
@@ -72,6 +84,9 @@ export interface BaseScenario {
   readonly plan?: Readonly<Record<string, unknown>> | undefined;
   readonly breaks?: string | undefined;
   readonly mayBreak: readonly string[];
+  readonly faults?: { readonly script: readonly unknown[] };
+  readonly complete?: boolean | undefined;
+  readonly acceptGaps?: readonly string[] | undefined;
 }
 
 /** Of every link. */

@@ -1,51 +1,58 @@
 /** The excuses of every service. A result counts their cases in `warnings`. */
 
-import type { Excuse } from '../../harness/check/excuse.ts';
+import type { ServiceExcuse } from './warning-rules.ts';
 
-export const exitDuringFault: Excuse = {
+export const exitDuringFault: ServiceExcuse = {
   name: 'exit-during-fault',
+  class: 'allowed',
   reason:
     'A service may exit with an error when a fault affects it, or a machine that it depends on, or while `late-start` holds another one down.',
   scope:
     "Processes that started within a broker's session and an election after the fault ended (at least 15 s), and exited within their group's session and rebalance timeouts (at least 90 s).",
 };
 
-export const stillStarting: Excuse = {
+export const stillStarting: ServiceExcuse = {
   name: 'still-starting',
+  class: 'allowed',
   reason: 'A fault restarted or delayed an instance, and the trial ended before it had started up.',
   scope:
     'An instance that did nothing, if a fault hit it before its last start, and none of its processes failed or ran twice as long as another instance took to start. `startUpMs` is always allowed, and 30 s under another fault.',
 };
 
-export const sessionNotExpired: Excuse = {
+export const sessionNotExpired: ServiceExcuse = {
   name: 'session-not-expired',
+  class: 'allowed',
   reason:
     'The coordinator rejects a static member with UNRELEASED_INSTANCE_ID, or any member of a full group, while the session of its predecessor lasts. Clients treat that as fatal.',
   scope:
     'An exit after that error, until the session of an ended process of the same service has expired. A fault on a broker starts that session again.',
 };
 
-export const killedDuringFault: Excuse = {
+export const killedDuringFault: ServiceExcuse = {
   name: 'killed-during-fault',
+  class: 'allowed',
   reason: 'A process that gets SIGTERM may still wait for a request that a fault left unanswered.',
   scope:
     'A SIGTERM during chaos, with another fault that reaches it in its grace period or the 60 s before it.',
 };
 
-export const inputAfterCutoff: Excuse = {
+export const inputAfterCutoff: ServiceExcuse = {
   name: 'input-after-cutoff',
+  class: 'allowed',
   reason: 'The input was written while the services were stopping.',
   scope: "A flow's inputs that were written after the last round of catching up began.",
 };
 
-export const spoiledInput: Excuse = {
+export const spoiledInput: ServiceExcuse = {
   name: 'spoiled-input',
+  class: 'allowed',
   reason: 'A service may skip, forward or dead-letter a record that `bad-record` has spoiled.',
   scope: 'The outputs of that record and of its unchanged copies. It excuses no exit or duplicate.',
 };
 
-export const unidentifiedRequest: Excuse = {
+export const unidentifiedRequest: ServiceExcuse = {
   name: 'unidentified-request',
+  class: 'allowed',
   reason: 'A request that failed may have an output, under an id that the client never learned.',
   scope:
     'One output id for each earlier request that needs no output and for which `id` gives none.',

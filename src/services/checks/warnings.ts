@@ -5,10 +5,13 @@
  */
 
 import type { Excuse } from '../../harness/check/excuse.ts';
+import { warningRules } from './warning-rules.ts';
 
 export interface Warning {
   readonly rule: string;
   readonly kind: 'allowed' | 'excused' | 'warning';
+  /** `not-checked` is a gap, which `complete` does not let pass. Missing in earlier releases. */
+  readonly class?: 'allowed' | 'advice' | 'not-checked';
   /** The entry of `machines`, or the flow, that it is about. */
   readonly subject: string;
   /** What tells cases of one rule apart, such as a setting or a topic; often empty. */
@@ -18,59 +21,13 @@ export interface Warning {
   readonly message: string;
 }
 
-const kinds = {
-  'lost-by-setting': 'warning',
-  'relaxed-for-machine': 'allowed',
-  'lost-at-most-once': 'allowed',
-  'duplicate-at-least-once': 'allowed',
-  'recounted-at-least-once': 'allowed',
-  'dead-lettered': 'allowed',
-  'still-retrying': 'allowed',
-  'write-expired': 'allowed',
-  'shared-output': 'allowed',
-  'request-not-accepted': 'allowed',
-  'not-reached': 'allowed',
-  'before-first-start': 'allowed',
-  'skipped-by-seek': 'allowed',
-  'skipped-unacknowledged': 'allowed',
-  'skipped-beside-expected': 'warning',
-  'statement-failed': 'warning',
-  'no-fault-point': 'warning',
-  'protocol-not-read': 'warning',
-  'writes-not-lost': 'warning',
-  'loss-not-read': 'warning',
-  'timer-pending': 'warning',
-  'refused-call': 'warning',
-  'loss-not-checked': 'warning',
-  'service-not-checked': 'warning',
-  'outside-flows': 'warning',
-  'writer-unknown': 'warning',
-  'shared-group': 'warning',
-  'delivery-limit-reached': 'warning',
-  'record-rejected': 'warning',
-  'unexplained-exit': 'warning',
-  'error-at-shutdown': 'warning',
-  'uncommitted-offsets': 'warning',
-  'setting-without-effect': 'warning',
-  'setting-added': 'warning',
-  'rejected-by-broker': 'warning',
-  'unused-dependency': 'warning',
-  'not-isolated': 'warning',
-  'blocking-transaction-ended': 'warning',
-  'responses-not-used': 'warning',
-  'server-not-deterministic': 'warning',
-  'unknown-topic': 'warning',
-  'load-not-sent': 'warning',
-  'not-recovered': 'warning',
-  'calls-not-recorded': 'warning',
-  'story-failed': 'warning',
-  'no-source-line': 'warning',
-  'key-in-several-partitions': 'warning',
-} as const satisfies Record<string, Warning['kind']>;
+export type WarningRule = keyof typeof warningRules;
 
-export type WarningRule = keyof typeof kinds;
-
-export const warningRules: readonly string[] = Object.keys(kinds);
+/** A user's own excuse has no class, and allows its anomaly. A user's own rule is advice. */
+function definitionOf(why: WarningRule | Excuse): Required<Pick<Warning, 'kind' | 'class'>> {
+  if (typeof why !== 'string') return { class: 'allowed', ...why, kind: 'excused' };
+  return warningRules[why] ?? { kind: 'warning', class: 'advice' };
+}
 
 export class Warnings {
   readonly #cases = new Map<string, Warning>();
@@ -79,15 +36,24 @@ export class Warnings {
   add(why: WarningRule | Excuse, subject: string, message: string, count = 1, detail = ''): void {
     const rule = typeof why === 'string' ? why : why.name;
     const key = JSON.stringify([rule, subject, detail]);
+    const definition = definitionOf(why);
     const first = this.#cases.get(key) ?? {
       rule,
-      kind: typeof why === 'string' ? kinds[why] : 'excused',
+      kind: definition.kind,
+      class: definition.class,
       subject,
       detail,
       count: 0,
       message,
     };
     this.#cases.set(key, { ...first, count: first.count + count });
+  }
+
+  /** Adds a case that leaves nothing unchecked, although other cases of its rule are gaps. */
+  advise(rule: WarningRule, subject: string, message: string, count = 1): void {
+    const { kind } = definitionOf(rule);
+    const warning = { rule, kind, class: 'advice', subject, detail: '', count, message } as const;
+    this.#cases.set(JSON.stringify([rule, subject]), warning);
   }
 
   get all(): Warning[] {

@@ -5,6 +5,7 @@
 
 import { murmur2 } from '../../base/murmur2.ts';
 import type { BaseResult } from '../../harness/run/result.ts';
+import { verdictWithoutGaps } from '../../harness/run/result.ts';
 import {
   type Cell,
   type Column,
@@ -21,7 +22,7 @@ import { type Outcome, type Row, worseOf } from './table.ts';
 
 export interface Tried {
   readonly experiment: Experiment;
-  readonly result: Pick<BaseResult, 'verdict' | 'faults'>;
+  readonly result: Pick<BaseResult, 'verdict' | 'faults' | 'incomplete'>;
   /** Undefined if the trial did not come to its end. */
   readonly survey: Survey | undefined;
 }
@@ -161,7 +162,7 @@ export class Exploration {
 
 /** For the last fault of the experiment. */
 export function outcomeOf({ experiment, result, survey }: Tried): Outcome {
-  if (survey === undefined || result.verdict === 'inconclusive') return 'inconclusive';
+  if (survey === undefined || verdictWithoutGaps(result) === 'inconclusive') return 'inconclusive';
   const last = result.faults.find(({ id }) => id === experiment.faults.length - 1);
   if (last?.tookEffect !== true) return 'not reached';
   if (result.verdict === 'fail') return experiment.kind === 'pair' ? 'broke in a pair' : 'broke';

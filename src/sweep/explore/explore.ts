@@ -1,4 +1,5 @@
 /** Runs an exploration: a fault-free trial, then its rounds until they or the budget end. */
+import { verdictWithoutGaps } from '../../harness/run/result.ts';
 import type { Experiment } from '../../services/explore/experiments.ts';
 import { Exploration, outcomeOf } from '../../services/explore/exploration.ts';
 import { mostPoints } from '../../services/explore/fault-points.ts';
@@ -15,6 +16,7 @@ export interface Exploring {
   readonly budget: Pick<Budget, 'trials'>;
   hasTime(): boolean;
   readonly shard: Shard;
+  readonly complete?: boolean | undefined;
   readonly runner: TrialRunner;
   readonly interrupted: AbortSignal;
   stopped(): boolean;
@@ -34,6 +36,8 @@ export async function runExploration(exploring: Exploring): Promise<Explored> {
   const { scenario, seed, budget, runner, interrupted, hasTime, stopped, onTrial } = exploring;
   const common = { scenario: scenario.file, name: scenario.name, seed, locates: true };
   let trials = 0;
+  /** By the names of a trial's gaps, the reason of one such trial. */
+  const gaps = new Map<string, string>();
   /** An experiment that did not run has no response. */
   const run = async (round: readonly Experiment[]): Promise<(TrialResponse | undefined)[]> => {
     const before = trials;
@@ -45,6 +49,7 @@ export async function runExploration(exploring: Exploring): Promise<Explored> {
         ({ faults }): NamedRequest => ({
           ...common,
           explores: faults,
+          complete: exploring.complete,
           facts: ['survey', 'reads'],
         }),
       ),
@@ -55,10 +60,13 @@ export async function runExploration(exploring: Exploring): Promise<Explored> {
         onTrial(before + index + 1, round[index]!, response);
       },
     });
+    for (const { record } of responses.filter((one) => one !== undefined))
+      if (record.incomplete)
+        gaps.set([...new Set(record.gaps!.map(({ name }) => name))].join(), record.reason!);
     return responses;
   };
   const [first] = await run([{ kind: 'fault-free', cells: [], faults: [] }]);
-  if (first?.record.verdict !== 'pass') {
+  if (first === undefined || verdictWithoutGaps(first.record) !== 'pass') {
     const why = first?.record.reason ?? 'fix that first';
     return {
       rows: [],
@@ -94,5 +102,5 @@ export async function runExploration(exploring: Exploring): Promise<Explored> {
     problems.add(
       'no fault was injected: no service wrote anything during the chaos phase, or the shard is empty',
     );
-  return { rows, trials, pairs, problems: [...problems] };
+  return { rows, trials, pairs, problems: [...problems, ...gaps.values()] };
 }

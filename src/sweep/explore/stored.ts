@@ -18,11 +18,14 @@ export interface StoredExploration extends ExplorationReport {
   /** The digest of the scenario and its services. */
   readonly code: string;
   readonly shard: Shard;
+  /** Whether it ran with `--complete`. */
+  readonly complete?: boolean | undefined;
 }
 
 const schema = z.object({
   ...{ version: z.int(), scenario: z.string(), seed: z.string(), code: z.string() },
   cluster: z.literal(false).optional(),
+  complete: z.boolean().optional(),
   shard: z.object({ index: z.int().min(1), count: z.int().min(1).max(100_000) }),
   ...{ trials: z.int(), pairs: z.int(), problems: z.array(z.string()) },
   failures: z.array(z.object({ property: z.string(), faults: z.string(), reproduce: z.string() })),
@@ -54,6 +57,7 @@ export function readExploration(path: string): StoredExploration {
 export function mergeExplorations(
   all: readonly StoredExploration[],
   code: string,
+  complete: boolean = all.some((one) => one.complete),
 ): StoredExploration {
   const first = all[0]!;
   const { count } = first.shard;
@@ -65,6 +69,8 @@ export function mergeExplorations(
       problems.push(
         `shard ${shard.index}/${shard.count} has other code, another seed or another count: run it again`,
       );
+  for (const { shard } of all.filter((one) => complete && !one.complete))
+    problems.push(`shard ${shard.index}/${shard.count} ran without --complete: run it again`);
   const missing = Array.from({ length: count }, (_, at) => at + 1).filter(
     (index) => !all.some(({ shard }) => shard.index === index),
   );

@@ -8,7 +8,7 @@ export const chunkVersion = 2;
 
 /** The fields that a queue carries. None of them makes a worker write a file. */
 export const portable = (request: NamedRequest): NamedRequest => {
-  const { scenario, name, seed, explores, strict, locates = false, facts = [] } = request;
+  const { scenario, name, seed, explores, strict, complete, locates = false, facts = [] } = request;
   return {
     scenario,
     name,
@@ -17,6 +17,7 @@ export const portable = (request: NamedRequest): NamedRequest => {
     facts,
     ...(explores && { explores }),
     ...(strict && { strict }),
+    ...(complete && { complete }),
   };
 };
 

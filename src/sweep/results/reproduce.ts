@@ -25,6 +25,12 @@ export function reproduceCommand(
 export const strictIf = (isStrict: boolean | undefined, command: string): string =>
   isStrict ? `${command} --strict` : command;
 
+/** Adds the flags that the verdict depends on. */
+export const withFlagsOf = (
+  { strict, incomplete }: { readonly strict?: boolean | undefined; readonly incomplete?: boolean },
+  command: string,
+): string => strictIf(strict, incomplete ? `${command} --complete` : command);
+
 /** What goes on with a sweep that was cut off. */
 export function resumeCommand(outputDirectory: string | null): string {
   const where = outputDirectory === null ? [] : ['--output-dir', outputDirectory];

@@ -14,6 +14,7 @@ export interface KeptTrial {
   readonly plan: string;
   readonly apacheVersion?: string;
   readonly strict?: true | undefined;
+  readonly complete?: true;
 }
 
 /** Null where the path is no folder of results. Throws a UsageError for one that is damaged. */
@@ -29,6 +30,7 @@ export function keptTrial(folder: string): KeptTrial | null {
       seed: record.seed,
       plan,
       ...(record.strict && { strict: true }),
+      ...(record.gaps && { complete: true }),
       ...(record.apacheKafka && { apacheVersion: record.apacheKafka.version }),
     };
   throw new UnknownScenarioFile(

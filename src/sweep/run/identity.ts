@@ -10,13 +10,24 @@ import type { Settings } from './settings.ts';
 
 export function identityOf(
   scenarios: readonly DescribedScenario[],
-  { shard, seeds, namesSeeds, verifies, counts, isLastFailed, reporters, strict }: Settings,
+  {
+    shard,
+    seeds,
+    namesSeeds,
+    verifies,
+    counts,
+    isLastFailed,
+    reporters,
+    strict,
+    complete,
+  }: Settings,
 ): SweepIdentity {
   // A regression runs its own seed unless seeds are named.
   const overridesSeed = namesSeeds && scenarios.some(({ seed }) => seed !== null);
   const flags = {
     '--verify': verifies,
     '--strict': strict,
+    '--complete': complete,
     '--coverage': counts,
     '--last-failed': isLastFailed,
     '--seeds': overridesSeed,

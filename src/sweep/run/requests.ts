@@ -43,7 +43,7 @@ export function* requestsOf(
   done: ReadonlySet<string>,
   bailed: ReadonlySet<string> = new Set(),
 ): Generator<NamedRequest> {
-  const { directory, keeps, counts, verifies, kafka, strict } = settings;
+  const { directory, keeps, counts, verifies, kafka, strict, complete } = settings;
   let left = settings.budget.trials;
   for (const [{ file, name }, seed] of trialsOf(selections, settings)) {
     if (done.has(runKey({ scenario: name, seed })) || bailed.has(name)) continue;
@@ -55,6 +55,7 @@ export function* requestsOf(
       seed,
       kafka,
       ...(strict && { strict }),
+      ...(complete && { complete }),
       locates: true,
       facts: counts ? ['reads', 'reached'] : ['reads'],
       files: { folder: runFolder(directory, name, seed), keeps, digests },

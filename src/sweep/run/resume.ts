@@ -20,6 +20,7 @@ const flagNames = [
   'coverage',
   'kafka',
   'strict',
+  'complete',
 ] as const satisfies readonly (keyof SelectionFlags)[];
 
 export function selectionFlagsOf(flags: RunFlags): SelectionFlags {

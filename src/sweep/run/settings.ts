@@ -15,6 +15,7 @@ export interface SelectionFlags extends SeedFlags {
   readonly coverage?: boolean;
   readonly kafka?: string;
   readonly strict?: boolean;
+  readonly complete?: boolean;
 }
 
 export interface RunFlags extends SelectionFlags {
@@ -46,6 +47,7 @@ export interface Settings {
   /** The folder of `--kafka`. */
   readonly kafka: string | undefined;
   readonly strict: boolean;
+  readonly complete: boolean;
   readonly bail: number;
   /** A scenario gets no further seed if its first trials are all inconclusive. */
   readonly bailsEach: boolean;
@@ -81,6 +83,7 @@ export function settingsOf(flags: RunFlags): Settings {
     workers: workersOf(workers),
     kafka: flags.kafka,
     strict: flags.strict === true,
+    complete: flags.complete === true,
     namesWorkers: workers !== undefined,
     bail: bail === undefined ? Number.POSITIVE_INFINITY : parseCount(bail, '--bail'),
     bailsEach: flags.bailsEach === true,

@@ -1,6 +1,7 @@
 /** What the trials of a sweep have given so far, and what is missing at its end. */
 
 import { join } from 'node:path';
+import { verdictWithoutGaps } from '../../harness/run/result.ts';
 import type { Tally } from '../../harness/search/coverage/tally.ts';
 import type { CheckedSum } from '../../report/checked.ts';
 import type { Difference, Reproduce, SweepEnd, SweepProblem } from '../../report/reporter.ts';
@@ -8,7 +9,7 @@ import { runKey } from '../../report/reporter.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 import { planName, runFolder } from '../results/output.ts';
-import { reproduceCommand, strictIf } from '../results/reproduce.ts';
+import { reproduceCommand, withFlagsOf } from '../results/reproduce.ts';
 import { compareSeeds } from '../seeds.ts';
 import { Failures } from '../triage/failures.ts';
 import type { TrialResponse } from '../trial/request.ts';
@@ -58,7 +59,7 @@ export class Totals {
   /** Ends a scenario whose first trials were all inconclusive, as later ones will be too. */
   bailIfInconclusive(scenario: string): void {
     const own = this.records.filter((one) => one.scenario === scenario);
-    if (own.length >= 3 && own.every(({ verdict }) => verdict === 'inconclusive'))
+    if (own.length >= 3 && own.every((one) => verdictWithoutGaps(one) === 'inconclusive'))
       this.bailed.add(scenario);
   }
 
@@ -97,11 +98,11 @@ export class Totals {
     const { directory, outputDir, kafka } = this.#settings;
     const { asked } = this.#selections.find(({ scenario }) => scenario.name === name)!.scenario;
     if (anywhere)
-      return strictIf(record.strict, reproduceCommand(asked, seed, null, null, null, kafka));
+      return withFlagsOf(record, reproduceCommand(asked, seed, null, null, null, kafka));
     const plan = this.#saved.has(runKey(record))
       ? join(runFolder(directory, name, seed), planName)
       : null;
-    return strictIf(record.strict, reproduceCommand(asked, seed, plan, outputDir, null, kafka));
+    return withFlagsOf(record, reproduceCommand(asked, seed, plan, outputDir, null, kafka));
   };
 }
 

@@ -1,6 +1,7 @@
 /** Runs the plans of known failures again, before anything else. */
 
 import { join } from 'node:path';
+import { verdictWithoutGaps } from '../../harness/run/result.ts';
 import type { Replayed, SweepProblem } from '../../report/reporter.ts';
 import { otherToolchain } from '../../services/commands/toolchain.ts';
 import { needsStrict } from '../../trial/checks/registry.ts';
@@ -63,7 +64,7 @@ export async function replayKnown(
         ...(difference !== null && !failsOnOther && { otherToolchain: difference }),
         ...(isEdited && { isEdited }),
         ...(outcome === 'still fails' &&
-          replay.record.verdict === 'pass' &&
+          verdictWithoutGaps(replay.record) === 'pass' &&
           !breaks(replay.record, smallest) && { isSuspicion: true }),
       };
       const note = { is: 'replayed', at: new Date().toISOString(), commit, outcome } as const;
@@ -109,7 +110,7 @@ export function outcomeOf(
   const effective = record.faults.filter(({ tookEffect }) => tookEffect).length;
   const passed = seen.marks.filter((mark) => marks.includes(mark)).length;
   const isReached =
-    record.verdict !== 'inconclusive' &&
+    verdictWithoutGaps(record) !== 'inconclusive' &&
     effective >= seen.effective &&
     (!seen.atRisk || atRisk.includes(seen.property)) &&
     passed * 2 >= seen.marks.length;

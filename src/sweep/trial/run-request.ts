@@ -112,7 +112,7 @@ function savedDateOf({ seed, files }: TrialRequest, { name }: AnyScenario): stri
 }
 
 function optionsOf(
-  { options, explores, candidate, bug, kafka, strict, planFile, files }: TrialRequest,
+  { options, explores, candidate, bug, kafka, strict, complete, planFile, files }: TrialRequest,
   scenario: AnyScenario,
   plan: BasePlan | null,
 ): AnyOptions {
@@ -126,6 +126,7 @@ function optionsOf(
     ...options,
     recordDigests,
     ...(strict && { strict }),
+    ...(complete && { complete }),
     ...injectedRules(bug ?? null),
     ...(recorded && { servers: { ...realServers, recorded } }),
     ...(explores && { findsPoints: true, isNewPlan: true }),

@@ -99,5 +99,6 @@ export interface FinishedTrial extends Finished {
       | 'needsFault'
       | 'warnings'
       | 'found'
+      | 'apacheKafka'
     >;
 }

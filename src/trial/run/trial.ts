@@ -6,6 +6,7 @@ import type { HandledSummary } from '../../kafka-services/handled/check.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
 import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
 import type { FlowFailure } from '../../services/checks/findings.ts';
+import { Warnings } from '../../services/checks/warnings.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
 import { surveyOf } from '../../services/explore/survey.ts';
@@ -24,6 +25,7 @@ import { outOfMemory, whyOutOfMemory } from '../services/memory.ts';
 import { kafka } from '../system.ts';
 import { ApacheRunning } from './apache-running.ts';
 import type { FinishedTrial, KafkaOptions } from './experiment.ts';
+import { gapsOf } from './gaps.ts';
 import { KeptTrace, startDateIgnored } from './real-time.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
@@ -127,6 +129,7 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
   const unchecked = {
     notChecked: notChecked(experiment.scenario, measured.exercised),
     ...foundIn(experiment.scenario),
+    ...apacheIgnored(experiment.scenario, trial.options as KafkaOptions, measured),
     ...(commands?.whyInexact && { inexact: commands.whyInexact }),
     ...(commands?.toolchain && { toolchain: commands.toolchain }),
   };
@@ -138,6 +141,23 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
   };
 }
 
+/** The warnings of a simulated cluster whose scenario has the field `apache`. */
+function apacheIgnored(
+  { apache = {} }: Scenario,
+  options: KafkaOptions,
+  { warnings = [] }: FinishedTrial['measured'],
+): Pick<TrialResult, 'warnings'> {
+  const fields = Object.keys(apache).map((name) => `apache.${name}`);
+  if (options.apache || fields.length === 0) return {};
+  const ignored = new Warnings();
+  ignored.add(
+    'apache-not-used',
+    'apache',
+    `${fields.join(', ')} had no effect, because the trial ran without --kafka`,
+  );
+  return { warnings: [...warnings, ...ignored.all] };
+}
+
 /** Decides the verdict. The violations of services have no stories yet. */
 export function outcomeOf(done: FinishedTrial): TrialOutcome {
   const { trial, experiment } = done;
@@ -147,7 +167,7 @@ export function outcomeOf(done: FinishedTrial): TrialOutcome {
     one.responses ? [[name, one.responses]] : [],
   );
   return {
-    ...(judge(done) as Pick<TrialOutcome, keyof BaseOutcome>),
+    ...(judge(done, gapsOf(done)) as Pick<TrialOutcome, keyof BaseOutcome>),
     history,
     ...(trial.running instanceof ApacheRunning && { nodeLogs: trial.running.nodes.logs }),
     ...(services?.handled.length && { handled: services.handled.map((one) => one.summary) }),

@@ -10,6 +10,7 @@ import { stubSchema } from '../../dependencies/registry.ts';
 import { isProperty } from '../../harness/check/property.ts';
 import { isFaultKind } from '../../harness/faults/kind.ts';
 import {
+  acceptGapsSchema,
   dayMs,
   namingFields,
   networkSchema,
@@ -37,6 +38,7 @@ import { machineName, machineSchema } from '../../services/machines/schema.ts';
 import { apacheSchema } from '../apache/fields.ts';
 import type { Checker, OwnJudging } from '../checks/contract.ts';
 import type { PropertyName } from '../checks/registry.ts';
+import { gapNames } from '../checks/warnings.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
 import { randomOrNone } from './aliases.ts';
 import { environmentFields } from './environment.ts';
@@ -193,6 +195,10 @@ export const scenarioSchema = z.strictObject({
   apache: apacheSchema.optional(),
   /** Properties whose violations are reported but fail no trial. */
   mayBreak: z.array(propertyNameSchema).default([]),
+  /** If true, a trial with a [gap](warnings.md#gaps) is inconclusive, as with `--complete`. */
+  complete: z.boolean().optional(),
+  /** The gaps with which a trial still passes under `complete` or `--complete`. */
+  acceptGaps: acceptGapsSchema(gapNames).optional(),
 });
 
 /** A scenario that was checked, with its defaults. */

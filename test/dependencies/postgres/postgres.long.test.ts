@@ -114,7 +114,10 @@ describe('overlapping transactions', () => {
       ...stored(),
       db: { maxWaitMs: 500 },
     });
-    expect(result).toMatchObject({ ...passes, warnings: [{ rule: 'setting-without-effect' }] });
+    expect(result).toMatchObject({
+      ...passes,
+      warnings: [{ rule: 'setting-without-effect', class: 'advice' }],
+    });
   });
 
   it('hide uncommitted rows from checks, which do not wait for a locked table', async () => {

@@ -93,8 +93,16 @@ export async function pageFor(
       return await pageFromTrace({ record, folder, trace, reproduce: reproduce(record), summary });
     }
     const files = { folder, keeps: 'all', trace } as const;
-    const { scenario, plan: planFile, strict } = kept;
-    const again = await workers.run({ scenario, seed, planFile, strict, locates: true, files });
+    const { scenario, plan: planFile, strict, complete } = kept;
+    const again = await workers.run({
+      scenario,
+      seed,
+      planFile,
+      strict,
+      complete,
+      locates: true,
+      files,
+    });
     if (again.record.digest !== record.digest) return replayDiffered;
     if (again.unsaved !== null) return again.unsaved;
     return await writeFailurePage({

@@ -1,0 +1,43 @@
+/** The gaps that a trial of any system can have. */
+
+import { describeFailedCheck, type Gap } from './result.ts';
+import type { Trial } from './trial.ts';
+
+export const faultWithoutEffect = 'fault-without-effect';
+const checkThrew = 'check-threw';
+
+export const generalGapNames: readonly string[] = [faultWithoutEffect, checkThrew];
+
+export const generalGaps = (trial: Trial): Gap[] => [...idleFaults(trial), ...thrownChecks(trial)];
+
+/** The scenario did not ask for a fault that a seed generated, or that a search has changed. */
+function idleFaults(trial: Trial): Gap[] {
+  const scripted = new Set(trial.given.faults?.script.map((one) => JSON.stringify(one)));
+  const reports = trial.faultReports();
+  return trial.plan.faults.flatMap((fault, id) => {
+    const own = reports.filter((one) => one.id === id);
+    if (!scripted.has(JSON.stringify(fault)) || own.some(({ tookEffect }) => tookEffect)) return [];
+    const why = own[0]
+      ? (own[0].withheld ?? 'it met nothing to act on')
+      : 'the chaos phase ended before it was due';
+    const kind = trial.running.faults.names?.current(fault.kind) ?? fault.kind;
+    return {
+      name: faultWithoutEffect,
+      message: `the scripted ${kind} on ${fault.target} at ${fault.atMs} ms had no effect: ${why}`,
+      remedy: "Change the fault's time, target or trigger",
+    };
+  });
+}
+
+/** The scenario's own diagnostics. Without `complete`, their exceptions are only suspicions. */
+const thrownChecks = ({ checks, system }: Trial): Gap[] =>
+  checks.failedChecks
+    .filter(
+      ({ isDiagnostic, properties }) =>
+        isDiagnostic && properties.some((name) => !system.builtInProperties.includes(name)),
+    )
+    .map((one) => ({
+      name: checkThrew,
+      message: describeFailedCheck(one, String),
+      remedy: 'Fix the check',
+    }));
