@@ -103,6 +103,7 @@ export function scenarioText(name: string, draft: Draft, calmMs?: number): strin
       ? [todo('No input caused a write, so loss is not checked.')]
       : block('expect: [', expected, '],')),
     ...block('leftOut: {', fields(Object.fromEntries(leftOutOf(draft))), '},'),
+    ...(calmMs === undefined ? completeLines : []),
   ];
   const lines = [
     `import { ${imports.join(', ')} } from 'ordeal';`,
@@ -186,6 +187,11 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
     ...(isLeftOut(draft, service) ? commented(lines) : lines),
   ];
 }
+
+const completeLines = [
+  '// A trial is inconclusive if it leaves something unchecked (ordeal docs warnings).',
+  'complete: true,',
+];
 
 const withoutLoad = [
   todo('No input was found. Add a `load`, unless a service creates the input itself.'),
