@@ -31,4 +31,6 @@ export default scenario({
   ],
   phases: { chaosMs: 30_000 },
   faults,
+  // The trigger of the scripted restart does not fire in every seed.
+  acceptGaps: ['fault-without-effect'],
 });

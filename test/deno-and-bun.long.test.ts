@@ -14,7 +14,7 @@ it.each([
   '%s passes, and fails with its bug at a line of the service',
   async (folder, correct, buggy, seed) => {
     // The name seeds the trial, so both get the same faults.
-    const passing = await trial({ ...correct, name: buggy.name }, { seed });
+    const passing = await trial({ ...correct, name: buggy.name }, { seed, complete: true });
     expect(passing.result.verdict).toBe('pass');
     const { result } = await trial(buggy, { seed });
     expect(result.violations.map(({ property }) => property)).toEqual(['flow-at-least-once']);

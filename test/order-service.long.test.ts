@@ -10,14 +10,15 @@ import { parsePlan } from '../src/trial/scenario/plan.ts';
 
 const file = join(import.meta.dirname, '../examples/order-service/paid-twice.json');
 const plan = parsePlan(readFileSync(file, 'utf8'), file);
-const broken = async (given: typeof fenced) =>
-  (
-    await trial(given, { seed: plan.seed, plan: { ...plan, scenario: given.name } })
-  ).result.violations.map(({ property }) => property);
+const resultOf = async (given: typeof fenced) =>
+  (await trial(given, { seed: plan.seed, plan: { ...plan, scenario: given.name }, complete: true }))
+    .result;
 
 it('an order is paid twice where a former owner may still write, and else once', async () => {
-  expect(await broken(unfenced)).toContain('paid-once');
-  expect(await broken(fenced)).toEqual([]);
+  expect((await resultOf(unfenced)).violations.map(({ property }) => property)).toContain(
+    'paid-once',
+  );
+  expect(await resultOf(fenced)).toMatchObject({ verdict: 'pass', violations: [] });
 });
 
 it('the seed that its README tells of gives what stands there', async () => {

@@ -20,7 +20,7 @@ it.each([
   ['confluent-invoices', invoices, noAwait, '1', 'librdkafka'],
 ])('%s', async (folder, correct, buggy, seed, standIn) => {
   // The name seeds the trial, so both get the same faults.
-  const passing = await trial({ ...correct, name: buggy.name }, { seed });
+  const passing = await trial({ ...correct, name: buggy.name }, { seed, complete: true });
   expect(passing.result).toMatchObject({ verdict: 'pass', standIns: [{ name: standIn }] });
   const { result } = await trial(buggy, { seed });
   expect(result.violations.map(({ property }) => property)).toEqual(['flow-at-least-once']);
@@ -28,7 +28,7 @@ it.each([
 });
 
 it('nest-orders', async () => {
-  const passing = await trial({ ...outbox, name: dualWrite.name }, { seed: 1 });
+  const passing = await trial({ ...outbox, name: dualWrite.name }, { seed: 1, complete: true });
   expect(passing.result.verdict).toBe('pass');
   const [{ about, evidence }] = (await trial(dualWrite, { seed: 1 })).result.violations;
   expect(about.cause).toBe('row-without-output');
@@ -43,7 +43,7 @@ it.each([
   ['swallowed-conflict', 5, 'flow-at-least-once'],
   ['outbox-gap', 5, 'flow-at-least-once'],
 ])('sql-races: %s', async (name, seed, property) => {
-  expect((await trial(race(name, false), { seed })).result.verdict).toBe('pass');
+  expect((await trial(race(name, false), { seed, complete: true })).result.verdict).toBe('pass');
   const [violation] = (await trial(race(name, true), { seed })).result.violations;
   expect(violation.property).toBe(property);
   if (name === 'outbox-gap') expect(violation.about.cause).toBe('committed-out-of-order');

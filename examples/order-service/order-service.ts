@@ -25,4 +25,6 @@ export default scenario({
     },
   },
   checks: owed,
+  // Its own checks look for lost orders, so it has no `expect`.
+  acceptGaps: ['loss-not-checked'],
 });

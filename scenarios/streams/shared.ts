@@ -18,7 +18,7 @@ export const cluster: Field<'cluster'> = {
 };
 
 /**
- * Every trial has a pause beyond the session timeout, and a restart while state is restored, which
+ * Every plan has a pause beyond the session timeout, and a restart while state is restored, which
  * is too brief for a random fault to hit. The seed adds the other faults.
  */
 export const faults: Field<'faults'> = {

@@ -10,7 +10,7 @@ import { drawPlan } from '../../src/trial/generate/draw.ts';
 const crash = { kind: 'crash', target: 'api', when: { seen: 'http-response' }, durationMs: 100 };
 
 it('passes a flow that ends in the dependency, and finds the lost mail at its line', async () => {
-  expect((await trial(welcome)).result).toMatchObject({
+  expect((await trial(welcome, { complete: true })).result).toMatchObject({
     verdict: 'pass',
     standIns: [{ name: 'mail' }],
   });

@@ -11,7 +11,7 @@ const scripted = (...script: object[]) =>
 
 describe('a system without Kafka', () => {
   it('passes under crashes and partitions, with one digest for each seed', async () => {
-    const results = await run(correct, { seeds: [1, 2, 3, 4, 1] });
+    const results = await run(correct, { seeds: [1, 2, 3, 4, 1], complete: true });
     expect(results.map(({ verdict }) => verdict)).toEqual(Array(5).fill('pass'));
     expect(new Set(results.map(({ digest }) => digest)).size).toBe(4);
     const effective = results.flatMap(({ faults }) =>

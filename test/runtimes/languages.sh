@@ -15,8 +15,8 @@ for line in go/main.go:42 java/src/main/java/billing/Billing.java:24; do
   grep -q 'committed the offset before its output was stored' <<<"$output"
   grep -q "$line" <<<"$output"
   output=$(node bin/ordeal.js run "examples/real-processes/$name/$name-billing.ts" --seed 1 \
-    --verify --output-dir "reports/$name-correct" 2>&1) || { echo "$output" && false; }
+    --verify --complete --output-dir "reports/$name-correct" 2>&1) || { echo "$output" && false; }
   grep 'each seed ran twice: 0 differences' <<<"$output"
 done
 bash test/runtimes/hosts.sh python 1..1
-bash test/runtimes/share-consumers/run.sh --seed 1
+bash test/runtimes/share-consumers/run.sh --seed 1 --complete

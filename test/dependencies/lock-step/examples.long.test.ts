@@ -27,7 +27,9 @@ describe.each([
 
   it.skipIf(lacks(correct.machines.db))('finds the bug, and replays it', async () => {
     const name = `${store}-bug`;
-    expect((await trial({ ...correct, name }, { seed })).result.verdict).toBe('pass');
+    expect((await trial({ ...correct, name }, { seed, complete: true })).result.verdict).toBe(
+      'pass',
+    );
     const [reports, temporary] = [scratch(), scratch()];
     const ordeal = (words, env = {}) =>
       spawnSync(
