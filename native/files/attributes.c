@@ -16,7 +16,9 @@ static long look_up(Thread *t, int folder_at, int text_at, Path *path) {
   /* The kernel may leave out the times and links that the program does not ask for. */
   bool is_statx = request.number == SYS_statx;
   if (is_statx) request.args[3] |= STATX_BASIC_STATS;
-  return perform(t, other || is_statx ? &request : NULL);
+  long result = perform(t, other || is_statx ? &request : NULL);
+  if (result == -ENOENT) record_missing(path);
+  return result;
 }
 
 Progress on_access(Thread *t) {

@@ -59,6 +59,10 @@ const char *system_file_for(const Thread *t, const Path *path);
 void open_bytecode_cache(const char *path);
 const char *bytecode_for(const Thread *t, const Path *path);
 
+/* missing.c */
+void record_missing(const Path *path);
+void record_socket(const Thread *t);
+
 /* programs.c */
 Handler on_execve;
 void record_file(int own);

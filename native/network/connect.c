@@ -1,4 +1,5 @@
 /* Creates TCP sockets, opens their connections, and reports their errors. */
+#include "../files/files.h"
 #include "network.h"
 #include <sys/ioctl.h>
 
@@ -93,7 +94,10 @@ Progress on_connect(Thread *t) {
   Inode *inode = inode_of(own);
   Socket *s = inode->socket;
   bind_udp(inode, own);
-  if (!s) return DONE;
+  if (!s) {
+    record_socket(t);
+    return DONE;
+  }
   if (s->state == FAILED && s->error) return respond(t, -take_error(s, own));
   if (s->state == FAILED) own = renew(t, s, own);
   if (s->state == UNCONNECTED) {

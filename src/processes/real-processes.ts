@@ -12,6 +12,7 @@ import type { Launch, Wiring } from '../services/commands/wiring.ts';
 import { addressName } from '../services/machines/router.ts';
 import { servicesIn } from '../services/machines/schema.ts';
 import type { World } from '../sim/world.ts';
+import { HiddenPaths } from './files/hidden-paths.ts';
 import { InstanceFiles } from './files/instance-files.ts';
 import type { Root } from './files/root.ts';
 import { SharedFiles } from './files/shared-files.ts';
@@ -53,6 +54,7 @@ export class RealProcesses implements CommandRunner {
   readonly shared = new Map<string, string>();
   readonly usedFixed = new Set<string>();
   readonly files = new Map<string, InstanceFiles>();
+  readonly hiddenPaths = new HiddenPaths();
   readonly isRealTime = true;
   whyInexact: string;
   /** Grows while it waits for a fixed port, as a sign of life. */
@@ -122,6 +124,8 @@ export class RealProcesses implements CommandRunner {
     const current = (): Incarnation | undefined => this.#running.get(machine.name);
     const files = this.#filesOf(given, launches);
     files?.root.bind(scratch);
+    const notePaths =
+      files && !given.ignoresShell ? this.hiddenPaths.watch(given.name, files) : null;
     const network = await this.#openNetwork(files, {
       wiring: this.#wiring,
       ports: this.#ports,
@@ -164,6 +168,7 @@ export class RealProcesses implements CommandRunner {
           writeFileSync(join(scratch, name), fill(text));
         const onLine = batched(post, (line) => {
           host.log('info', line);
+          notePaths?.(line);
           onOutput(line, incarnation);
         });
         const started = new Incarnation(host, parts, current(), onLine);
@@ -185,6 +190,7 @@ export class RealProcesses implements CommandRunner {
     const all = [...this.#running.values()];
     for (const one of all) one.become('ended');
     await Promise.all(all.map(({ gone }) => gone));
+    this.hiddenPaths.collect();
     this.#world.pacer = null;
     await Promise.all(this.#networks.splice(0).map((network) => network.close()));
     await this.#ports.close();

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import steady from '../../scenarios/steady.ts';
 import { trial } from '../../src/index.ts';
 import { planText } from '../../src/sweep/results/plan-file.ts';
 import { hasSupervisor, node } from './kit.ts';
@@ -21,7 +22,7 @@ async function run(machine, STEPS, fileSystem, ordealVersion) {
   };
   const saved = { version: 3, ordealVersion, scenario: given.name, seed: '1', faults };
   const { result, plan } = await trial(given, ordealVersion ? { plan: saved } : {});
-  return { contents: [...new Set(result.processes[0].output)].sort().join(), result, plan };
+  return { contents: [...new Set(result.processes[0].output)].sort().join(), plan };
 }
 
 describe.each([
@@ -56,3 +57,13 @@ describe.runIf(hasSupervisor())('the plan of an earlier release', () => {
     expect((await run(real, 'create sync', 'ext4', '0.9.0')).contents).toBe('new');
   });
 });
+
+it.each([{ fileSystem: 'ext4' }, { hostPath: true }])(
+  'warns if no machine uses %o',
+  async (field) => {
+    const { result } = await trial({ ...steady, phases: { chaosMs: 1_000 }, ...field });
+    expect(result.warnings).toMatchObject([
+      { rule: 'setting-without-effect', subject: Object.keys(field)[0] },
+    ]);
+  },
+);

@@ -145,14 +145,20 @@ export class InstanceFiles {
   get written(): string | undefined {
     const upper = this.root.mounts.findLast((one) => one.layers && one.source === this.#project)
       ?.layers?.upper;
-    const isData = (name: string): boolean =>
-      !name.endsWith('.pyc') && lstatSync(join(upper!, name)).isFile();
-    try {
-      return upper && readdirSync(upper, { recursive: true, encoding: 'utf8' }).sort().find(isData);
-    } catch {
-      // A process in real time may still be changing them.
-      return undefined;
+    return upper && firstFileIn(upper);
+  }
+
+  /** A file that it has written, and that would be the host's with `hostFiles`. */
+  get unseenByHost(): string | undefined {
+    const { mounts, shared, path } = this.root;
+    const copies = new Map(
+      mounts.flatMap(({ source, layers }) => (layers ? [[layers.upper, source]] : [])),
+    );
+    for (const [copy, folder] of copies.set(shared?.temporary ?? join(path, 'tmp'), '/tmp')) {
+      const name = firstFileIn(copy);
+      if (name !== undefined) return join(folder, name);
     }
+    return undefined;
   }
 
   #inside(text: string): string {
@@ -223,6 +229,18 @@ export class InstanceFiles {
     if (this.#parts.usesHostFiles || this.#private.some((one) => isWithin(source, one)))
       root.bind(join(root.path, source), at, !isFolder(source));
     else root.overlay(source, this.#parts.below, at);
+  }
+}
+
+/** Leaves out what Python and the JVM write for themselves. */
+function firstFileIn(folder: string): string | undefined {
+  const isData = (name: string): boolean =>
+    !/\.pyc$|^hsperfdata_/.test(name) && lstatSync(join(folder, name)).isFile();
+  try {
+    return readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort().find(isData);
+  } catch {
+    // A process in real time may still be changing them.
+    return undefined;
   }
 }
 

@@ -16,6 +16,7 @@ import type { Toolchain } from '../../services/commands/toolchain.ts';
 import type { Wiring } from '../../services/commands/wiring.ts';
 import type { World } from '../../sim/world.ts';
 import { RealDisk } from '../disk/real-disk.ts';
+import { HiddenPaths } from '../files/hidden-paths.ts';
 import { empty, type Root } from '../files/root.ts';
 import { SharedFiles } from '../files/shared-files.ts';
 import { checkCommands, launchesOf, mapTexts } from '../launch.ts';
@@ -46,6 +47,7 @@ export class VirtualProcesses implements CommandRunner {
   wantedStacks: StackRequest | undefined;
   readonly refusedCalls = new Map<string, Set<string>>();
   readonly sparedFiles = new Map<string, string>();
+  readonly hiddenPaths = new HiddenPaths();
   readonly #sandboxes: Sandbox[] = [];
   readonly #world: World;
   readonly #outside: OutsideCalls;
@@ -125,6 +127,7 @@ export class VirtualProcesses implements CommandRunner {
   async close(): Promise<void> {
     for (const one of this.#running.values()) one.kill();
     if (this.#sandboxes.length > 0) this.toolchain = toolchainOf(this.#sandboxes.splice(0));
+    this.hiddenPaths.collect();
     this.#world.pacer = null;
     await this.#ports.close();
     this.#sharedFiles?.close();
@@ -157,6 +160,7 @@ export class VirtualProcesses implements CommandRunner {
     };
     const sandbox = new Sandbox(sandboxParts);
     this.#sandboxes.push(sandbox);
+    if (!given.ignoresShell) this.hiddenPaths.watch(given.name, sandbox.files);
     const { root } = sandbox.files;
     if (settings.setUp) this.#setUps.push(root);
     else this.files.set(name, sandbox.files);

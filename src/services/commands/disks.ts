@@ -1,4 +1,4 @@
-/** Says where a power loss of a real process has tested less than it seems to. */
+/** Says where the files of a real process make a trial test less than it seems to. */
 
 import type { ServiceTrial } from '../machines/trial.ts';
 import type { Services } from '../services.ts';
@@ -30,5 +30,15 @@ export function noteDiskLimits({ commands, world }: ServiceTrial, services: Serv
       continue;
     const message = `${name} lost unsynced writes, and all that it had acknowledged still counts as stored: end a flow in { read } or { sql }`;
     findings.warnings.add('loss-not-read', name, message);
+  }
+}
+
+/** A flow's `read` runs on the host, so it may have looked for a file that only the process has. */
+export function noteUnseenFiles({ commands }: ServiceTrial, { readEnds, context }: Services): void {
+  if (!readEnds.some(({ isEmpty }) => isEmpty)) return;
+  for (const [name, { unseenByHost }] of commands!.files) {
+    if (unseenByHost === undefined) continue;
+    const message = `read found no record, and cannot see what ${name} wrote to its own copy of the host's files, such as ${unseenByHost}: if read needs that, set hostFiles: true on the machine, or write to {{scratch}}`;
+    context.findings.warnings.add('host-file-hidden', name, message);
   }
 }

@@ -45,6 +45,10 @@ export class ReadEnd implements EndSource {
     this.#commands = commands;
   }
 
+  get isEmpty(): boolean {
+    return this.#entries.length === 0;
+  }
+
   /** Until `finish`, it returns what the previous call has caused to be read. */
   entries(itemOf: (entry: Entry) => Item): readonly Entry[] {
     if (this.#state === 'idle') {

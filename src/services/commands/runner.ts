@@ -58,7 +58,10 @@ export interface CommandRunner {
   /** The addresses of `Wiring.fixedOf` to which a process has connected. */
   readonly usedFixed: ReadonlySet<string>;
   /** By isolated instance that is no set-up program. */
-  readonly files: ReadonlyMap<string, { readonly written: string | undefined }>;
+  readonly files: ReadonlyMap<
+    string,
+    { readonly written: string | undefined; readonly unseenByHost?: string | undefined }
+  >;
   readonly isRealTime: boolean;
   /** Why the seed does not determine the trial so far; null if it does. */
   readonly whyInexact: string | null;
@@ -66,6 +69,8 @@ export interface CommandRunner {
   readonly toolchain?: Toolchain | undefined;
   /** By entry of `machines`, the system calls that the supervisor has refused. */
   readonly refusedCalls?: ReadonlyMap<string, ReadonlySet<string>>;
+  /** After `close`, by entry of `machines`: a path of the host that it lacked, with the remedy. */
+  readonly hiddenPaths?: { readonly found: ReadonlyMap<string, string> };
   /** By instance, a file that a power loss has spared, because others share it. */
   readonly sparedFiles?: ReadonlyMap<string, string>;
   /** On the virtual clock, the trial ends at that moment, because reading disturbs the process. */

@@ -6,7 +6,6 @@ import type { HandledSummary } from '../../kafka-services/handled/check.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
 import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
 import type { FlowFailure } from '../../services/checks/findings.ts';
-import { Warnings } from '../../services/checks/warnings.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
 import { surveyOf } from '../../services/explore/survey.ts';
@@ -29,6 +28,7 @@ import { gapsOf } from './gaps.ts';
 import { KeptTrace, startDateIgnored } from './real-time.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
+import { settingWarnings } from './setting-warnings.ts';
 import { withUsualAddress } from './usual-address.ts';
 
 /** The result of a trial, with its plan and history. */
@@ -126,10 +126,13 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
   const memory = facts.unchecked === outOfMemory && {
     unchecked: await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!),
   };
+  const added = settingWarnings(experiment, trial.options as KafkaOptions, facts);
   const unchecked = {
     notChecked: notChecked(experiment.scenario, measured.exercised),
     ...foundIn(experiment.scenario),
-    ...apacheIgnored(experiment.scenario, trial.options as KafkaOptions, measured),
+    ...(added.length > 0 && {
+      warnings: [...((measured as TrialResult).warnings ?? []), ...added],
+    }),
     ...(commands?.whyInexact && { inexact: commands.whyInexact }),
     ...(commands?.toolchain && { toolchain: commands.toolchain }),
   };
@@ -139,23 +142,6 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
     measured: { ...measured, ...unchecked },
     facts: { ...facts, ...lacks, ...memory },
   };
-}
-
-/** The warnings of a simulated cluster whose scenario has the field `apache`. */
-function apacheIgnored(
-  { apache = {} }: Scenario,
-  options: KafkaOptions,
-  { warnings = [] }: FinishedTrial['measured'],
-): Pick<TrialResult, 'warnings'> {
-  const fields = Object.keys(apache).map((name) => `apache.${name}`);
-  if (options.apache || fields.length === 0) return {};
-  const ignored = new Warnings();
-  ignored.add(
-    'apache-not-used',
-    'apache',
-    `${fields.join(', ')} had no effect, because the trial ran without --kafka`,
-  );
-  return { warnings: [...warnings, ...ignored.all] };
 }
 
 /** Decides the verdict. The violations of services have no stories yet. */

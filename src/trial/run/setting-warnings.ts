@@ -1,0 +1,52 @@
+/** Warns of a field that had no effect, and of a setting that may explain why a trial did not pass. */
+
+import type { Facts } from '../../harness/run/verdict.ts';
+import { type Warning, Warnings } from '../../services/checks/warnings.ts';
+import { instancesOf } from '../../services/machines/schema.ts';
+import type { Experiment, KafkaOptions } from './experiment.ts';
+
+/** Call it when the trial's real processes have ended. */
+export function settingWarnings(
+  experiment: Experiment,
+  options: KafkaOptions,
+  facts: Facts,
+): Warning[] {
+  const warnings = new Warnings();
+  noteIdleFields(warnings, experiment, options);
+  if (facts.violations?.length) noteStrictDisks(warnings, experiment);
+  if (facts.violations?.length || facts.unfinished || facts.unchecked)
+    for (const [service, message] of experiment.commands?.hiddenPaths?.found ?? [])
+      warnings.add('host-file-hidden', service, message);
+  return warnings.all;
+}
+
+function noteIdleFields(
+  warnings: Warnings,
+  { scenario, commands }: Experiment,
+  options: KafkaOptions,
+): void {
+  const fields = Object.keys(scenario.apache ?? {}).map((name) => `apache.${name}`);
+  if (!options.apache && fields.length > 0) {
+    const message = `${fields.join(', ')} had no effect, because the trial ran without --kafka`;
+    warnings.add('apache-not-used', 'apache', message);
+  }
+  const noteIdle = (field: string, why: string): void =>
+    warnings.add('setting-without-effect', field, `${field} has no effect, because ${why}`);
+  if (scenario.fileSystem === 'ext4' && !commands && instancesOf(scenario).size === 0)
+    noteIdle('fileSystem', 'simulated brokers always get posix');
+  if (scenario.hostPath && !commands) noteIdle('hostPath', 'no machine has a command');
+}
+
+function noteStrictDisks(warnings: Warnings, { world, commands }: Experiment): void {
+  for (const { name, disk } of world.machines) {
+    const isOfOldPlan =
+      disk.tree.fileSystem === undefined && commands?.machines[name] !== undefined;
+    if (disk.effects.entriesLost === 0 || !(isOfOldPlan || disk.tree.fileSystem === 'posix'))
+      continue;
+    const lost = `a power loss of ${name} undid changes of a directory that was not synced`;
+    const why = isOfOldPlan
+      ? "This plan has the disk of 0.9.0, where syncing a file does not keep its name: for today's default, set fileSystem: 'ext4' in the scenario"
+      : "With fileSystem: 'posix', syncing a file does not keep its name";
+    warnings.add('directory-not-synced', name, `${lost}. ${why}`);
+  }
+}
