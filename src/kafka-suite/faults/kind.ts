@@ -44,8 +44,8 @@ export interface KafkaKind<
 }
 
 /** A kind whose parameters are unknown. */
-export interface AnyFaultKind
-  extends Omit<Kind<string, z.ZodRawShape, BaseFault, ClusterFaultContext>, 'draw'>,
+export interface AnyFaultKind<Context extends ClusterFaultContext = ClusterFaultContext>
+  extends Omit<Kind<string, z.ZodRawShape, BaseFault, Context>, 'draw'>,
     KafkaTraits<BaseFault> {
   readonly schema: z.ZodType;
   draw(random: RandomStream, api?: string): object;

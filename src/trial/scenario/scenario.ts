@@ -19,6 +19,7 @@ import {
 } from '../../harness/scenario/scenario.ts';
 import { machineProperties } from '../../kafka-services/checks/properties.ts';
 import type { KafkaContext } from '../../kafka-services/context.ts';
+import type { FaultContext } from '../../kafka-services/faults/context.ts';
 import { loadSchema } from '../../kafka-services/load/load.ts';
 import { topicSchemaSchema } from '../../kafka-services/load/topic-schemas.ts';
 import { expectationSchema } from '../../kafka-services/results/schema.ts';
@@ -52,7 +53,9 @@ const kindNameSchema = z.string().min(1).max(100) as unknown as z.ZodType<
 const faultsSchema = z.strictObject({
   /** Custom fault kinds, from `faultKind()`. */
   kinds: z
-    .array(z.custom<AnyFaultKind>(isFaultKind, 'expected the result of faultKind({ … })'))
+    .array(
+      z.custom<AnyFaultKind<FaultContext>>(isFaultKind, 'expected the result of faultKind({ … })'),
+    )
     .max(100)
     .default([]),
   /** Faults that are injected in every trial. */

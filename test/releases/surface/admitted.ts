@@ -11,9 +11,9 @@ const messagingOf08 = /\.messaging\.(waitsOf|rejectionOf|messageAt) (is|became) 
 /** Only Ordeal makes these values, and passes them to a user's rule or system. */
 const passedIn =
   /\.(judgeCommit\(argument 2\)\.\w+|create\(argument 1\)\.recovers) (is|became) required$/;
-/** The `inject` of `faultKind` still has these members. */
-const listedKinds =
-  /\.kinds\[\]\.strike\(argument 1\)\.context\.(commitLosses|commitDelays|faultPoints) is gone$/;
+/** Custom fault kinds of 0.5.0 to 0.7.0 read these members, which the next two releases omitted. */
+const ofFaultContext =
+  /\.strike\(argument 1\)\.context\.(commitLosses|commitDelays|faultPoints) became required$/;
 
 const admitted: Readonly<Record<string, readonly RegExp[]>> = {
   '2ca8315d': [
@@ -22,17 +22,18 @@ const admitted: Readonly<Record<string, readonly RegExp[]>> = {
     /ScenarioInput\.faults\.script\[\]\.atMs became optional$/,
   ],
   '2ca0dccc': [anyRequired, /(Fault\.when|ScenarioInput\.sometimes\[\])\.seen became optional$/],
-  c3e5548e: [anyRequired, listedKinds, /ScenarioInput\.load\[\]\.topic became optional$/],
+  c3e5548e: [anyRequired, /ScenarioInput\.load\[\]\.topic became optional$/],
   '7b1d7bca': [
     wrote,
     messagingOf07,
     messagingOf08,
     passedIn,
-    listedKinds,
     /\.context\.isCreatedByService became required$/,
   ],
-  '29b77c07': [messagingOf08, passedIn, listedKinds],
+  '29b77c07': [messagingOf08, passedIn],
+  aa27e856: [ofFaultContext],
   '6bb45ef1': [
+    ofFaultContext,
     wrote,
     messagingOf08,
     /\.(wrote|waitsOf|rejectionOf|messageAt) became narrower: it lost any$/,
