@@ -143,7 +143,8 @@ async function stacksAt(
   if (replay instanceof Error) return { ...found, problem: `its replay failed: ${replay.message}` };
   const timesIn = ({ experiment }: FinishedTrial): string =>
     experiment.history.observed.events.flatMap((one) => (one.atUs < atUs ? one.atUs : [])).join();
-  return timesIn(replay) === timesIn(done)
-    ? found
-    : { ...found, problem: 'its replay differed: check it with --verify' };
+  if (timesIn(replay) === timesIn(done)) return found;
+  const event = replay.trial.digests && done.trial.digests?.firstDifference(replay.trial.digests);
+  const where = event ? ` from event ${event} on` : '';
+  return { ...found, problem: `its replay differed${where}: check it with --verify` };
 }

@@ -119,12 +119,19 @@ export interface TraceSink {
 export class DigestRecording {
   #lanes = new Int32Array(4096);
   #events = 0;
+  readonly #mostEvents: number;
+
+  /** Later events are not recorded. */
+  constructor(mostEvents: number = Infinity) {
+    this.#mostEvents = mostEvents;
+  }
 
   get events(): number {
     return this.#events;
   }
 
   add(digest: Digest): void {
+    if (this.#events === this.#mostEvents) return;
     const at = this.#events++ * 2;
     if (at === this.#lanes.length) {
       const lanes = new Int32Array(at * 2);

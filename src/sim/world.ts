@@ -170,8 +170,8 @@ export class World {
   }
 
   /** Starts recording the digest after each event, to compare two runs. */
-  recordDigests(): DigestRecording {
-    this.#kernel.recording ??= new DigestRecording();
+  recordDigests(mostEvents?: number): DigestRecording {
+    this.#kernel.recording ??= new DigestRecording(mostEvents);
     return this.#kernel.recording;
   }
 }

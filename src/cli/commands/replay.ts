@@ -13,6 +13,7 @@ import { clusterAt } from '../../report/walk.ts';
 import { checkApacheKafka } from '../../sweep/apache-kafka.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { makeFolder } from '../../sweep/files/make-folder.ts';
+import { firstDifferenceText } from '../../sweep/results/difference.ts';
 import { planName, replayFolder } from '../../sweep/results/output.ts';
 import {
   pageName,
@@ -35,7 +36,7 @@ import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
 import { inconclusiveResponse } from '../../sweep/trial/inconclusive.ts';
 import type { TrialResponse } from '../../sweep/trial/request.ts';
-import { verify } from '../../sweep/trial/verify.ts';
+import { removeCompared, verify } from '../../sweep/trial/verify.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import { withWorkers } from '../../sweep/workers/with-workers.ts';
@@ -120,6 +121,11 @@ async function replayIn(
   if (recorded !== null && record.digest !== '') {
     const comparison = compareRuns(recorded, record, bug);
     process.stdout.write(comparisonText(comparison, recorded));
+    const parting = firstDifferenceText(
+      { folder: dirname(recorded.source), digest: recorded.digest },
+      { folder, digest: record.digest, trace },
+    );
+    if (parting !== '') process.stdout.write(`${parting}\n`);
     if (record.verdict === 'pass' && record.processes && !comparison.matches)
       process.stdout.write(
         'A plan that passes does not prove a fix, because an edit can move the moment of a bug. A regression tries other moments too: see `ordeal docs debug`.\n',
@@ -138,7 +144,9 @@ async function replayIn(
       summary: summaryWith(described.summary, bug),
     });
   if (digests !== undefined && record.digest !== '') {
-    const difference = await verify(verifier, request, record);
+    const difference = await verify(verifier, request, record).finally(() =>
+      removeCompared(digests),
+    );
     process.stdout.write(
       difference === null
         ? 'verified: a run without tracing had the same events\n'

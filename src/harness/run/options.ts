@@ -34,6 +34,8 @@ export interface TrialOptions {
   readonly complete?: boolean | undefined;
   /** Keeps the digest after each event, for comparing two runs. */
   readonly recordDigests?: boolean;
+  /** Without `recordDigests`, keeps the digests of this many first events. */
+  readonly keptDigests?: number;
   /** Is told what the trial reaches; without it marks cost next to nothing. */
   readonly coverage?: BaseCoverage | null;
 }

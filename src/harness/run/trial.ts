@@ -77,7 +77,8 @@ export class Trial implements TrialContext {
       trace: options.trace ?? null,
       network: { latency: latencyOf(this.scenario.network) },
     });
-    this.digests = options.recordDigests === true ? this.world.recordDigests() : null;
+    const mostDigests = options.recordDigests === true ? Infinity : options.keptDigests;
+    this.digests = mostDigests ? this.world.recordDigests(mostDigests) : null;
     this.running = system.create(this, options);
     this.checks.ledger.guarantees = this.running.promises;
     this.world.countRisksIn(this.checks.ledger);

@@ -3,6 +3,7 @@
  * `replay/` with those of its latest replay, and `reports/latest/` with the newest sweep's reports.
  * What cannot be kept is told, and takes nothing else with it.
  */
+
 import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -16,6 +17,7 @@ import { UsageError } from '../exit.ts';
 import { plainName } from '../files/plain-name.ts';
 import { problemOf } from '../files/problem.ts';
 import { writeAside } from '../files/write-aside.ts';
+import { eventsFile, eventsName } from './events-file.ts';
 import { historyVersion } from './history-file.ts';
 import { planText } from './plan-file.ts';
 import { responsesFile } from './responses-file.ts';
@@ -54,6 +56,7 @@ export interface KeptRun {
   readonly stoppedEarly?: boolean;
   /** The text of its responses file. */
   readonly responses?: string | undefined;
+  readonly digests?: DigestRecording | null;
 }
 
 /** BasePlan and result, as files of a folder. */
@@ -83,6 +86,8 @@ export function saveRun(
   return writeAside(folder, {
     ...filesOf(run),
     ...Object.fromEntries(logs),
+    ...(run.digests &&
+      !run.record.realTime && { [eventsName]: eventsFile(run.record.digest, run.digests) }),
     [historyName]: gzipSync(historyLines(history, redact), { level: 1 }),
   });
 }

@@ -5,7 +5,8 @@ import type { RunRecord } from '../../trial/run/result.ts';
 import type { TrialRequest, TrialRunner } from '../trial/request.ts';
 import type { Start } from './start.ts';
 
-export interface Subject extends Pick<TrialRequest, 'scenario' | 'seed' | 'bug' | 'locates'> {
+export interface Subject
+  extends Pick<TrialRequest, 'scenario' | 'seed' | 'bug' | 'locates' | 'files'> {
   /** Null for the plan of the seed. */
   readonly plan: BasePlan | null;
   /** If false, coverage is not counted, and `atRisk` and `marks` are empty. */

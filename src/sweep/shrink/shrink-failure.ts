@@ -17,6 +17,7 @@ import { searchRulesOf } from '../systems.ts';
 import type { TrialRunner } from '../trial/request.ts';
 import { type Limits, WorkerAttempts } from './attempts.ts';
 import { type Examined, examine, type Subject } from './examine.ts';
+import { examineTwice } from './examine-twice.ts';
 import type { Start } from './start.ts';
 
 export interface Shrunk {
@@ -131,13 +132,7 @@ async function proven(
   subject: Subject,
   signature: Signature,
 ): Promise<Examined> {
-  const [one, other] = await Promise.all([examine(runner, subject), examine(runner, subject)]);
-  const { record } = one;
-  if (record.digest !== other.record.digest)
-    throw new Error(
-      `the smallest plan is not deterministic: digest ${record.digest}, then ` +
-        `${other.record.digest}`,
-    );
+  const one = await examineTwice(runner, subject);
   const until = signature.property;
   const { marks } = await examine(runner, { ...subject, locates: false }, { until });
   return { ...one, marks };

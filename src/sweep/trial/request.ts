@@ -70,6 +70,9 @@ export interface TrialFiles {
   readonly digests?: string | undefined;
 }
 
+/** A trial with `digests` saves all its files there, until the comparison shows if they are needed. */
+export const comparedFolder = (digests: string): string => `${digests}.run`;
+
 /** The name identifies a trial whose worker does not respond. */
 export interface NamedRequest extends TrialRequest {
   readonly scenario: string;

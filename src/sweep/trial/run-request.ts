@@ -12,6 +12,7 @@ import { apacheKafkaIn } from '../apache-kafka.ts';
 import { redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { explorationPlan } from '../explore/plan.ts';
+import { mostKeptEvents } from '../results/events-file.ts';
 import { planName, saveDigests, saveRun } from '../results/output.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import { readResponses, responsesText } from '../results/responses-file.ts';
@@ -23,7 +24,12 @@ import { anyScenario, checkTrial, isKafka, systemOf } from '../systems.ts';
 import { advisedTrial } from './advised-trial.ts';
 import { type Fact, type FinishedTrial, factsOf, failureIn } from './facts.ts';
 import { injectedRules, shadowRules } from './injected-bugs.ts';
-import type { TrialFiles, TrialRequest, TrialResponse } from './request.ts';
+import {
+  comparedFolder,
+  type TrialFiles,
+  type TrialRequest,
+  type TrialResponse,
+} from './request.ts';
 import { timedTrial, type Watch } from './timed-trial.ts';
 
 /** Throws a UsageError for an invalid scenario or plan, or a trace that cannot be opened. */
@@ -125,6 +131,7 @@ function optionsOf(
   return {
     ...options,
     recordDigests,
+    ...(files && files.keeps !== 'none' && { keptDigests: mostKeptEvents }),
     ...(strict && { strict }),
     ...(complete && { complete }),
     ...injectedRules(bug ?? null),
@@ -140,16 +147,22 @@ function save(
   files: TrialFiles | undefined,
   trace: TraceFile | null,
 ): Pick<TrialResponse, 'isKept' | 'unsaved'> {
-  if (files?.digests !== undefined) saveDigests(files.digests, outcome.digests!);
+  const saveIn = (folder: string): string | null => {
+    const { plan, nodeLogs, history, digests } = outcome;
+    const redact = redactFor(scenario);
+    const responses =
+      record.verdict === 'fail' ? responsesText(outcome.responses, redact) : undefined;
+    const run = { file: nameToGive(file), record, plan, nodeLogs, responses, digests };
+    return saveRun(folder, run, history, redact);
+  };
+  if (files?.digests !== undefined) {
+    saveDigests(files.digests, outcome.digests!);
+    saveIn(comparedFolder(files.digests));
+  }
   const hasFailed = record.verdict !== 'pass' || record.violations.length > 0 || record.suspicions;
   if (!(files?.keeps === 'all' || (files?.keeps === 'failed' && hasFailed)))
     return { isKept: false, unsaved: null };
-  const { plan, nodeLogs, history } = outcome;
-  const redact = redactFor(scenario);
-  const responses =
-    record.verdict === 'fail' ? responsesText(outcome.responses, redact) : undefined;
-  const run = { file: nameToGive(file), record, plan, nodeLogs, responses };
-  const problem = saveRun(files.folder, run, history, redact);
+  const problem = saveIn(files.folder);
   const unsaved = trace?.close() ?? problem;
   return { isKept: unsaved === null, unsaved };
 }

@@ -2,14 +2,15 @@
  * `--verify` runs a seed again in another process, so that a dependence on the process shows as a
  * difference. It compares the digest after each event, and the result.
  */
+
 import { readFileSync, rmSync } from 'node:fs';
 import type { Difference } from '../../report/reporter.ts';
 import { DigestRecording } from '../../sim/trace.ts';
 import type { RunRecord, TrialResult } from '../../trial/run/result.ts';
+import { keepEvidence, mostEventLines } from '../results/difference.ts';
 import type { AnyOutcome } from '../systems.ts';
-import type { TrialRequest, TrialRunner } from './request.ts';
+import { comparedFolder, type TrialRequest, type TrialRunner } from './request.ts';
 
-const mostLines = 5;
 /** Fields that a record adds to the result. */
 const ofRecord = ['wallMs', 'strikes'];
 
@@ -21,24 +22,29 @@ export const verifying = (runner: TrialRunner, other: TrialRunner): TrialRunner 
       const response = await runner.run(request);
       return { ...response, difference: await verify(other, request, response.record) };
     } finally {
-      rmSync(request.files!.digests!, { force: true });
+      removeCompared(request.files!.digests!);
     }
   },
 });
 
+const ofSecondRun = (digests: string): string => `${digests}2`;
+
+/** Removes the temporary files of both runs. Call it after `verify`. */
+export function removeCompared(digests: string): void {
+  for (const path of [digests, ofSecondRun(digests)].flatMap((one) => [one, comparedFolder(one)]))
+    rmSync(path, { recursive: true, force: true });
+}
+
 /** `first` is the result of `request`. Null if the second run is the same. */
 export async function verify(
   runner: TrialRunner,
-  { scenario, seed, planFile = null, bug = null, kafka, files }: TrialRequest,
+  { scenario, seed, planFile = null, bug = null, kafka, complete, files }: TrialRequest,
   first: RunRecord,
 ): Promise<Difference | null> {
-  const path = files!.digests!;
-  const takeDigests = (): DigestRecording => {
-    const digests = DigestRecording.fromBytes(readFileSync(path));
-    rmSync(path);
-    return digests;
-  };
-  const before = { result: first, digests: takeDigests() };
+  const [path, secondPath] = [files!.digests!, ofSecondRun(files!.digests!)];
+  const digestsIn = (file: string): DigestRecording =>
+    DigestRecording.fromBytes(readFileSync(file));
+  const before = { result: first, digests: digestsIn(path) };
   // A trace switches the checks of the brokers on, and runs only the saved plan of a regression.
   const wasTraced = files!.trace !== undefined;
   // Midnight may pass between the two runs.
@@ -46,24 +52,30 @@ export async function verify(
     ({ rule, subject }) => rule === 'setting-added' && subject === 'startDate',
   )?.detail;
   const options = { brokerChecks: wasTraced, isExact: wasTraced, today };
-  const again = { scenario, seed, planFile, bug, kafka, options };
+  const again = { scenario, seed, planFile, bug, kafka, complete, options };
   const { record, realServers } = await runner.run({
     ...again,
     locates: true,
     facts: ['realServers'],
-    files: { folder: files!.folder, keeps: 'none', digests: path },
+    files: { folder: files!.folder, keeps: 'none', digests: secondPath },
   });
-  const difference = compare(before, { result: record, digests: takeDigests() });
+  const difference = compare(before, { result: record, digests: digestsIn(secondPath) });
   if (difference === null) return null;
+  const evidence = keepEvidence(
+    files!.folder,
+    { folder: comparedFolder(path), digest: first.digest, trace: files!.trace },
+    { folder: comparedFolder(secondPath), digest: record.digest },
+  );
   const real = realServers.join(', ');
   let message = `${difference.message}${real && ` (the responses of the real server ${real} may be the cause)`}`;
   if (difference.event !== null) {
     const third = { ...again, traceEvent: difference.event };
     const { eventLines } = await runner.run({ ...third, facts: ['eventLines'] });
-    const lines = eventLines.slice(0, mostLines).join('\n    ') || 'missing: the run ends earlier';
+    const lines =
+      eventLines.slice(0, mostEventLines).join('\n    ') || 'missing: the run ends earlier';
     message += `; in a third run that event is\n    ${lines}`;
   }
-  return { scenario: first.scenario, seed, message };
+  return { scenario: first.scenario, seed, message: `${message}\n  ${evidence}` };
 }
 
 type Recorded = Pick<AnyOutcome, 'result' | 'digests'>;

@@ -12,6 +12,7 @@ const notInherited: readonly (keyof KafkaOptions)[] = [
   'trace',
   'coverage',
   'recordDigests',
+  'keptDigests',
   'callSites',
   'findsPoints',
   'replayWith',

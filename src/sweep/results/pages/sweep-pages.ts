@@ -2,16 +2,19 @@
  * Pages for the failures of a sweep. Its trials ran untraced; each that gets a page runs again with
  * a trace, which determinism makes the same trial.
  */
+
 import { copyFileSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { traceVersion } from '../../../harness/trace/record.ts';
 import { distinctFailures } from '../../../report/html/sweep-page.ts';
 import type { Reproduce } from '../../../report/reporter.ts';
 import type { RunRecord } from '../../../trial/run/result.ts';
+import { packageVersion } from '../../about.ts';
 import { makeFolder } from '../../files/make-folder.ts';
 import { problemOf } from '../../files/problem.ts';
 import { describe } from '../../workers/describe.ts';
 import type { Workers } from '../../workers/workers.ts';
+import { firstDifferenceText, keepEvidence } from '../difference.ts';
 import {
   historyName,
   pageTraceName,
@@ -103,7 +106,8 @@ export async function pageFor(
       locates: true,
       files,
     });
-    if (again.record.digest !== record.digest) return replayDiffered;
+    if (again.record.digest !== record.digest)
+      return differenceOf(record, again.record, folder, trace);
     if (again.unsaved !== null) return again.unsaved;
     return await writeFailurePage({
       record: again.record,
@@ -117,4 +121,19 @@ export async function pageFor(
   } finally {
     rmSync(trace, { force: true });
   }
+}
+
+/** `folder` is that of the replay. The run of another release is expected to differ. */
+function differenceOf(record: RunRecord, again: RunRecord, folder: string, trace: string): string {
+  const first = { folder: join(folder, '..'), digest: record.digest };
+  const second = { folder, digest: again.digest, trace };
+  if (runIn(first.folder)?.ordealVersion !== packageVersion()) return replayDiffered;
+  const inexact = record.inexact ?? again.inexact;
+  return [
+    `${replayDiffered}${inexact ? ` (${inexact})` : ''}.`,
+    firstDifferenceText(first, second),
+    keepEvidence(first.folder, first, second),
+  ]
+    .filter(Boolean)
+    .join('\n  ');
 }
