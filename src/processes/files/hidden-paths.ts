@@ -1,4 +1,4 @@
-/** Finds a file or a socket that a process has asked for, which the host has and the trial hides. */
+/** Finds a path that a process has asked for, which the host has and the trial hides. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,8 +8,10 @@ import type { InstanceFiles } from './instance-files.ts';
 import { isWithin, resolved } from './root.ts';
 
 /** The C library, the JVM and module loaders try these paths in every program. */
-const probed =
-  /^\/(dev|proc|sys|run\/(nscd|systemd|dbus)|var\/lib\/sss)(\/|$)|^\/tmp\/(hsperfdata_|node_modules|package\.json|\.git)/;
+const probed = [
+  /^\/(dev|proc|sys|run\/(nscd|systemd|dbus)|var\/lib\/sss)(\/|$)/,
+  /^\/tmp\/(hsperfdata_|node_modules|package\.json|\.git)/,
+];
 const links = '/ordeal/bin/';
 const mostPaths = 1_000;
 
@@ -54,7 +56,7 @@ function whyHidden(given: string, { root, hostCwd }: InstanceFiles): string | nu
   const needed = [given, dirname(given)].find((one) => one.startsWith('/') && existsSync(one));
   if (needed === undefined) return null;
   const path = resolved(needed);
-  if (probed.test(path) || root.isOfHost(path)) return null;
+  if (probed.some((one) => one.test(path)) || root.isOfHost(path)) return null;
   const mount = root.mountAt(path);
   // Where the trial's own file of that path is, if the folder is one that starts empty.
   const isShared = mount !== undefined && mount.source === root.shared?.temporary;

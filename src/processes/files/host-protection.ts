@@ -54,7 +54,7 @@ export function protectFiles(
       isWritable(path) &&
       isFolder(path),
   );
-  // In a user namespace, an overlay cannot copy a folder of another user, so it must begin below it.
+  // An ordinary user's overlay cannot copy root's folders, so each writable folder gets its own.
   const tops = isRoot()
     ? shown
     : shown.flatMap((one) => getOrCreate(writableByFolder, one, () => writableIn(one, root)));

@@ -1,4 +1,4 @@
-/** Warns of a field that had no effect, and of a setting that may explain why a trial did not pass. */
+/** Warns of a field that had no effect, and of a setting that may explain a failure. */
 
 import type { Facts } from '../../harness/run/verdict.ts';
 import { type Warning, Warnings } from '../../services/checks/warnings.ts';

@@ -34,6 +34,7 @@ function sweep(works, fields = {}) {
 it.each([
   [{ startDate: today }, (one) => one.startDate],
   [{ sharedFiles: true }, (one) => one.sharedFiles],
+  [{ hostPath: true }, (one) => one.hostPath],
   [{ sharedFiles: true, startDate: today }, (one) => one.sharedFiles && one.startDate],
 ])('adds only the needed settings %j, and traces only that run', async (needed, works) => {
   const { runs, settingsOf } = sweep(works);
@@ -45,7 +46,7 @@ it.each([
   ['passes', () => true, 0],
   ['fails only under faults', (one) => one.startDate || !one.hasFault, 1],
   ['always fails', () => false, 2],
-  ['fails by chance', (one) => one.sharedFiles || one.seed === 'probe-4', 8],
+  ['fails by chance', (one) => one.sharedFiles || one.seed === 'probe-4', 9],
 ])('adds nothing to a scenario that %s, and probes it only once', async (_, works, probes) => {
   const { runs, settingsOf } = sweep(works);
   expect([await settingsOf('1'), await settingsOf('2')]).toEqual([{}, {}]);
@@ -63,6 +64,7 @@ it('keeps the result of a seed that works without faults, whichever seed ran bef
 it.each([
   ['a replay', {}, { plan: { faults: [] } }, undefined],
   ['a scenario that sets a field', { sharedFiles: false }, {}, undefined],
+  ['a scenario that sets only fileSystem', { fileSystem: 'posix' }, {}, today],
   ['a trial in real time', {}, { isRealTime: true }, undefined],
   ['a regression', {}, { plan: { faults: [] }, isRegression: true }, today],
   ['an exploration', {}, { plan: { faults: [] }, isNewPlan: true }, today],
