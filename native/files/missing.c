@@ -2,7 +2,7 @@
 #include "files.h"
 #include <sys/un.h>
 
-/* src/processes/files/hidden-paths.ts reads it. A message would change the simulation's events. */
+/* hidden-paths.ts reads this file. A message to the simulation would change the digest. */
 #define LIST "/ordeal/missing"
 #define MOST_PATHS 10000
 
@@ -14,11 +14,13 @@ static void add_to_list(const char *path) {
   if (write(list, path, strlen(path) + 1) < 0) fail(LIST);
 }
 
-/* Only these folders hide files of the host. */
+/* Programs search these folders all the time, and a trial hides nothing there that they need. */
+static const char *const searched[] = {"/ordeal/", "/usr/", "/lib", "/etc/", "/proc/", "/sys/"};
+
 void record_missing(const Path *path) {
-  static const char *const folders[] = {"/tmp/", "/run/", "/var/run/", "/ordeal/bin/../"};
-  for (size_t i = 0; i < COUNT(folders); i++)
-    if (starts_with(path->text, folders[i])) add_to_list(path->text);
+  bool is_listed = *path->text == '/';
+  for (size_t i = 0; i < COUNT(searched); i++) is_listed &= !starts_with(path->text, searched[i]);
+  if (is_listed || starts_with(path->text, "/ordeal/bin/../")) add_to_list(path->text);
 }
 
 /* Call it at a connect. An overlay shows the host's sockets, but they refuse connections. */

@@ -210,6 +210,7 @@ export class RealProcesses implements CommandRunner {
       launches,
       nameServer: gatewayAddress,
       usesHostFiles: this.#wiring.usesHostFiles(name),
+      allSettings: this.#wiring.allSettings,
       below: this.#setUps,
       shared: this.#sharedFiles,
       isSupervised: false,

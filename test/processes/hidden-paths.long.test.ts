@@ -74,6 +74,17 @@ describe.runIf(hasSupervisor())('a process that needs a path of the host', () =>
     expect(await run(source, { hostFiles: true }, more)).toEqual({ passes: true });
   });
 
+  it('is told to set sharedFiles for a file that another service wrote', async () => {
+    const [cwd, path] = [folderIn('/tmp'), `${folderIn('/var/tmp')}/token`];
+    fs.writeFileSync(`${cwd}/write.cjs`, `require('fs').writeFileSync('${path}', ''); ${serve}`);
+    fs.writeFileSync(`${cwd}/read.cjs`, `require('fs').readFileSync('${path}'); ${serve}`);
+    const machines = {
+      vault: { command: ['node', 'write.cjs'], cwd, mayIdle: true },
+      api: { command: ['node', 'read.cjs'], cwd },
+    };
+    expect(await run('', {}, { machines })).toEqual(failsWith('which vault wrote'));
+  });
+
   it('is told to set hostPath for a file beside a script on the PATH', async () => {
     const tools = folderIn('/tmp');
     fs.mkdirSync(`${tools}/bin`);

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { trial } from '../../src/index.ts';
 import { keptCapabilities, withoutPrivileges } from '../../src/processes/capabilities.ts';
+import { suitsOverlay } from '../../src/processes/files/writable-folders.ts';
 import { cachePath } from '../../src/processes/workspace.ts';
 import { ScenarioFolder } from '../cli/scenario-folder.ts';
 import { hasSupervisor, phases } from './kit.ts';
@@ -94,12 +95,33 @@ describe.runIf(hasSupervisor())('the power of a process', () => {
     },
   );
 
-  it("leaves no file in Ordeal's cache, even if a variable names that folder", async () => {
+  it.each([{}, { hostFiles: true }])("leaves no file in Ordeal's cache: %o", async (mode) => {
     const file = cachePath('left-by-a-trial');
     onTestFinished(() => fs.rmSync(file, { force: true }));
     const command = shell('echo a >$FILE && cat $FILE');
-    expect(await outputOf({ command, env: { FILE: file } })).toEqual(['a']);
+    expect(await outputOf({ command, env: { FILE: file }, ...mode })).toEqual(['a']);
     expect(fs.existsSync(file)).toBe(false);
+  });
+
+  it('sees what setUp wrote to a folder that only the service names', async () => {
+    const parent = folderWith();
+    const cwd = folderWith({ 'write.sh': `echo a >${parent}/seed` }, parent);
+    const machines = {
+      first: { command: ['sh', 'write.sh'], cwd, setUp: true },
+      one: { command: shell(`cat ${parent}/seed`), cwd, mayIdle: true },
+    };
+    const { processes } = await resultOf({}, { machines });
+    expect(processes.flatMap(({ output }) => output)).toEqual(['a']);
+  });
+
+  it('gets no overlay on a named folder, or where an ordinary user could not write', () => {
+    const folder = folderWith({ 'data/file': '' });
+    expect(suitsOverlay('/var', '--data=/var', [])).toBe(false);
+    expect(suitsOverlay(folder, `${folder}2`, [])).toBe(true);
+    expect(suitsOverlay(`${folder}/data`, folder, [])).toBe(false);
+    const other = vi.spyOn(process, 'getuid').mockReturnValue(12_345);
+    onTestFinished(() => other.mockRestore());
+    expect([folder, folderWith()].map((one) => suitsOverlay(one, '', []))).toEqual([false, true]);
   });
 
   it.each([{}, { realTime: true }])("does not reach the host's processes: %o", async (mode) => {

@@ -1,4 +1,4 @@
-/** Finds a path that a process has asked for, which the host has and the trial hides. */
+/** Finds a path that a process has asked for, which only the host or another instance has. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -20,7 +20,7 @@ export class HiddenPaths {
   readonly found = new Map<string, string>();
   readonly #instances: { service: string; files: InstanceFiles; printed: Set<string> }[] = [];
 
-  /** Without a supervisor, only the output shows paths. Pass each line of it to the result. */
+  /** Returns a function for each line of output. In real time, only printed paths are known. */
   watch(service: string, files: InstanceFiles): (line: string) => void {
     const printed = new Set<string>();
     this.#instances.push({ service, files, printed });
@@ -32,12 +32,18 @@ export class HiddenPaths {
 
   /** Call it before the trial's folder is removed. */
   collect(): void {
-    for (const { service, files, printed } of this.#instances.splice(0)) {
+    const all = this.#instances.splice(0);
+    for (const { service, files, printed } of all) {
+      const whyUnshared = (path: string): string | null => {
+        const writer = all.find((one) => one.service !== service && one.files.hasWritten(path));
+        if (!writer || files.hasWritten(path) || probed.some((one) => one.test(path))) return null;
+        return `which ${writer.service} wrote to its own files: set sharedFiles: true in the scenario, or hostFiles: true on both machines`;
+      };
       // native/files/missing.c writes the list.
       const list = join(files.root.path, 'ordeal/missing');
       const paths = existsSync(list) ? new Set(readFileSync(list, 'utf8').split('\0')) : printed;
       for (const path of paths) {
-        const why = this.found.has(service) ? null : whyHidden(path, files);
+        const why = this.found.has(service) ? null : (whyHidden(path, files) ?? whyUnshared(path));
         if (why !== null) this.found.set(service, `${service} looked for ${path}, ${why}`);
       }
     }
@@ -58,7 +64,7 @@ function whyHidden(given: string, { root, hostCwd }: InstanceFiles): string | nu
   const path = resolved(needed);
   if (probed.some((one) => one.test(path)) || root.isOfHost(path)) return null;
   const mount = root.mountAt(path);
-  // Where the trial's own file of that path is, if the folder is one that starts empty.
+  // /tmp and /run start empty. `own` is where the trial would keep this path.
   const isShared = mount !== undefined && mount.source === root.shared?.temporary;
   const own = isShared ? join(mount.source, path.slice('/tmp'.length)) : join(root.path, path);
   if (mount && !isShared ? !isSocket(path) : existsSync(own)) return null;

@@ -12,15 +12,18 @@ import type { OwnMachine } from '../../services/machines/schema.ts';
 import { cwdOf, mapTexts, pathsOf } from '../launch.ts';
 import { isRoot } from '../user.ts';
 import { cachePath, type Workspace } from '../workspace.ts';
-import { protectFiles, protectKernel, settingsOf } from './host-protection.ts';
+import { protectFiles, protectKernel } from './host-protection.ts';
 import { isFolder, isReadable, isWithin, Root, resolved, upFrom } from './root.ts';
 import type { SharedFiles } from './shared-files.ts';
+import { namesPath, suitsOverlay, writableFolders } from './writable-folders.ts';
 
 export interface FileParts {
   readonly workspace: Workspace;
   readonly machine: string;
   readonly settings: Pick<OwnMachine, 'cwd' | 'mounts'>;
   readonly launches: readonly Launch[];
+  /** `Wiring.allSettings`. */
+  readonly allSettings?: string;
   readonly nameServer: string;
   /** Whether it writes to the host's project, HOME and /tmp. */
   readonly usesHostFiles: boolean;
@@ -71,12 +74,18 @@ export class InstanceFiles {
     const added = mounts.filter((one) => !isInProject(one) && !existsSync(one.at));
     const own = ['/ordeal', ...temporary, ...hidden, ...added.map(({ at }) => at)];
     this.root = new Root(() => workspace.numberedFolder(), own, parts.shared);
-    if (!usesHostFiles) protectFiles(this.root, parts.below, launches);
+    if (isRoot() && !usesHostFiles) protectFiles(this.root, parts.below, launches);
+    for (const folder of writableFolders(this.root))
+      if (this.root.isOfHost(folder) && this.#suitsOverlay(folder))
+        this.root.cover(folder, parts.below);
     if (parts.isSupervised) this.root.mount('proc', '/proc', '');
     if (isRoot()) protectKernel(this.root, parts.isSupervised);
     this.#addTemporary();
     this.#addNames();
     if (!usesHostFiles) this.#addOverlays();
+    // Ordeal runs code from its cache, which may lie in a folder that stays the host's.
+    const cache = resolved(cachePath(''));
+    if (isFolder(cache) && this.root.isOfHost(cache)) this.root.cover(cache, this.#parts.below);
     for (const { source, at } of mounts.filter(isInProject)) this.#add(source, at);
     if (this.#project !== undefined) {
       this.#add(this.#project, fixedProject);
@@ -161,8 +170,22 @@ export class InstanceFiles {
     return undefined;
   }
 
+  /** Whether it has written this path to an overlay or to its own /tmp. */
+  hasWritten(path: string): boolean {
+    const mount = this.root.mountAt(path);
+    const inside = join(this.root.path, path);
+    if (mount === undefined) return existsSync(inside);
+    return !!mount.layers && existsSync(mount.layers.upper + inside.slice(mount.target.length));
+  }
+
   #inside(text: string): string {
     return replacePaths(text, this.#places);
+  }
+
+  #suitsOverlay(folder: string): boolean {
+    const { usesHostFiles, allSettings = '' } = this.#parts;
+    const covered = [this.#home, this.#project].filter((one) => one !== undefined);
+    return !usesHostFiles && suitsOverlay(folder, allSettings, covered);
   }
 
   #addTemporary(): void {
@@ -174,19 +197,14 @@ export class InstanceFiles {
     if (usesHostFiles) root.bind('/tmp');
     else if (root.shared) root.bind(root.shared.temporary, '/tmp');
     const texts = launches.flatMap((launch) => pathsOf(launch, this.hostCwd)).join('\n');
-    const settings = launches.flatMap(settingsOf).join('\n');
-    const isNamed = (path: string, within = texts): boolean =>
-      within.split(path).some((rest, at) => at > 0 && !/^[\w.-]/.test(rest));
-    // The scenario did not ask for a folder that only holds the project or a toolchain.
-    const needsOverlay = (path: string): boolean =>
-      !usesHostFiles && isFolder(path) && !isNamed(path, settings) && path !== this.#project;
+    const isNamed = (path: string): boolean => namesPath(texts, path);
     for (const folder of temporary.filter(isFolder))
       for (const entry of readdirSync(folder, { withFileTypes: true })) {
         const path = join(folder, entry.name);
         if (usesHostFiles && folder === '/tmp') {
           if (entry.isSocket() && !isNamed(path)) root.bind('/dev/null', path);
         } else if (isNamed(path) && existsSync(path)) {
-          if (needsOverlay(path)) root.cover(path, this.#parts.below);
+          if (isFolder(path) && this.#suitsOverlay(path)) root.cover(path, this.#parts.below);
           else root.bind(path);
         }
       }
@@ -217,9 +235,6 @@ export class InstanceFiles {
       this.root.overlay(folder, this.#parts.below);
       this.#private.push(folder);
     }
-    // Ordeal runs code from its cache, which may lie in a folder that stays the host's.
-    const cache = resolved(cachePath(''));
-    if (isFolder(cache) && this.root.isOfHost(cache)) this.root.cover(cache, this.#parts.below);
     if (home === undefined) this.root.folder(fixedHome);
     else this.#add(home, fixedHome);
   }

@@ -150,6 +150,7 @@ export class VirtualProcesses implements CommandRunner {
       settings,
       launches,
       usesHostFiles,
+      allSettings: this.#wiring.allSettings,
       below: this.#setUps,
       shared: this.#sharedFiles,
       startDateMs: this.#world.network.kernel.wallStartMs,

@@ -59,6 +59,21 @@ export class Wiring {
     this.known = [...brokers, ...servers, ...endpoints, ...routes.map(({ address }) => address)];
   }
 
+  /** The arguments and variables of all commands, which can name paths of the host. */
+  get allSettings(): string {
+    const real = Object.values(this.layout.machines).filter(({ command }) => command);
+    return real
+      .flatMap((machine) => {
+        const { words, env } = launchOf(machine);
+        return [
+          ...words.slice(1),
+          ...(machine.server?.prepare?.slice(1) ?? []),
+          ...Object.values(env),
+        ];
+      })
+      .join('\n');
+  }
+
   /** A `read` that can use neither a server nor a `{{scratch}}` must get its records from files. */
   usesHostFiles(name: string): boolean {
     const { machines, reads = [] } = this.layout;
