@@ -121,10 +121,9 @@ export function readPlanJson(
   throw new InvalidInputError(`plan ${source}: ${problems.join('; ')}`);
 }
 
-/** Disks follow ext4 since 0.10.0. That matters to a power loss, and to a fault at a sync. */
+/** Disks follow ext4 since 0.10.0. Any fault counts, because a custom kind can cut the power. */
 function oldDisksOf({ faults }: BasePlan, ordealVersion = ''): BasePlan['disksOf'] {
-  if (!/^0\.\d\./.test(ordealVersion)) return undefined;
-  if (!/"(power-loss|file-sync)"/.test(JSON.stringify(faults))) return undefined;
+  if (faults.length === 0 || !/^0\.\d\./.test(ordealVersion)) return undefined;
   return ordealVersion.startsWith('0.9.') ? '0.9.0' : '0.8.0';
 }
 
