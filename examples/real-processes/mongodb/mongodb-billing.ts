@@ -29,4 +29,6 @@ export default scenario({
     },
   },
   expect: [flow({ from: 'orders', to: { name: 'payments', read }, id, delivery: 'exactly-once' })],
+  // It shows how to test a server whose protocol Ordeal does not know.
+  acceptGaps: ['protocol-not-read'],
 });
