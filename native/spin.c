@@ -89,8 +89,8 @@ static bool step_to(Thread *t, const State *goal, Turn *turn, int *stop) {
 }
 
 /*
- * A thread that spins is left at the least state of its loop, so the moment of the interrupt has no
- * effect. `stop` gets the status of another stop, if one comes first.
+ * A spinning thread is stepped to the state that sorts first, so it always stops at the same
+ * place. `stop` gets the status of another stop, if one comes first.
  */
 bool is_spinning(Thread *t, int *stop) {
   /* The loops that are known to change no memory. Reading all memory is slow. */

@@ -33,7 +33,7 @@ it.each(['run --seed 1 -j1', 'replay --seed 1', 'hunt --budget 1t -j1'])(
   },
 );
 
-it('finds the idle fault of a saved plan, and stores the gap', async () => {
+it('finds a scripted fault without effect in a saved plan, and stores the gap', async () => {
   const fault = {
     target: 'b1',
     when: { event: 'http-response' },

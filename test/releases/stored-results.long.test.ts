@@ -66,7 +66,7 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
         expect(stdout).toContain(runs[2].violations[0].message);
         expect(stdout).toContain(runs[2].faults[0].effect);
       } else if (commit === '6bb45ef1') {
-        // A seed gets its page for as long as it keeps its digest.
+        // `report` writes the page only if this release gives the recorded digest.
         for (const scenario of ['slow-heal', 'small-loss'])
           expect(stdout).toMatch(
             new RegExp(`reports/${scenario}/1/replay/report.html|report reports/${scenario}/1\n`),

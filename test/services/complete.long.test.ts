@@ -69,7 +69,7 @@ it("counts the exception of a scenario's own diagnostic as a gap", async () => {
   expect(await verdictAndGaps(given)).toEqual(['inconclusive', 'check-threw']);
 });
 
-it('counts a kind that Apache Kafka cannot get only if the scenario lists it', async () => {
+it('reports a fault kind that --kafka cannot inject only if faults.random lists it', async () => {
   const faults = { random: { everyMs: 60_000, kinds: ['pause', 'bit-rot'] } };
   const done = await runOnce(scenario({ ...checked, faults }), '1', {});
   const without = (kind) => gapsOf({ ...done, measured: { apacheKafka: { notInjected: [kind] } } });
@@ -77,7 +77,7 @@ it('counts a kind that Apache Kafka cannot get only if the scenario lists it', a
   expect(without('reconfigure')).toEqual([]);
 });
 
-it('finds the idle fault of a custom system', async () => {
+it('finds a scripted fault without effect in a custom system', async () => {
   const given = { ...register, phases: { chaosMs: 3_000 } };
   const crash = { kind: 'crash', target: 'n1' };
   expect(await verdictAndGaps({ ...given, ...script(crash) })).toEqual(['pass']);

@@ -93,7 +93,7 @@ function gather(trial: Trial, unfinished: string | null): Finished {
   };
 }
 
-/** Only the reported trial is given its `gaps`, so `complete` never changes which trials run. */
+/** Pass `gaps` only for the reported trial, so that `complete` does not affect its controls. */
 export function judge({ trial, facts, measured }: Finished, gaps?: readonly Gap[]): BaseOutcome {
   const { system, world, checks, running } = trial;
   const { breaks, mayBreak, acceptGaps } = trial.scenario;

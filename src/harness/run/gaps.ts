@@ -10,7 +10,7 @@ export const generalGapNames: readonly string[] = [faultWithoutEffect, checkThre
 
 export const generalGaps = (trial: Trial): Gap[] => [...idleFaults(trial), ...thrownChecks(trial)];
 
-/** The scenario did not ask for a fault that a seed generated, or that a search has changed. */
+/** Scripted faults without effect. Generated or mutated faults do not count. */
 function idleFaults(trial: Trial): Gap[] {
   const scripted = new Set(trial.given.faults?.script.map((one) => JSON.stringify(one)));
   const reports = trial.faultReports();

@@ -98,7 +98,7 @@ export class FixedHost {
     else if (shell.JAVA_HOME) this.inherited.JAVA_HOME = javaHome;
   }
 
-  /** A script that looks for files beside its entry on the PATH finds none beside a link. */
+  /** Uses the host's PATH folders instead of links, so that a script finds the files beside it. */
   useHostPath(): void {
     this.inherited.PATH = this.#files.toolInside(this.#path);
     this.#env.PATH = fixedEnv.PATH.replace(links, () => this.inherited.PATH!);

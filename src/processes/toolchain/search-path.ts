@@ -61,7 +61,7 @@ export function withoutShim(program: string, cwd: string): string {
   return getOrCreate(behindShims, `${program}\0${cwd}`, () => {
     const [, args, answer, suffix] = question;
     const { stdout, stderr, signal } = spawnSync(program, args, { cwd, timeout: 30_000 });
-    // Running the shim itself in its place would give a busy host another run.
+    // Falling back to the shim would make the run depend on the host's load.
     if (signal !== null)
       throw new Inconclusive(
         `${program} did not respond within 30 s: use the interpreter's own path`,

@@ -35,7 +35,7 @@ interface Line {
 }
 
 export class OutsideCalls {
-  /** The virtual time that taking turns has added to the calls: two steps for each response. */
+  /** The virtual time that Ordeal has added to the calls: two steps for each response. */
   overheadUs: Micros = 0;
   readonly #kernel: Kernel;
   readonly #onInexact: (why: string) => void;

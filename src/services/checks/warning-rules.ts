@@ -114,7 +114,7 @@ export const warningRules = {
   'not-recovered': {
     kind: 'warning',
     class: 'not-checked',
-    remedy: 'Otherwise, find out with replay --logs why the service stays down',
+    remedy: 'Find out with replay --logs why the service stays down',
   },
   'calls-not-recorded': {
     kind: 'warning',

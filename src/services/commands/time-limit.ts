@@ -7,7 +7,7 @@ import type { ServiceTrial } from '../machines/trial.ts';
 /** The overhead of 30,000 round trips. A function that sends requests for ever must end too. */
 const mostOverheadUs = secondsToMicros(300);
 
-/** Starts the limit. The result says whether time is left. */
+/** Starts the limit, and returns a function that says whether time is left. */
 export function timeLimit(
   { world, commands }: Pick<ServiceTrial, 'world' | 'commands'>,
   limitUs: Micros,

@@ -12,8 +12,8 @@ interface DiskTrial {
 }
 
 /**
- * The disks of an earlier release's plan have no file system, as in that release. But before 0.9.0
- * a real process lost nothing, and ext4 comes closest to that.
+ * An old plan leaves `fileSystem` unset, which selects the rules of its release. Before 0.9.0 a
+ * real process lost no write, so in such a plan it gets ext4, which loses the least.
  */
 export function addMachineWithDisk(
   { world, plan: { disksOf }, scenario }: DiskTrial,

@@ -70,7 +70,7 @@ export interface TrialFiles {
   readonly digests?: string | undefined;
 }
 
-/** A trial with `digests` saves all its files there, until the comparison shows if they are needed. */
+/** Where `--verify` keeps a run's files until both runs are compared. */
 export const comparedFolder = (digests: string): string => `${digests}.run`;
 
 /** The name identifies a trial whose worker does not respond. */

@@ -56,7 +56,7 @@ export async function withFallback(trial: TrialStart): Promise<FinishedTrial> {
 /** Shared files come first, because they keep a seed independent of the host and the date. */
 function candidatesOf(scenario: Scenario, options: KafkaOptions): Environment[] {
   const { plan, isNewPlan, isRegression, today } = options;
-  // A regression may be older than both settings.
+  // A regression may be older than these settings.
   const isReplay = plan && !isNewPlan && !isRegression;
   const { startDate, sharedFiles, hostPath } = { ...scenario, ...scenario.plan, ...plan };
   if (isReplay || (startDate ?? sharedFiles ?? hostPath) !== undefined) return [];

@@ -33,7 +33,7 @@ export const planSchema = z.strictObject({
   phases: phasesSchema.optional(),
   network: networkSchema.optional(),
   ...environmentFields,
-  /** Set when the plan of that release, or of an earlier one, is read. */
+  /** The release whose disk rules apply. Ordeal sets it when it reads an older plan. */
   disksOf: z.enum(['0.8.0', '0.9.0']).optional(),
   workload: workloadSchema,
   faults: z.array(faultSchema).max(mostFaults),

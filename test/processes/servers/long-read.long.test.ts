@@ -49,7 +49,7 @@ describe.runIf(hasSupervisor())("a flow's read function", () => {
   });
 });
 
-it('ends the time limit of a function that makes round trips for ever', () => {
+it('times out a function that never stops making round trips', () => {
   const [world, commands] = [{ now: 0 }, { outsideOverheadUs: 0 }];
   const hasTime = timeLimit({ world, commands }, 30e6);
   while (hasTime() && world.now < 1e9) commands.outsideOverheadUs = world.now += 10_000;

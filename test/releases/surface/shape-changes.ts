@@ -62,7 +62,7 @@ export function shapeChanges(released: Shapes, current: Shapes): string[] {
       else if (!part.isRead && isRequired && !wasRequired)
         changes.add(`${part.path} became required`);
       if (was === undefined || is === undefined) continue;
-      // An optional part includes `undefined`, and its loss is already reported.
+      // Skip `undefined`: a change from optional to required is already reported.
       const kept = isRequired && !wasRequired ? was.filter((one) => one !== 'undefined') : was;
       places.push({ ...part, before: kept, after: is });
     }

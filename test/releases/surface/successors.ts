@@ -36,7 +36,7 @@ export class Successors {
     });
   }
 
-  /** From 0 to 1, which means equal down to `depth`. */
+  /** The similarity from 0 to 1, where 1 means equal down to `depth`. */
   #likeness(before: number, after: number, depth: number): number {
     const [was, is] = [this.#released[before]!, this.#current[after]!];
     if (was.kind !== is.kind || !this.#keepsTags(before, after)) return 0;
