@@ -90,7 +90,8 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
       const { code } = await captured('shrink', failed, '--runs', '1', '-j', '1');
       expect(code).toBe(0);
       expect(json(`${failed}/plan.min.json`)).toMatchObject({
-        version: 3,
+        // A plan that names its release gains `disksOf`.
+        version: json(`${failed}/plan.json`).ordealVersion ? 5 : 3,
         ordealVersion: manifest.version,
         faults: [{ kind: 'crash' }],
       });
@@ -165,7 +166,7 @@ describe('a replay', () => {
 describe('a file of a newer format', () => {
   const refusal = {
     code: 64,
-    stderr: expect.stringMatching(/version (4, .* up to 3|5, .* up to 4)\. Upgrade/),
+    stderr: expect.stringMatching(/version (4, .* up to 3|6, .* up to 5)\. Upgrade/),
   };
   const files = () => readdirSync('.', { recursive: true }).sort();
 
@@ -174,7 +175,7 @@ describe('a file of a newer format', () => {
     [`${failed}/result.json`, { version: 4 }, ['report', failed]],
     [`${failed}/result.json`, { version: 4 }, ['shrink', failed]],
     [`${failed}/result.json`, { version: 4 }, ['explain', failed]],
-    [`${failed}/plan.json`, { version: 5, more: 1 }, ['report', failed]],
+    [`${failed}/plan.json`, { version: 6, more: 1 }, ['report', failed]],
   ])('is refused and nothing is written: %s %o in %o', async (file, fields, words) => {
     enterProject('2ca0dccc');
     edit(file, fields);
@@ -190,7 +191,7 @@ describe('a file of a newer format', () => {
   });
 
   it('is refused by the library', async () => {
-    const plan = { ...json(join(fixtures, '2ca0dccc/results/slow-heal/1/plan.json')), version: 5 };
+    const plan = { ...json(join(fixtures, '2ca0dccc/results/slow-heal/1/plan.json')), version: 6 };
     await expect(trial(slowHeal, { plan })).rejects.toThrow('Upgrade Ordeal');
     await expect(trial({ ...slowHeal, plan })).rejects.toThrow('Upgrade Ordeal');
   });
