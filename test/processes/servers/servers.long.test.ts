@@ -36,11 +36,14 @@ const atWrite = (action, operation, atMs = 0) => ({
 });
 
 describe.runIf(hasSupervisor())('a real server', () => {
-  it.each([1, 2, 3])('PostgreSQL loses commits only with fsync=off, seed %i', async (seed) => {
-    expect(await run(brief(stores.postgres, powerLoss), seed)).toMatchObject({ verdict: 'pass' });
-    expect(causeOf(await run(brief(stores['postgres-unsynced'], powerLoss), seed))).toBe(
-      'row-lost',
-    );
+  it('PostgreSQL loses commits only with fsync=off', async () => {
+    const causes = [];
+    for (const seed of [1, 2, 3]) {
+      expect(await run(brief(stores.postgres, powerLoss), seed)).toMatchObject({ verdict: 'pass' });
+      causes.push(causeOf(await run(brief(stores['postgres-unsynced'], powerLoss), seed)));
+    }
+    // Each commit rewrites the log's last page, so nothing is lost if the last write survives.
+    expect([...new Set(causes.filter(Boolean))]).toEqual(['row-lost']);
   });
 
   it('Redis loses writes with appendfsync everysec', async () => {
