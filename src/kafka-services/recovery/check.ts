@@ -61,6 +61,7 @@ export class RecoveryCheck {
   conclude(isReported: (lapse: Lapse) => boolean): void {
     if (this.#suspects.length === 0)
       noteUndecidedRoutes(this.#context, lanesOfRoutes(this.#context));
+    this.#lapses.destinations.noteResumed();
     const open = this.#suspects.filter((one) => !isReported(one));
     this.#suspects = open.filter(
       ({ kind, unserved }) => kind === 'instance' || unserved >= leastUnserved,

@@ -1,6 +1,6 @@
 /**
- * Finds what does not work again after a fault: a partition, a route, a flow or an instance. It
- * asks for progress only. Whether every record arrives is checked at the end of the trial.
+ * Finds what does not work again after a fault: a partition, a route, a flow, a result or an
+ * instance. It asks for progress only. Whether every record arrives is checked at the end.
  */
 
 import { getOrCreate } from '../../base/collections.ts';
@@ -11,15 +11,18 @@ import { isKept } from '../../services/effects/table/row.ts';
 import { tableOf } from '../../services/effects/table/table.ts';
 import { FlowCheck } from '../../services/flow/check.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
+import { Destinations } from '../../services/recovery/destinations.ts';
 import { type Lane, unservedIn } from '../../services/recovery/lane.ts';
 import { behindOf, isFinished } from '../checks/progress.ts';
 import { ownerOf, type Reader } from '../checks/readers.ts';
 import type { KafkaContext } from '../context.ts';
+import { loadMachine } from '../load/load.ts';
 import { isFinal } from '../observe/observed.ts';
 import { isStored } from '../record-trail.ts';
+import { ResultCheck } from '../results/check.ts';
 
 export interface Lapse {
-  readonly kind: Lane['kind'] | 'partition' | 'commit' | 'instance';
+  readonly kind: Lane['kind'] | 'partition' | 'commit' | 'instance' | 'result' | 'destination';
   readonly name: string;
   readonly service: string;
   readonly machine: string;
@@ -32,6 +35,8 @@ export interface Subjects {
   readonly context: KafkaContext;
   readonly readers: readonly Reader[];
   readonly flows: readonly object[];
+  readonly handled: readonly object[];
+  readonly readEnds: readonly object[];
   readonly completed: ReadonlySet<string>;
 }
 
@@ -45,6 +50,7 @@ const commitsWithinUs = secondsToMicros(120);
 const leastRequests = 3;
 
 export class Lapses {
+  readonly destinations: Destinations;
   readonly #subjects: Subjects;
   /** By service, the roles (server, group member) that all its instances once shared. */
   readonly #roles = new Map<string, Set<string>>();
@@ -53,6 +59,7 @@ export class Lapses {
 
   constructor(subjects: Subjects) {
     this.#subjects = subjects;
+    this.destinations = new Destinations(subjects.context);
   }
 
   get lanes(): Lane[] {
@@ -82,10 +89,13 @@ export class Lapses {
       if (lane.inputs.some(({ served }) => served && served.atUs > cutoffUs)) return false;
       return waiting.some(({ atUs, isRequired }) => isRequired || context.now() - atUs < driedUpUs);
     };
-    return [
+    const lapses = [
       ...readers.flatMap((reader) => this.#ofReader(reader, cutoffUs, lanes)),
       ...lanes.filter(isStalled).flatMap((lane) => this.#ofLane(lane)),
     ];
+    // The remaining two kinds cost more to find.
+    if (lapses.length > 0) return lapses;
+    return [...this.#ofResults(cutoffUs), ...this.#ofDestinations(cutoffUs)];
   }
 
   /** The instances that lack a role which they once shared, and which another instance has. */
@@ -112,6 +122,39 @@ export class Lapses {
           ),
       );
     });
+  }
+
+  #ofResults(cutoffUs: Micros): Lapse[] {
+    const { flows, context } = this.#subjects;
+    return flows
+      .filter((one) => one instanceof ResultCheck)
+      .flatMap((check): Lapse[] => {
+        const origin = check.stalledAt(cutoffUs);
+        const writer = origin && context.processes.of(origin);
+        if (!writer || context.findings.isRelaxed(check.properties[0], writer.service)) return [];
+        const { service, machine } = writer;
+        return [{ kind: 'result', name: check.name, service, machine }];
+      });
+  }
+
+  /** Only `handled` and `read` ends need this: other checks know which outputs are missing. */
+  #ofDestinations(cutoffUs: Micros): Lapse[] {
+    const { handled, readEnds, context } = this.#subjects;
+    if (handled.length + readEnds.length === 0) return [];
+    const input = context.history.observed.events.findLast(
+      (one) =>
+        one.atUs <= cutoffUs &&
+        (one.is === 'request' || (one.is === 'produce' && one.machine === loadMachine)),
+    );
+    if (input === undefined) return [];
+    return this.destinations
+      .silentSince(input.is === 'request' ? input.sentUs : input.atUs)
+      .map(({ name, service, writes }) => ({
+        kind: 'destination',
+        name,
+        service,
+        machine: writes.at(-1)!.machine,
+      }));
   }
 
   #rolesOf(machine: string, sinceUs: Micros): string[] {

@@ -1,10 +1,12 @@
 /** Verifies one `aggregate()` or `join()` against the committed records of a trial. */
 
 import { sameItems } from '../../base/collections.ts';
+import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { holds, reported } from '../../harness/check/exit.ts';
 import type { Property } from '../../kafka-suite/checks/property.ts';
 import { inputAfterCutoff, spoiledInput } from '../../services/checks/excuses.ts';
+import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
@@ -55,8 +57,23 @@ export class ResultCheck {
     return this.#items.at([this.#to]);
   }
 
+  /**
+   * The origin of the last output, if an input from before `cutoffUs` came after it and a result is
+   * out of date. A `read` end is known only at the end of the trial.
+   */
+  stalledAt(cutoffUs: Micros): EventOrigin | undefined {
+    if (this.#to.read !== undefined) return undefined;
+    const last = this.outputs.map(({ origin }) => origin).sort((a, b) => b.atUs - a.atUs)[0];
+    const inputs = this.#items.at(this.#from);
+    if (!inputs.some(({ origin: { atUs } }) => last && atUs > last.atUs && atUs <= cutoffUs))
+      return undefined;
+    const found = this.#compare(new Set(inputs));
+    return typeof found !== 'string' && found.mismatches.length > 0 ? last : undefined;
+  }
+
   /** Requires the results to include the inputs that exist now. Returns how many those are. */
   requireInputs(): number {
+    if (this.#required.size === 0) this.#items.renumber();
     this.#required = new Set(this.#items.at(this.#from));
     this.#waiting = null;
     return this.#required.size;
@@ -104,7 +121,7 @@ export class ResultCheck {
   }
 
   /** Returns the problem if a callback fails. */
-  #compare(): Comparison | string {
+  #compare(required: ReadonlySet<Item> = this.#required): Comparison | string {
     const declared = this.#declared;
     const { problem } = this.#to.source;
     if (problem) return `${nameOfEnds([this.#to])} failed: ${problem}`;
@@ -112,7 +129,7 @@ export class ResultCheck {
     const topics = [...this.#from, this.#to].map(({ name }) => name);
     try {
       const observed = {
-        inputs: this.#inputs(deliveries),
+        inputs: this.#inputs(deliveries, required),
         outputs: inWriteOrder(this.#items.at([this.#to])).flatMap(
           ({ item }) => readOutput(declared, item.record, this.#to.kind) ?? [],
         ),
@@ -127,14 +144,14 @@ export class ResultCheck {
     }
   }
 
-  #inputs(deliveries: Deliveries): Input[] {
+  #inputs(deliveries: Deliveries, required: ReadonlySet<Item>): Input[] {
     const declared = this.#declared;
     const sources = sourcesOf(declared);
     const items = this.#items.at(this.#from);
     return inWriteOrder(items).flatMap(({ item, writtenUs }) => {
       const { record, sequence: lane, spoiled } = item;
       const side = this.#from.indexOf(item.end);
-      const ifIntact = this.#required.has(item) ? null : inputAfterCutoff;
+      const ifIntact = required.has(item) ? null : inputAfterCutoff;
       try {
         const read = readInput(sources[side]!, record);
         if (read === null) return [];

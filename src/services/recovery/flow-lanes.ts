@@ -17,7 +17,7 @@ export function lanesOfFlow(flow: Flow, { from, to, deadLetter }: Ends<End>, ite
     const intact = items
       .at(from)
       .filter((one) => !one.spoiled && !one.isOptional && one.ids.length > 0);
-    const dead = byId(items.at(deadLetter));
+    const dead = byId(isObserved(deadLetter) ? items.at(deadLetter) : []);
     const mayLose = flow.delivery === 'at-most-once' || !isObserved(deadLetter);
     return to.filter(isObserved).flatMap((destination) => {
       const outputs = byId(items.at(destination));

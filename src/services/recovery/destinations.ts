@@ -1,0 +1,89 @@
+/**
+ * Watches the places that services write to regularly, for checks that cannot tell during the trial
+ * whether an output is missing. A service may have no more to write there, so silence is no
+ * violation. It delays the next fault, and is a gap if the writes resume only after that fault.
+ */
+
+import { groupBy } from '../../base/collections.ts';
+import type { Micros } from '../../base/ids.ts';
+import { secondsToMicros } from '../../base/time.ts';
+import type { ServiceContext } from '../context.ts';
+import type { EventOrigin } from '../effects/effects.ts';
+import { isKept } from '../effects/table/row.ts';
+import { tableOf } from '../effects/table/table.ts';
+
+export interface Destination {
+  /** Such as `the writes of relay to topic payments`. */
+  readonly name: string;
+  readonly service: string;
+  /** In order of time. */
+  readonly writes: readonly EventOrigin[];
+}
+
+/** Twice the longest usual interval of a relay. */
+const writesWithinUs = secondsToMicros(120);
+/** Writes in fewer different seconds may belong to a start-up, or to one error. */
+const leastSeconds = 3;
+
+export class Destinations {
+  readonly #context: ServiceContext;
+  /** By name, when the wait for a destination was given up. */
+  readonly #givenUpUs = new Map<string, Micros>();
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** The regular destinations that have had no write since the input at `inputUs`. */
+  silentSince(inputUs: Micros): Destination[] {
+    const nowUs = this.#context.now();
+    const silent = this.#all().filter(
+      ({ name, writes }) =>
+        !this.#givenUpUs.has(name) && writes.at(-1)!.atUs < inputUs && this.#isRegular(writes),
+    );
+    if (nowUs - inputUs < writesWithinUs) return silent;
+    for (const { name } of silent) this.#givenUpUs.set(name, nowUs);
+    return [];
+  }
+
+  /** Call it at the end. If a destination stayed silent, the final checks see what it lacks. */
+  noteResumed(): void {
+    if (this.#givenUpUs.size === 0) return;
+    const { findings, disturbances } = this.#context;
+    for (const { name, service, writes } of this.#all()) {
+      const givenUpUs = this.#givenUpUs.get(name) ?? Infinity;
+      const next = writes.find(({ atUs }) => atUs > givenUpUs);
+      if (next === undefined || disturbances(givenUpUs, next.atUs).length === 0) continue;
+      const message = `${name} stopped for over two minutes, and resumed only after the next fault. If they must not stop, add a flow that ends there`;
+      findings.warnings.add('recovery-not-checked', service, message, 1, name);
+    }
+  }
+
+  /** Writes during a fault do not count, because dead letters and error logs stop with it. */
+  #isRegular(writes: readonly EventOrigin[]): boolean {
+    const { disturbances, processes } = this.#context;
+    const calm = writes.filter(({ atUs }) => disturbances(atUs, atUs).length === 0);
+    return [...groupBy(calm, (one) => processes.of(one)).values()].some(
+      (own) => new Set(own.map(({ atUs }) => Math.floor(atUs / 1e6))).size >= leastSeconds,
+    );
+  }
+
+  #all(): Destination[] {
+    const { processes, effects, declared } = this.#context;
+    // The requests to a server of an unknown protocol stand in for its writes.
+    const requests = effects.traffic.connections
+      .filter(({ server }) => declared.get(server)?.isCommand)
+      .flatMap(({ server, exchanges }) => exchanges.map(({ origin }) => ({ origin, to: server })));
+    const rows = [...tableOf(this.#context).filter(isKept), ...requests]
+      .sort((a, b) => a.origin.atUs - b.origin.atUs)
+      .flatMap(({ origin, to }) => {
+        const service = processes.of(origin)?.service;
+        return service ? [{ origin, service, name: `the writes of ${service} to ${to}` }] : [];
+      });
+    return [...groupBy(rows, ({ name }) => name)].map(([name, own]) => ({
+      name,
+      service: own[0]!.service,
+      writes: own.map(({ origin }) => origin),
+    }));
+  }
+}

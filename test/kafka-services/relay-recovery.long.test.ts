@@ -1,0 +1,111 @@
+import { describe, expect, it } from 'vitest';
+import { aggregate, handled } from '../../src/index.ts';
+import { hasSupervisor } from '../processes/kit.ts';
+import { paid, passes, program, run, script } from './kit.ts';
+import { pause, restart, small, watchPause } from './recovery-kit.ts';
+
+/**
+ * Runs a service that commits each record into an outbox, from which a loop sends it. The outbox
+ * outlasts a restart. `afterPause` runs once in that loop. `outputOf` may return null for no output.
+ */
+function relay(afterPause, expected, outputOf = (record) => record) {
+  const [outbox, seen, sent] = [[], new Set(), []];
+  const service = program(async (api) => {
+    const wasPaused = watchPause(api);
+    void api.consume({}, (record, commit) => {
+      // A control begins again with the first record.
+      if (record.n === 0 && seen.has(0)) seen.clear();
+      if (!seen.has(record.n)) outbox.push(...[outputOf(record) ?? []].flat());
+      seen.add(record.n);
+      return commit();
+    });
+    for (let hasReacted = false; ; await api.sleep(200)) {
+      if (wasPaused() && !hasReacted) {
+        hasReacted = true;
+        await afterPause(api);
+      }
+      for (; outbox.length > 0; sent.push(outbox.shift().value))
+        await api.send('payments', outbox[0]);
+    }
+  });
+  const faults = script(pause, { ...restart, atMs: 20_000, afterRecovery: true });
+  return run(service, { ...small, ...faults, ...expected(sent) });
+}
+
+const handles = () => ({ expect: [handled({ from: 'orders' })] });
+/** A `read` end needs a machine with a command. */
+const reading = (ends) => ({
+  machines: { idle: { command: ['sleep', '100000'], mayIdle: true } },
+  expect: paid(ends),
+});
+
+const stops = (api) => api.never();
+const backsOff = (api) => api.sleep(60_000);
+
+describe('a relay behind an aggregate', () => {
+  const counts = (more) => () => ({
+    expect: [aggregate({ from: 'orders', to: 'payments', compute: 'count', ...more })],
+  });
+  const countOf = ({ key, n }) => ({ key, value: `${(n >> 2) + 1}` });
+
+  it('fails if it is stuck, before a restart cures it', async () => {
+    const { result } = await relay(stops, counts(), countOf);
+    expect(result.violations.map(({ property }) => property)).toEqual(['aggregate-result']);
+    expect(result.faults[1].withheld).toMatch(/had not recovered/);
+  });
+
+  it('may back off for a minute', async () => {
+    const { verdict, result } = await relay(backsOff, counts(), countOf);
+    expect([verdict, result.faults[1].tookEffect]).toEqual(['pass', true]);
+    expect(result.recoveries.longestMs).toBeGreaterThan(55_000);
+  });
+
+  it('delays no fault if the later inputs change no result', async () => {
+    const filter = ({ value }) => /"o[0-2]"/.test(value);
+    const outputOf = (record) => (filter(record) ? countOf(record) : null);
+    const { verdict, result } = await relay(() => {}, counts({ filter }), outputOf);
+    expect(verdict).toBe('pass');
+    expect(result.faults[1].at - result.faults[0].at).toBeLessThan(20_000);
+  });
+});
+
+describe.each([
+  ['handled', handles],
+  ...(hasSupervisor() ? [['a read end', (sent) => reading({ to: { read: () => sent } })]] : []),
+])('a relay behind %s', (_, expected) => {
+  it('is a gap if only a restart makes it write again', async () => {
+    const { warnings } = await relay(stops, expected);
+    expect(warnings.find(({ rule }) => rule === 'recovery-not-checked').message).toMatch(
+      /writes of billing to topic payments stopped/,
+    );
+  });
+
+  it('may back off for a minute', async () => {
+    const outcome = await relay(backsOff, expected);
+    expect(outcome).toMatchObject(passes);
+    expect(outcome.warned).not.toContain('recovery-not-checked');
+  });
+});
+
+it('leaves no fault out for a destination that gets no more writes', async () => {
+  const { verdict, warned, result } = await relay(
+    () => {},
+    handles,
+    (record) => (record.n < 5 ? record : null),
+  );
+  expect([verdict, result.faults[1].tookEffect]).toEqual(['pass', true]);
+  expect(warned).not.toContain('recovery-not-checked');
+});
+
+it.runIf(hasSupervisor())(
+  'does not call the read function of a dead-letter end between faults',
+  async () => {
+    const sentAtReads = [];
+    await relay(
+      () => {},
+      (sent) => reading({ deadLetter: { read: () => sentAtReads.push(sent.length) && [] } }),
+    );
+    // The last fault comes after 20 inputs.
+    expect(sentAtReads[0]).toBeGreaterThan(20);
+  },
+);
