@@ -20,6 +20,8 @@ import type { Effect } from './point.ts';
 const afterMs = { crash: 500, sigterm: 12_000, rebalance: 6_000 };
 /** Errors go on for most of the usual grace period, so that retries run out. */
 const errorsAfterSigtermMs = 25_000;
+/** A process that retries in a blocking loop lets no event run, so no timer can end its errors. */
+const mostErrorsAtOnce = 100;
 
 export class HeldWrite {
   readonly armed: ArmedFault;
@@ -27,6 +29,7 @@ export class HeldWrite {
   readonly afterMs: number;
   readonly isDelayed: boolean;
   readonly #content: string;
+  #errors = { atUs: -1, count: 0 };
 
   /** `request` is null for a write to a file. */
   constructor(armed: ArmedFault, request: RequestFrame | null) {
@@ -40,8 +43,10 @@ export class HeldWrite {
   }
 
   /** A full disk fails the writes to every file. */
-  failsFile({ operation }: Effect): boolean {
-    return !this.armed.isOver && operation === this.armed.operation;
+  failsFile({ operation }: Effect, nowUs: Micros): boolean {
+    if (this.armed.isOver || operation !== this.armed.operation) return false;
+    if (this.#errors.atUs !== nowUs) this.#errors = { atUs: nowUs, count: 0 };
+    return ++this.#errors.count <= mostErrorsAtOnce;
   }
 
   /** Errors hit the whole operation. A delay hits only the retries, so later records overtake. */

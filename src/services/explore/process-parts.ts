@@ -23,6 +23,7 @@ export interface ProcessParts {
   /** Whether the trial tells effects apart by their source lines. */
   readonly findsPoints: boolean;
   readonly warnings: Warnings;
+  /** Whether the process has committed or accepted the input that it had at `sinceUs`. */
   hasPromised(sinceUs: Micros): boolean;
   now(): Micros;
 }
@@ -32,7 +33,7 @@ export interface Due {
   readonly armed: ArmedFault;
   readonly action: EffectAction;
   readonly forMs: number;
-  /** Starts its time. `kind` is how stories and excuses know it. */
+  /** Starts the fault's duration, and records it for stories and excuses as a fault of `kind`. */
   begin(kind?: string, machine?: Machine, forMs?: number): void;
 }
 

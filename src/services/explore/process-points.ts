@@ -115,7 +115,7 @@ export class ProcessPoints {
     machine.stop();
   }
 
-  /** Runs a write or a sync. Throws a DiskError for `fatal-error` and `final-error`. */
+  /** Runs a write or a sync. Throws a DiskError if a fault makes it fail. */
   onFile<T>(effect: Effect, path: string, run: () => T): T {
     const after = this.beforeFile(effect, path);
     const result = run();
@@ -126,7 +126,8 @@ export class ProcessPoints {
 
   /** The first half of `onFile`. Call its result when the call has taken effect. */
   beforeFile(effect: Effect, path: string): (() => void) | undefined {
-    if (this.#heldWrite?.failsFile(effect)) throw new DiskError('ENOSPC', path, effect.operation);
+    if (this.#heldWrite?.failsFile(effect, this.#parts.now()))
+      throw new DiskError('ENOSPC', path, effect.operation);
     const due = this.#visit(effect, currentSite(), this.#parts.machine.name);
     const isSync = effect.effect === 'file-sync';
     if (due?.action === 'fatal-error' || due?.action === 'final-error') {
@@ -221,7 +222,7 @@ export class ProcessPoints {
 
   #warnOfLateError({ operation }: ArmedFault): void {
     const { watched, warnings } = this.#parts;
-    const message = `${watched.service} gave up ${operation} only after five minutes. By then an input may be delivered again or have timed out, which hides an ignored error. Lower the client's timeout in the scenario, or run ordeal explore`;
+    const message = `the client of ${watched.service} gave up ${operation} only after five minutes. By then an input may be delivered again or have timed out, which can hide an ignored error. Lower the client's timeout in the scenario, or run ordeal explore`;
     warnings.add('late-error', watched.service, message, 1, operation);
   }
 

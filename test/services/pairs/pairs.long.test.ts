@@ -101,3 +101,21 @@ it.each([
     expect(outcome.verdict).toBe(verdict);
   },
 );
+
+it('lets a file write succeed that a blocking loop retries during a pair', async () => {
+  const service = billing(({ n, value }, { host, commit }) => {
+    for (let errors = 0; errors < 1_000; errors++) {
+      try {
+        host.disk.open(`${n}.paid`, true).write(0, Buffer.from(`${value}\n`));
+        break;
+      } catch {}
+    }
+    return commit().then(() => true);
+  });
+  const fault = { kind: 'at-effect', target: 'billing', operation: 'write', durationMs: 60_000 };
+  const { verdict, result } = await run(service, {
+    expect: [flow({ from: 'orders', to: { file: '*.paid' }, id })],
+    ...script({ ...fault, actions: ['crash-during-errors'] }),
+  });
+  expect([verdict, result.faults[0].tookEffect]).toEqual(['pass', true]);
+});
