@@ -198,7 +198,7 @@ describe('a route', () => {
   });
 
   it.each([3, 4])(
-    'is never passed in silence if an instance fails from an early fault on (seed %i)',
+    'fails or is a gap if one instance stays down after a fault at the very start (seed %i)',
     async (seed) => {
       const { found, warned } = await serve((_, since) => since > 0, {
         seed,
@@ -377,24 +377,30 @@ describe('under the default faults, a correct service passes', () => {
     expect(outcome.warned).toContain('load-exhausted');
   });
 
-  it('with inputs that wrap around, only if they do so after the planned inputs', async () => {
-    const service = billing(async (record, { commit, send }) => {
-      await commit();
-      return send('payments', record);
-    });
-    const wrapping = (ids) =>
-      run(service, {
-        ...mixed,
-        faults: { service: { without: ['pauses'] } },
-        load: [{ topic: 'orders', perSecond: 2, record: (n) => order(n % ids) }],
-        expect: paid({ delivery: 'at-most-once' }),
+  it.each([
+    ['records', order],
+    ['ids', (n, { nowMs }) => ({ value: { id: n, nowMs, retries: 0 } })],
+  ])(
+    'if the %s of its load start over after the planned inputs, but not earlier',
+    async (_, make) => {
+      const service = billing(async (record, { commit, send }) => {
+        await commit();
+        return send('payments', record);
       });
-    expect(await wrapping(100)).toMatchObject({
-      ...passes,
-      warned: expect.arrayContaining(['load-exhausted']),
-    });
-    expect((await wrapping(30)).found[0]).toMatch(/^flow-at-most-once/);
-  });
+      const wrapping = (ids) =>
+        run(service, {
+          ...mixed,
+          faults: { service: { without: ['pauses'] } },
+          load: [{ topic: 'orders', perSecond: 2, record: (n, context) => make(n % ids, context) }],
+          expect: paid({ delivery: 'at-most-once' }),
+        });
+      expect(await wrapping(100)).toMatchObject({
+        ...passes,
+        warned: expect.arrayContaining(['load-exhausted']),
+      });
+      expect((await wrapping(30)).found[0]).toMatch(/^flow-at-most-once/);
+    },
+  );
 
   it('if the backlog of an added partition takes longer than its catchUpWithinMs', async () => {
     const service = billing(({ partition }, { sleep }) => partition > 1 && sleep(3_000));
@@ -403,10 +409,32 @@ describe('under the default faults, a correct service passes', () => {
     expect(await run(service, { ...mixed, seed: 8, load, machine })).toMatchObject(passes);
   });
 
-  it('if its ids last for only a few times the planned inputs', async () => {
-    const record = (n) => (n < 400 ? order(n) : { value: '{}' });
+  it.each([
+    ['has no id', true, () => ({ value: {} })],
+    ['lacks another field', false, order],
+  ])('if an input after the planned ones %s (load ends: %s)', async (_, ends, later) => {
+    const record = (n) => (n < 100 ? { value: { id: `o${n}`, note: '' } } : later(n));
     const load = [{ topic: 'orders', perSecond: 2, record }];
-    expect(await run(billing(), { ...mixed, load })).toMatchObject(passes);
+    const { verdict, warned } = await run(billing(), { ...mixed, load });
+    expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', ends]);
+  });
+
+  it.each([
+    ['all but the first record', (n) => n >= 1],
+    ['the first ten records', (n) => n < 10],
+  ])('if its filter counts calls to accept %s, while a loss fails', async (_, accepts) => {
+    const losing = (lost, calls = 0) =>
+      run(
+        billing(({ n }, { commit }) => (n === lost || !accepts(n)) && commit().then(() => true)),
+        {
+          ...mixed,
+          seed: 1,
+          load: [{ topic: 'orders', perSecond: 2, record: (n) => ({ ...order(n), key: 'a' }) }],
+          expect: paid({ filter: () => accepts(calls++) }),
+        },
+      );
+    expect(await losing(-1)).toMatchObject(passes);
+    expect((await losing(5)).found[0]).toMatch(/^flow-at-least-once/);
   });
 
   it('if its filter depends on what the service has declined', async () => {

@@ -5,6 +5,7 @@ import type { Host } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import type { Producer } from '../../kafka/client/produce/producer.ts';
+import type { Content } from '../../services/load/id-supply.ts';
 import { type LoadState, pace } from '../../services/load/pace.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { recordOfLine, recordsOfFile } from './file.ts';
@@ -85,6 +86,8 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       );
       const parts = [made.key, made.value, ...made.headers.map(({ value }) => value)];
       state.repeats.get(index)?.add(parts, n < state.planned(index));
+      for (const ids of state.idSupplies.get(index) ?? [])
+        ids.add(contentOf(made), n < state.planned(index));
       const spoiled = spoil(role.spoiling, topic, made);
       for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
         state.pending++;
@@ -106,6 +109,15 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   else
     pace(host, { state, index, perSecond, total, isQueued: true, isPaused: role.isPaused }, send);
 }
+
+const textOf = (bytes: Uint8Array | null): string | null =>
+  bytes && new TextDecoder().decode(bytes);
+
+const contentOf = ({ key, value, headers }: EncodedRecord): Content => ({
+  key: textOf(key),
+  value: textOf(value)!,
+  headers: Object.fromEntries(headers.map((one) => [one.key, textOf(one.value)])),
+});
 
 const sizeOf = ({ key, value, headers }: EncodedRecord): number =>
   [key, value, ...headers.map((one) => one.value)].reduce(

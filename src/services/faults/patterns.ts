@@ -77,7 +77,7 @@ export const scaleOut: Pattern = ({ instances, between }) => [
   { kind: 'late-start', target: instances.at(-1), durationMs: between(1_000, 8_000) },
 ];
 
-/** A process starts while a server that it needs is away, for longer than clients retry. */
+/** A process starts while a server that it needs is away, for longer than many clients retry. */
 export const startDuring =
   (outage: Omit<MixedFault, 'durationMs'> & { kind: string }): Pattern =>
   ({ service, has }) =>
@@ -170,7 +170,7 @@ export const powerLosses: MixPart = {
 
 /** A burst fills batches. One write of a batch fails, and its neighbours succeed. */
 const errorsInBatch: Pattern = ({ service, between, has }) =>
-  // Each write has two consecutive choices, so these select up to three different writes.
+  // `choice` indexes the list of each write with each action, so even ones select different writes.
   (service !== '' && has('pairs', 'errors') ? [0, 2, 4] : []).map((choice) => ({
     kind: 'at-effect',
     target: `every ${service}`,

@@ -77,10 +77,11 @@ export class FlowCheck {
   requireInputs(): number {
     if (this.#required.length === 0) this.#items.renumber();
     this.#unlessBroken(() => {
-      const inputs = this.#items.at(this.#ends.from);
-      this.#required = inputs.filter(
-        (one) => !one.spoiled && !one.isOptional && this.#items.passes(this.#flow, one),
-      );
+      const { from, to } = this.#ends;
+      const inputs = this.#items.at(from).filter((one) => !one.spoiled && !one.isOptional);
+      if (this.#required.length === 0)
+        this.#items.settleFilter(this.#flow, inputs, () => this.#items.at(to.flat()));
+      this.#required = inputs.filter((one) => this.#items.passes(this.#flow, one));
     });
     return this.#required.length;
   }

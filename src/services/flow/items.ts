@@ -1,5 +1,6 @@
 /** Reads the inputs and outputs of a flow, and calls the user's callbacks once for each. */
 
+import { sameItems } from '../../base/collections.ts';
 import type { ServiceContext } from '../context.ts';
 import { labelOf } from '../story/story.ts';
 import type { End, Entry, Item } from './end.ts';
@@ -62,20 +63,35 @@ export class Items {
     return answers.passes;
   }
 
-  /**
-   * Like `passes`, while the services still run. A filter may depend on what they do later, so this
-   * answer is not final, unless the filter accepts each record only once.
-   */
-  passesSoFar({ filter }: Flow, input: Item, hasOutput: boolean): boolean {
+  /** Like `passes`, while the services still run. `settleFilter` may replace this answer. */
+  passesSoFar({ filter }: Flow, input: Item): boolean {
     if (filter === undefined) return true;
     const answers = this.#answersOf.get(input)!;
-    const ask = (): boolean => Boolean(called('filter', filter, input.record));
     if (answers.passes !== undefined) return answers.passes;
-    if (answers.passedSoFar === undefined) {
-      answers.passedSoFar = ask();
-      if (answers.passedSoFar && !ask()) answers.passes = true;
-    } else if (answers.passedSoFar !== hasOutput) answers.passedSoFar = ask();
+    answers.passedSoFar ??= Boolean(called('filter', filter, input.record));
     return answers.passedSoFar;
+  }
+
+  /**
+   * Call it when the load has ended. A filter that reads what the services did was called too
+   * early, so it is called again. But a filter that counts its own calls was right only the first
+   * time. So the first answers stay if they fit the outputs better. Inputs after the last output
+   * are not compared, because a service may be stuck. Throws CallbackError.
+   */
+  settleFilter(flow: Flow, inputs: readonly Item[], readOutputs: () => readonly Item[]): void {
+    const answers = inputs.map((one) => this.#answersOf.get(one)!);
+    if (answers.every(({ passedSoFar }) => passedSoFar === undefined)) return;
+    const first = inputs.map((one) => this.passesSoFar(flow, one));
+    const second = inputs.map((one) => this.passes(flow, one));
+    if (sameItems(first, second)) return;
+    const outputs = readOutputs();
+    const ids = new Set(outputs.flatMap((one) => one.ids));
+    const lastUs = outputs.reduce((most, { origin }) => Math.max(most, origin.atUs), 0);
+    const misfitsOf = (passes: readonly boolean[]): number =>
+      inputs.filter((one, at) => one.origin.atUs <= lastUs && passes[at] !== ids.has(one.ids[0]!))
+        .length;
+    if (misfitsOf(first) >= misfitsOf(second)) return;
+    for (const [at, one] of answers.entries()) one.passes = first[at]!;
   }
 
   /** A spoiled input also has its original ids: a service may recover them from key or headers. */

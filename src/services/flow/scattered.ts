@@ -18,7 +18,10 @@ const isBeforeGrowth = ({ output: { end, origin } }: Matched): boolean =>
 /** The end of a UUID, a random number or a timestamp. */
 const generated = /[\da-f-]{13}(?![\da-f-])/i;
 
-/** Whether the outputs are partitioned by another key. Null, generated keys and ids are none. */
+/**
+ * Whether the outputs are partitioned by another key. A null key, a generated key and the record's
+ * own id do not count, because they group nothing.
+ */
 function areRegrouped(all: readonly Matched[]): boolean {
   const byKey = [
     ...groupBy(all, ({ output }) => JSON.stringify([output.end.name, output.record.key])).values(),

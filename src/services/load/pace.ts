@@ -2,6 +2,7 @@
 
 import { microsPerSecond } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
+import type { IdSupply } from './id-supply.ts';
 import type { Repeats } from './repeats.ts';
 
 const gibibyte = 1_073_741_824;
@@ -39,6 +40,8 @@ export class LoadState {
   readonly exhausted = new Map<number, string>();
   /** Set by the runner, for the entries whose flow forbids duplicates. */
   readonly repeats = new Map<number, Repeats>();
+  /** Set by the runner: for each entry, one for each flow that begins with it. */
+  readonly idSupplies = new Map<number, readonly IdSupply[]>();
   /** Set by the runner: the inputs of an entry in warm-up and chaos, at its full rate. */
   planned: (index: number) => number = () => Infinity;
   /** Why the load is not what the scenario declares. */
@@ -105,7 +108,7 @@ function sizeOf(order: Burst, { state, index, perSecond, total, isQueued }: Pace
   if (order.inputs === undefined) return (perSecond * order.durationMs) / 1000;
   if (!isQueued || total !== Infinity) return 0;
   const fitting = (mostBacklogBytes * state.sent(index)) / Math.max(1, state.bytes(index));
-  // The ids of a load need not stay unique far beyond the inputs that its scenario plans.
+  // A backlog is no larger than the planned inputs, because a load may not have many more ids.
   return Math.min(order.inputs, perSecond * mostBacklogSeconds, fitting, state.planned(index));
 }
 

@@ -21,7 +21,7 @@ export function lanesOfFlow(flow: Flow, { from, to, deadLetter }: Ends<End>, ite
     const mayLose = flow.delivery === 'at-most-once' || !isObserved(deadLetter);
     return to.filter(isObserved).flatMap((destination) => {
       const outputs = byId(items.at(destination));
-      const due = intact.filter((one) => items.passesSoFar(flow, one, outputs.has(one.ids[0]!)));
+      const due = intact.filter((one) => items.passesSoFar(flow, one));
       return [...groupBy(due, ({ sequence }) => sequence)].map(
         ([sequence, inputs]): Lane => ({
           kind: 'flow',

@@ -13,6 +13,7 @@ import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { awaitCommands, isAnyStarting, startsWithinUs } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { endsOf } from '../../services/flow/ends.ts';
+import { IdSupply } from '../../services/load/id-supply.ts';
 import { Repeats } from '../../services/load/repeats.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
 import type { Experiment } from '../run/experiment.ts';
@@ -98,10 +99,10 @@ export async function startLoad(
     isOvertime() ||
     (recovery.waitedUs > 0 && faultPoints.effects.each.every(({ isOver }) => isOver));
   state.isHeld = () => faultPoints.holdsLoad || recovery.holdsLoad;
-  // The plan of a small seed has no warm-up, and no length of chaos.
+  // The plan of a small seed overrides the phases, so count by the declared ones.
   const { warmUpMs, chaosMs } = (experiment.given ?? scenario).phases;
   state.planned = (index) => (scenario.load[index]!.perSecond * (warmUpMs + chaosMs)) / 1000;
-  watchRepeats(experiment, role);
+  watchExhaustion(experiment, role);
   const program: Program = (host) => {
     const client = writeRecords(host, role, false);
     arena.content.load = {
@@ -128,16 +129,22 @@ export async function startLoad(
   if (state.settingUp > 0) state.problem ??= 'load: setUp did not finish within 300 s';
 }
 
-function watchRepeats({ scenario, plan }: Experiment, { state }: LoadRole): void {
+function watchExhaustion({ scenario, plan }: Experiment, { state }: LoadRole): void {
   if (!plan.faults.some(({ afterRecovery }) => afterRecovery)) return;
-  const ends = scenario.expect
-    .filter(isFlow)
-    .filter(({ delivery = 'at-least-once' }) => delivery !== 'at-least-once')
-    .flatMap((flow) => (flow.repeatedIds === 'separate' ? [] : endsOf(flow).from));
-  const byEnd = new Map(ends.map(({ name }) => [name, new Repeats()]));
+  const inputs = scenario.expect.filter(isFlow).flatMap((flow) => {
+    const { delivery = 'at-least-once', repeatedIds } = flow;
+    const mustBeUnique = delivery !== 'at-least-once' && repeatedIds !== 'separate';
+    return endsOf(flow).from.map((end) => ({ end, mustBeUnique, repeats: new Repeats() }));
+  });
   for (const [index, { topic, http, count, file }] of scenario.load.entries()) {
-    const repeats = byEnd.get(http ?? topic);
-    if (repeats && count === undefined && file === undefined) state.repeats.set(index, repeats);
+    if (count !== undefined || file !== undefined) continue;
+    const own = inputs.filter(({ end }) => end.name === (http ?? topic));
+    const unique = own.find(({ mustBeUnique }) => mustBeUnique);
+    if (unique) state.repeats.set(index, unique.repeats);
+    state.idSupplies.set(
+      index,
+      own.map(({ end, mustBeUnique }) => new IdSupply(end, mustBeUnique)),
+    );
   }
 }
 
