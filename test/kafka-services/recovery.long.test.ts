@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { handled } from '../../src/index.ts';
 import { describeFailure } from '../../src/report/terminal.ts';
 import { base, billing, order, paid, passes, program, run, script, topics } from './kit.ts';
 import { pause, restart, small, watchPause } from './recovery-kit.ts';
@@ -381,7 +382,7 @@ describe('under the default faults, a correct service passes', () => {
     ['records', order],
     ['ids', (n, { nowMs }) => ({ value: { id: n, nowMs, retries: 0 } })],
   ])(
-    'if the %s of its load start over after the planned inputs, but not earlier',
+    'if the %s of its load start over after the planned inputs (earlier, the flow fails)',
     async (_, make) => {
       const service = billing(async (record, { commit, send }) => {
         await commit();
@@ -411,18 +412,25 @@ describe('under the default faults, a correct service passes', () => {
 
   it.each([
     ['has no id', true, () => ({ value: {} })],
-    ['lacks another field', false, order],
+    ['lacks an optional field', false, order],
   ])('if an input after the planned ones %s (load ends: %s)', async (_, ends, later) => {
-    const record = (n) => (n < 100 ? { value: { id: `o${n}`, note: '' } } : later(n));
+    const record = (n) =>
+      n < 100 ? { value: { id: `o${n}`, note: n % 2 ? undefined : '' } } : later(n);
     const load = [{ topic: 'orders', perSecond: 2, record }];
-    const { verdict, warned } = await run(billing(), { ...mixed, load });
+    // The skipped record makes `handled` run a control, which must get the same inputs.
+    const service = billing(({ n }, { commit }) => {
+      if (Number.isNaN(n)) throw new Error('no id');
+      return n === 1 && commit().then(() => true);
+    });
+    const given = { ...mixed, load, expect: [handled({ from: 'orders' })] };
+    const { verdict, warned } = await run(service, given);
     expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', ends]);
   });
 
   it.each([
     ['all but the first record', (n) => n >= 1],
     ['the first ten records', (n) => n < 10],
-  ])('if its filter counts calls to accept %s, while a loss fails', async (_, accepts) => {
+  ])('if a filter with a counter accepts %s (losing one of them fails)', async (_, accepts) => {
     const losing = (lost, calls = 0) =>
       run(
         billing(({ n }, { commit }) => (n === lost || !accepts(n)) && commit().then(() => true)),
@@ -445,6 +453,17 @@ describe('under the default faults, a correct service passes', () => {
     const load = [{ topic: 'orders', perSecond: 2, count: 30, record: order }];
     const flows = paid({ filter: ({ value }) => !declined.has(value) });
     expect(await run(service, { ...mixed, seed: 1, load, expect: flows })).toMatchObject(passes);
+  });
+
+  it.each([
+    ['once accepts', 'a gap', (calls) => calls === 1],
+    ['always rejects', 'no gap', () => false],
+  ])('if its filter %s a record that it skips, with %s', async (_, gap, accepts) => {
+    let calls = 0;
+    const service = billing(({ n }, { commit }) => n === 0 && commit().then(() => true));
+    const flows = paid({ filter: ({ value }) => !value.includes('"o0"') || accepts(++calls) });
+    const { verdict, warned } = await run(service, { ...mixed, seed: 1, expect: flows });
+    expect([verdict, warned.includes('filter-changed')]).toEqual(['pass', gap === 'a gap']);
   });
 
   it('if its topic keeps records for less time than it needs to find a new partition', async () => {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { aggregate, handled } from '../../src/index.ts';
+import { postgres } from '../../src/postgres.ts';
 import { hasSupervisor } from '../processes/kit.ts';
-import { paid, passes, program, run, script } from './kit.ts';
+import { billing, paid, passes, program, run, script } from './kit.ts';
 import { pause, restart, small, watchPause } from './recovery-kit.ts';
 
 /**
@@ -109,3 +110,35 @@ it.runIf(hasSupervisor())(
     expect(sentAtReads[0]).toBeGreaterThan(20);
   },
 );
+
+it('waits for a relay that had worked for only a moment before the first fault', async () => {
+  const load = [{ ...small.load[0], perSecond: 0.5 }];
+  const faults = script({ ...pause, atMs: 0 }, { ...restart, atMs: 20_000, afterRecovery: true });
+  const { warned } = await relay(stops, () => ({ ...handles(), ...faults, load }));
+  expect(warned).toContain('recovery-not-checked');
+});
+
+it('does not wait for a cache file that a service fills beside its output', async () => {
+  const service = billing(({ n, value }, { host }) => {
+    if (n < 5) host.disk.open('cache', true).write(0, Buffer.from(`${value}\n`));
+  });
+  const faults = script(pause, { ...restart, atMs: 20_000, afterRecovery: true });
+  const { verdict, result } = await run(service, { ...small, ...faults, ...handles() });
+  expect(verdict).toBe('pass');
+  expect(result.faults[1].at - result.faults[0].at).toBeLessThan(20_000);
+});
+
+it('takes an update of a row as a new output of an aggregate', async () => {
+  const init = `create table orders (body text primary key, key text);
+    create table counts (key text primary key, value int)`;
+  const { verdict, result } = await run(undefined, {
+    ...small,
+    ...script({ ...pause, atMs: 35_000 }, { ...restart, atMs: 45_000, afterRecovery: true }),
+    load: [{ ...small.load[0], perSecond: 20 }],
+    machine: { entry: new URL('results/roll-up.mjs', import.meta.url), catchUpWithinMs: 90_000 },
+    machines: { db: postgres({ init }) },
+    expect: [aggregate({ from: 'orders', to: { sql: 'select * from counts' }, compute: 'count' })],
+  });
+  expect([verdict, result.faults[1].tookEffect]).toEqual(['pass', true]);
+  expect(result.recoveries.longestMs).toBeLessThan(40_000);
+});

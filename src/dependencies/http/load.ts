@@ -138,12 +138,11 @@ export class HttpLoads {
     const { timers } = this.#host;
     const { state } = this.#role;
     const request = encodeRequest(load.http, { ...load, headers: headersOf(load, session) }, given);
-    const planned = Math.min(load.count ?? Infinity, load.perSecond * this.#role.seconds);
-    state.count(index, request.bytes.length, planned);
     state.repeats.get(index)?.add([request.bytes], n < state.planned(index));
     const { body: value, headers } = request.call;
-    for (const ids of state.idSupplies.get(index) ?? [])
-      ids.add({ key: null, value, headers }, n < state.planned(index));
+    state.idSupplies.get(index)?.add({ key: null, value, headers }, n < state.planned(index));
+    const planned = Math.min(load.count ?? Infinity, load.perSecond * this.#role.seconds);
+    state.count(index, request.bytes.length, planned);
     for (let left = load.retries ?? 0; !state.isFinished; left--) {
       const outcome = await this.#attempt(load, request, index, given.key ?? null, n);
       if (left === 0 || !isRetriable(outcome)) return;

@@ -79,15 +79,14 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       const made = make(n);
       if ((made.partition ?? 0) >= partitions)
         throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
+      const parts = [made.key, made.value, ...made.headers.map(({ value }) => value)];
+      state.repeats.get(index)?.add(parts, n < state.planned(index));
+      state.idSupplies.get(index)?.add(contentOf(made), n < state.planned(index));
       state.count(
         index,
         sizeOf(made) * replicationFactor,
         preload ? total : Math.min(total, perSecond * role.seconds),
       );
-      const parts = [made.key, made.value, ...made.headers.map(({ value }) => value)];
-      state.repeats.get(index)?.add(parts, n < state.planned(index));
-      for (const ids of state.idSupplies.get(index) ?? [])
-        ids.add(contentOf(made), n < state.planned(index));
       const spoiled = spoil(role.spoiling, topic, made);
       for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
         state.pending++;

@@ -59,7 +59,7 @@ export class Lapses {
 
   constructor(subjects: Subjects) {
     this.#subjects = subjects;
-    this.destinations = new Destinations(subjects.context);
+    this.destinations = new Destinations(subjects.context, () => subjects.readEnds.length > 0);
   }
 
   get lanes(): Lane[] {
@@ -93,7 +93,7 @@ export class Lapses {
       ...readers.flatMap((reader) => this.#ofReader(reader, cutoffUs, lanes)),
       ...lanes.filter(isStalled).flatMap((lane) => this.#ofLane(lane)),
     ];
-    // The remaining two kinds cost more to find.
+    // Stale results and silent destinations cost more to find, so they come last.
     if (lapses.length > 0) return lapses;
     return [...this.#ofResults(cutoffUs), ...this.#ofDestinations(cutoffUs)];
   }
@@ -141,14 +141,14 @@ export class Lapses {
   #ofDestinations(cutoffUs: Micros): Lapse[] {
     const { handled, readEnds, context } = this.#subjects;
     if (handled.length + readEnds.length === 0) return [];
-    const input = context.history.observed.events.findLast(
-      (one) =>
-        one.atUs <= cutoffUs &&
-        (one.is === 'request' || (one.is === 'produce' && one.machine === loadMachine)),
-    );
-    if (input === undefined) return [];
+    const inputsUs = context.history.observed.events.flatMap((one) => {
+      if (one.atUs > cutoffUs) return [];
+      if (one.is === 'request') return one.sentUs;
+      return one.is === 'produce' && one.machine === loadMachine ? one.atUs : [];
+    });
+    if (inputsUs.length === 0) return [];
     return this.destinations
-      .silentSince(input.is === 'request' ? input.sentUs : input.atUs)
+      .silentSince(inputsUs.at(-1)!, inputsUs[0]!)
       .map(({ name, service, writes }) => ({
         kind: 'destination',
         name,

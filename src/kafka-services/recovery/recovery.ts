@@ -140,7 +140,7 @@ export class Recovery {
     const deadlineUs = this.#endOf(last) + this.withinUs;
     // Finding the lapses reads every record, so its interval grows with the wait.
     wait.nextLookUs = Math.min(deadlineUs, nowUs + this.waitedUs / 10);
-    // A rare commit or write does not show that the service was slow.
+    // A service may seldom commit or write, so a wait for those does not show that it was slow.
     const slowest = wait.lapses.find(({ kind }) => kind !== 'commit' && kind !== 'destination');
     wait.lapses = context.isolated(this.check, () => this.#look(wait, withRecords)) ?? [];
     if (wait.lapses.length > 0 && nowUs < Math.max(deadlineUs, wait.beganUs + backlogUs))

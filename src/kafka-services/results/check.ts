@@ -34,6 +34,12 @@ export class ResultCheck {
   #required = new Set<Item>();
   /** The last answer of `isWaiting`, which holds until a record is written or changed. */
   #waiting: { readonly records: readonly Item[]; readonly answer: boolean } | null = null;
+  /** What `stalledAt` last saw. An updated row keeps its origin, so only this shows the update. */
+  #seen: { outputs: readonly Item[]; atUs: Micros; changedAfterUs: Micros } = {
+    outputs: [],
+    atUs: 0,
+    changedAfterUs: 0,
+  };
 
   constructor(
     context: KafkaContext,
@@ -63,10 +69,13 @@ export class ResultCheck {
    */
   stalledAt(cutoffUs: Micros): EventOrigin | undefined {
     if (this.#to.read !== undefined) return undefined;
-    const last = this.outputs.map(({ origin }) => origin).sort((a, b) => b.atUs - a.atUs)[0];
+    const [{ outputs }, seen] = [this, this.#seen];
+    const changedAfterUs = sameItems(outputs, seen.outputs) ? seen.changedAfterUs : seen.atUs;
+    this.#seen = { outputs, atUs: this.#context.now(), changedAfterUs };
+    const last = outputs.map(({ origin }) => origin).sort((a, b) => b.atUs - a.atUs)[0];
+    const lastUs = Math.max(last?.atUs ?? Infinity, changedAfterUs);
     const inputs = this.#items.at(this.#from);
-    if (!inputs.some(({ origin: { atUs } }) => last && atUs > last.atUs && atUs <= cutoffUs))
-      return undefined;
+    if (!inputs.some(({ origin: { atUs } }) => atUs > lastUs && atUs <= cutoffUs)) return undefined;
     const found = this.#compare(new Set(inputs));
     return typeof found !== 'string' && found.mismatches.length > 0 ? last : undefined;
   }

@@ -114,6 +114,11 @@ export const warningRules = {
     class: 'not-checked',
     remedy: 'Make the load fit into the trial',
   },
+  'filter-changed': {
+    kind: 'warning',
+    class: 'not-checked',
+    remedy: 'Let the filter depend only on its record',
+  },
   'load-exhausted': {
     kind: 'warning',
     class: 'not-checked',

@@ -170,7 +170,7 @@ export const powerLosses: MixPart = {
 
 /** A burst fills batches. One write of a batch fails, and its neighbours succeed. */
 const errorsInBatch: Pattern = ({ service, between, has }) =>
-  // `choice` indexes the list of each write with each action, so even ones select different writes.
+  // `choice` is an index into the (write, action) pairs. Even indexes select different writes.
   (service !== '' && has('pairs', 'errors') ? [0, 2, 4] : []).map((choice) => ({
     kind: 'at-effect',
     target: `every ${service}`,

@@ -77,13 +77,21 @@ export class FlowCheck {
   requireInputs(): number {
     if (this.#required.length === 0) this.#items.renumber();
     this.#unlessBroken(() => {
-      const { from, to } = this.#ends;
-      const inputs = this.#items.at(from).filter((one) => !one.spoiled && !one.isOptional);
-      if (this.#required.length === 0)
-        this.#items.settleFilter(this.#flow, inputs, () => this.#items.at(to.flat()));
+      const inputs = this.#items
+        .at(this.#ends.from)
+        .filter((one) => !one.spoiled && !one.isOptional);
+      if (this.#required.length === 0) this.#settleFilter(inputs);
       this.#required = inputs.filter((one) => this.#items.passes(this.#flow, one));
     });
     return this.#required.length;
+  }
+
+  #settleFilter(inputs: readonly Item[]): void {
+    const { name, to } = this.#ends;
+    const unsure = this.#items.settleFilter(this.#flow, inputs, () => this.#items.at(to.flat()));
+    if (unsure.length === 0) return holds;
+    const message = `${unsure[0]!.ids[0]} has no output, and filter both accepted and rejected it, so it may be lost. Let filter depend only on its record`;
+    this.#context.findings.warnings.add('filter-changed', name, message, unsure.length);
   }
 
   /** Whether a required input still lacks an output. */

@@ -76,22 +76,26 @@ export class Items {
    * Call it when the load has ended. A filter that reads what the services did was called too
    * early, so it is called again. But a filter that counts its own calls was right only the first
    * time. So the first answers stay if they fit the outputs better. Inputs after the last output
-   * are not compared, because a service may be stuck. Throws CallbackError.
+   * are not compared, because a service may be stuck. Returns the inputs without an output that
+   * only the discarded answer required. Throws CallbackError.
    */
-  settleFilter(flow: Flow, inputs: readonly Item[], readOutputs: () => readonly Item[]): void {
+  settleFilter(flow: Flow, inputs: readonly Item[], readOutputs: () => readonly Item[]): Item[] {
     const answers = inputs.map((one) => this.#answersOf.get(one)!);
-    if (answers.every(({ passedSoFar }) => passedSoFar === undefined)) return;
+    if (answers.every(({ passedSoFar }) => passedSoFar === undefined)) return [];
     const first = inputs.map((one) => this.passesSoFar(flow, one));
     const second = inputs.map((one) => this.passes(flow, one));
-    if (sameItems(first, second)) return;
+    if (sameItems(first, second)) return [];
     const outputs = readOutputs();
     const ids = new Set(outputs.flatMap((one) => one.ids));
     const lastUs = outputs.reduce((most, { origin }) => Math.max(most, origin.atUs), 0);
     const misfitsOf = (passes: readonly boolean[]): number =>
       inputs.filter((one, at) => one.origin.atUs <= lastUs && passes[at] !== ids.has(one.ids[0]!))
         .length;
-    if (misfitsOf(first) >= misfitsOf(second)) return;
-    for (const [at, one] of answers.entries()) one.passes = first[at]!;
+    const kept = misfitsOf(first) < misfitsOf(second) ? first : second;
+    for (const [at, one] of answers.entries()) one.passes = kept[at]!;
+    return inputs.filter(
+      (one, at) => first[at] !== second[at] && !kept[at] && !ids.has(one.ids[0]!),
+    );
   }
 
   /** A spoiled input also has its original ids: a service may recover them from key or headers. */

@@ -1,6 +1,6 @@
 /**
- * Ends a load whose ids start over or run out after its planned inputs. The `id` of a flow may keep
- * state, so it is called only for an input whose text suggests one of those two cases.
+ * Ends a load whose list of ids runs out or starts over after its planned inputs. It reads inputs
+ * as text, so it does not check a load with a binary schema.
  */
 
 import type { DeclaredEnd } from '../flow/ends.ts';
@@ -9,52 +9,50 @@ import { idsIfReadable } from '../flow/items.ts';
 
 export type Content = Pick<FlowRecord, 'key' | 'value' | 'headers'>;
 
-/** The key, the header values, and each field of a JSON value with and without its value. */
-const partsOf = ({ key, value, headers }: Content): Set<unknown> =>
-  new Set([
-    key,
-    ...Object.values(headers),
-    ...(value?.split(/[,{}]/) ?? []),
-    ...(value?.match(/"[^"]*":/g) ?? []),
-  ]);
-
 export class IdSupply {
-  readonly #end: DeclaredEnd;
-  readonly #mustBeUnique: boolean;
+  readonly #end: DeclaredEnd | undefined;
   #first: Content | undefined;
-  /** The parts of the first input that no other planned input has. */
+  /** The key, header values and JSON fields of the first input that no other planned one has. */
   #onlyInFirst: unknown[] = [];
-  /** The parts that every planned input has. */
-  #inAll: unknown[] = [];
+  /** The names of the JSON fields that every planned input has. */
+  #usualFields: string[] | undefined;
 
-  constructor(end: DeclaredEnd, mustBeUnique: boolean) {
+  /** `end` is the input of a flow that forbids duplicates, if the load writes to one. */
+  constructor(end: DeclaredEnd | undefined) {
     this.#end = end;
-    this.#mustBeUnique = mustBeUnique;
   }
 
-  /** Throws if an input after the planned ones has no readable id, or the id of the first input. */
+  /** Throws if an input after the planned ones lacks a usual field, or has the first input's id. */
   add(content: Content, isPlanned: boolean): void {
-    const parts = partsOf(content);
-    if (this.#first === undefined) {
-      this.#first = content;
-      this.#onlyInFirst = this.#inAll = [...parts];
-    } else if (isPlanned) {
-      this.#onlyInFirst = this.#onlyInFirst.filter((one) => !parts.has(one));
-      this.#inAll = this.#inAll.filter((one) => parts.has(one));
-    } else {
-      const mayRepeat = this.#mustBeUnique && this.#onlyInFirst.some((one) => parts.has(one));
-      if (!mayRepeat && this.#inAll.every((one) => parts.has(one))) return;
-      const [firstId, id] = [this.#first, content].map((one, at) => this.#idOf(one, at));
-      // A record with a schema is not decoded here.
-      if (firstId === undefined) return;
-      if (id === undefined) throw new Error('it has no id');
-      if (mayRepeat && id === firstId) throw new Error(`it repeats the id ${id}`);
-    }
+    if (content.value?.startsWith('{')) this.#checkFields(content.value, isPlanned);
+    if (this.#end !== undefined) this.#checkId(this.#end, content, isPlanned);
   }
 
-  #idOf(content: Content, offset: number): string | undefined {
-    const { name: topic, id } = this.#end;
-    const place = { topic, partition: 0, offset, machine: 'load' };
-    return idsIfReadable(id, { ...place, ...content, keyBytes: null, valueBytes: null })[0];
+  /** Beyond the end of a list, a field is undefined, which JSON leaves out. */
+  #checkFields(value: string, isPlanned: boolean): void {
+    const fields = new Set(value.match(/"\w+"(?=:)/g));
+    if (isPlanned)
+      this.#usualFields = (this.#usualFields ?? [...fields]).filter((one) => fields.has(one));
+    const missing = this.#usualFields?.find((one) => !fields.has(one));
+    if (missing !== undefined) throw new Error(`it lacks the field ${missing}`);
+  }
+
+  /** The flow's `id` may keep state, so it is called only if a part of the first input recurs. */
+  #checkId({ name: topic, id }: DeclaredEnd, content: Content, isPlanned: boolean): void {
+    const { key, value, headers } = content;
+    const parts = new Set<unknown>([
+      key,
+      ...Object.values(headers),
+      ...(value?.split(/[,{}]/) ?? []),
+    ]);
+    if (this.#first === undefined) [this.#first, this.#onlyInFirst] = [content, [...parts]];
+    else if (isPlanned) this.#onlyInFirst = this.#onlyInFirst.filter((one) => !parts.has(one));
+    else if (this.#onlyInFirst.some((one) => parts.has(one))) {
+      const place = { topic, partition: 0, machine: 'load', keyBytes: null, valueBytes: null };
+      const [first, own] = [this.#first, content].map(
+        (one, offset) => idsIfReadable(id, { ...place, ...one, offset })[0],
+      );
+      if (own !== undefined && own === first) throw new Error(`it repeats the id ${own}`);
+    }
   }
 }

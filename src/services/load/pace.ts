@@ -40,8 +40,8 @@ export class LoadState {
   readonly exhausted = new Map<number, string>();
   /** Set by the runner, for the entries whose flow forbids duplicates. */
   readonly repeats = new Map<number, Repeats>();
-  /** Set by the runner: for each entry, one for each flow that begins with it. */
-  readonly idSupplies = new Map<number, readonly IdSupply[]>();
+  /** Set by the runner, for the endless entries of `load`. */
+  readonly idSupplies = new Map<number, IdSupply>();
   /** Set by the runner: the inputs of an entry in warm-up and chaos, at its full rate. */
   planned: (index: number) => number = () => Infinity;
   /** Why the load is not what the scenario declares. */

@@ -20,26 +20,31 @@ export interface Destination {
   readonly writes: readonly EventOrigin[];
 }
 
-/** Twice the longest usual interval of a relay. */
+/** Twice the longest usual interval at which a service sends its outbox or flushes a buffer. */
 const writesWithinUs = secondsToMicros(120);
 /** Writes in fewer different seconds may belong to a start-up, or to one error. */
 const leastSeconds = 3;
 
 export class Destinations {
   readonly #context: ServiceContext;
+  readonly #hasReadEnd: () => boolean;
   /** By name, when the wait for a destination was given up. */
   readonly #givenUpUs = new Map<string, Micros>();
 
-  constructor(context: ServiceContext) {
+  /** `hasReadEnd`: the scenario may read any key or file, so none counts as a cache or a log. */
+  constructor(context: ServiceContext, hasReadEnd: () => boolean) {
     this.#context = context;
+    this.#hasReadEnd = hasReadEnd;
   }
 
   /** The regular destinations that have had no write since the input at `inputUs`. */
-  silentSince(inputUs: Micros): Destination[] {
+  silentSince(inputUs: Micros, firstInputUs: Micros): Destination[] {
     const nowUs = this.#context.now();
     const silent = this.#all().filter(
       ({ name, writes }) =>
-        !this.#givenUpUs.has(name) && writes.at(-1)!.atUs < inputUs && this.#isRegular(writes),
+        !this.#givenUpUs.has(name) &&
+        writes.at(-1)!.atUs < inputUs &&
+        this.#isRegular(writes, firstInputUs),
     );
     if (nowUs - inputUs < writesWithinUs) return silent;
     for (const { name } of silent) this.#givenUpUs.set(name, nowUs);
@@ -60,8 +65,10 @@ export class Destinations {
   }
 
   /** Writes during a fault do not count, because dead letters and error logs stop with it. */
-  #isRegular(writes: readonly EventOrigin[]): boolean {
+  #isRegular(writes: readonly EventOrigin[], firstInputUs: Micros): boolean {
     const { disturbances, processes } = this.#context;
+    const first = writes[0]!.atUs;
+    if (first > firstInputUs && disturbances(0, first).length === 0) return true;
     const calm = writes.filter(({ atUs }) => disturbances(atUs, atUs).length === 0);
     return [...groupBy(calm, (one) => processes.of(one)).values()].some(
       (own) => new Set(own.map(({ atUs }) => Math.floor(atUs / 1e6))).size >= leastSeconds,
@@ -74,7 +81,15 @@ export class Destinations {
     const requests = effects.traffic.connections
       .filter(({ server }) => declared.get(server)?.isCommand)
       .flatMap(({ server, exchanges }) => exchanges.map(({ origin }) => ({ origin, to: server })));
-    const rows = [...tableOf(this.#context).filter(isKept), ...requests]
+    const kept = groupBy(
+      tableOf(this.#context).filter(isKept),
+      ({ origin }) => processes.of(origin)?.service,
+    );
+    const writes = [...kept.values()].flatMap((own) => {
+      const primary = own.filter(({ isSecondary }) => !isSecondary);
+      return primary.length === 0 || this.#hasReadEnd() ? own : primary;
+    });
+    const rows = [...writes, ...requests]
       .sort((a, b) => a.origin.atUs - b.origin.atUs)
       .flatMap(({ origin, to }) => {
         const service = processes.of(origin)?.service;

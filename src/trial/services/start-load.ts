@@ -131,20 +131,16 @@ export async function startLoad(
 
 function watchExhaustion({ scenario, plan }: Experiment, { state }: LoadRole): void {
   if (!plan.faults.some(({ afterRecovery }) => afterRecovery)) return;
-  const inputs = scenario.expect.filter(isFlow).flatMap((flow) => {
-    const { delivery = 'at-least-once', repeatedIds } = flow;
-    const mustBeUnique = delivery !== 'at-least-once' && repeatedIds !== 'separate';
-    return endsOf(flow).from.map((end) => ({ end, mustBeUnique, repeats: new Repeats() }));
-  });
+  const unique = scenario.expect
+    .filter(isFlow)
+    .filter(({ delivery = 'at-least-once' }) => delivery !== 'at-least-once')
+    .flatMap((flow) => (flow.repeatedIds === 'separate' ? [] : endsOf(flow).from))
+    .map((end) => ({ end, repeats: new Repeats() }));
   for (const [index, { topic, http, count, file }] of scenario.load.entries()) {
     if (count !== undefined || file !== undefined) continue;
-    const own = inputs.filter(({ end }) => end.name === (http ?? topic));
-    const unique = own.find(({ mustBeUnique }) => mustBeUnique);
-    if (unique) state.repeats.set(index, unique.repeats);
-    state.idSupplies.set(
-      index,
-      own.map(({ end, mustBeUnique }) => new IdSupply(end, mustBeUnique)),
-    );
+    const own = unique.find(({ end }) => end.name === (http ?? topic));
+    if (own) state.repeats.set(index, own.repeats);
+    state.idSupplies.set(index, new IdSupply(own?.end));
   }
 }
 

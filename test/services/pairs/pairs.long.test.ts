@@ -102,7 +102,7 @@ it.each([
   },
 );
 
-it('lets a file write succeed that a blocking loop retries during a pair', async () => {
+it('lets a file write succeed that a blocking loop retries during a pair of faults', async () => {
   const service = billing(({ n, value }, { host, commit }) => {
     for (let errors = 0; errors < 1_000; errors++) {
       try {
