@@ -89,6 +89,7 @@ function runOf(record: RunRecord) {
     apacheKafka: record.apacheKafka,
     regression: record.regression,
     effects: record.effects,
+    recoveries: record.recoveries,
     partitionLoad: record.partitionLoad,
     ...(record.processes === undefined ? {} : { processes: record.processes }),
     ...(record.warnings === undefined ? {} : { warnings: record.warnings }),

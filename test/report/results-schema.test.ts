@@ -20,4 +20,14 @@ describe('the schema of results', () => {
     expect(() => resultsSchema.parse(written)).not.toThrow();
     expect(() => resultsSchema.parse({ ...written, runs: [{}] })).toThrow();
   });
+
+  it('has the recoveries of a run', () => {
+    const reporter = jsonReporter(reproduce);
+    reporter.begin(start);
+    const recoveries = { count: 3, longestMs: 6_000 };
+    const written = JSON.parse(
+      reporter.end({ ...end, records: [{ ...end.records[0], recoveries }] }),
+    );
+    expect(resultsSchema.parse(written).runs[0].recoveries).toEqual(recoveries);
+  });
 });
