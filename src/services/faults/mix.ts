@@ -40,6 +40,8 @@ export interface Mix extends HasMachines {
 const mostWaitMs = 50_000;
 
 const usualEveryMs = 6_000;
+/** The limit of a fault's `atMs`. */
+const latestMs = 86_400_000;
 
 /** A fault without the name of a part cannot be left out. */
 type Slot = { readonly name?: PartName; readonly rest: number };
@@ -68,8 +70,11 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
     }
     const lengthMs = Math.max(...faults.map((one) => (one.atMs ?? 0) + one.durationMs));
     // At a higher rate than the default, the next fault does not wait for the end of this one.
-    const restMs = rest * everyMs * (0.5 + random.next());
-    atMs += Math.ceil(restMs + lengthMs * Math.min(1, everyMs / usualEveryMs));
+    const [share, activeMs] = [0.5 + random.next(), lengthMs * Math.min(1, everyMs / usualEveryMs)];
+    const nextMs = (intervalMs: number): number =>
+      atMs + Math.ceil(rest * intervalMs * share + activeMs);
+    // A lower rate than the default does not stretch the faults that come after `chaosMs`.
+    atMs = Math.min(nextMs(everyMs), Math.max(chaosMs, nextMs(usualEveryMs)));
   };
 
   const deployed = names.filter((name) => machines[name]!.previousEntry !== undefined);
@@ -159,7 +164,7 @@ const effectFinales = (without: readonly string[]): Finale[] =>
 
 /** A fault ends with chaos, unless it has to wait for its moment. */
 function placed(fault: PatternFault, atMs: number, chaosMs: number): PatternFault[] {
-  if (atMs >= chaosMs) return [];
+  if (atMs >= Math.min(chaosMs, latestMs)) return [];
   const durationMs = Math.min(fault.durationMs, chaosMs - atMs);
   const waitMs = Math.min(mostWaitMs, chaosMs);
   if (fault.kind === 'at-effect')

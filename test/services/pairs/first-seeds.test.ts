@@ -51,3 +51,9 @@ it('plans no hang if a topic keeps its records for less time than a timeout take
   const topics = base.topics.map((one) => ({ ...one, configs: { 'retention.ms': '120000' } }));
   expect(partsIn(faultsOf('shop', {}, topics))).not.toContain('hangs');
 });
+
+it('plans the faults of seeds 1 to 10 within minutes, even if everyMs is a day', () => {
+  const faults = faultsOf('shop', { everyMs: 86_400_000 });
+  expect(partsIn(faults)).toContain('cluster-outages');
+  expect(Math.max(...faults.map(({ atMs }) => atMs))).toBeLessThan(600_000);
+});
