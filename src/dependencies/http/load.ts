@@ -5,6 +5,7 @@ import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import type { HttpCall, HttpResponse } from '../../services/flow/calls.ts';
 import { type LoadState, pace } from '../../services/load/pace.ts';
+import type { Content } from '../../services/load/supply.ts';
 import type { Router } from '../../services/machines/router.ts';
 import { describeOutcome, exchange, type Outcome } from './client.ts';
 import type { EncodedRequest, HttpRequest } from './message.ts';
@@ -95,7 +96,11 @@ export class HttpLoads {
       };
       try {
         const given = this.#make(load, index, session, n);
-        this.#send(load, index, session, given, n).catch(fail);
+        const defaults = { ...load, headers: headersOf(load, session) };
+        const request = encodeRequest(load.http, defaults, given);
+        const send = (): void =>
+          void this.#send(load, index, request, given.key ?? null, n).catch(fail);
+        state.offer(index, n, () => contentOf(request), send);
         return given?.key;
       } catch (error) {
         return fail(error);
@@ -131,20 +136,16 @@ export class HttpLoads {
   async #send(
     load: HttpLoad,
     index: number,
-    session: Session,
-    given: HttpRequest,
+    request: EncodedRequest,
+    key: string | null,
     n: number,
   ): Promise<void> {
     const { timers } = this.#host;
     const { state } = this.#role;
-    const request = encodeRequest(load.http, { ...load, headers: headersOf(load, session) }, given);
-    state.repeats.get(index)?.add([request.bytes], n < state.planned(index));
-    const { body: value, headers } = request.call;
-    state.idSupplies.get(index)?.add({ key: null, value, headers }, n < state.planned(index));
     const planned = Math.min(load.count ?? Infinity, load.perSecond * this.#role.seconds);
     state.count(index, request.bytes.length, planned);
     for (let left = load.retries ?? 0; !state.isFinished; left--) {
-      const outcome = await this.#attempt(load, request, index, given.key ?? null, n);
+      const outcome = await this.#attempt(load, request, index, key, n);
       if (left === 0 || !isRetriable(outcome)) return;
       await new Promise<void>((resolve) => timers.after(retryAfterUs, resolve));
     }
@@ -169,6 +170,13 @@ export class HttpLoads {
     return outcome;
   }
 }
+
+const contentOf = ({ call: { body, headers }, bytes }: EncodedRequest): Content => ({
+  key: null,
+  value: body,
+  headers,
+  bytes: [bytes],
+});
 
 const headersOf = ({ headers }: HttpLoad, { cookies }: Session): HttpRequest['headers'] =>
   cookies.size === 0 ? headers : { cookie: [...cookies.values()].join('; '), ...headers };

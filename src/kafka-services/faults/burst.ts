@@ -12,8 +12,8 @@ export const burst = trialKind({
   fields: { sameKey: z.boolean().default(false), inputs: z.int().min(1).max(10_000).optional() },
   unsupported: (_, { name }) =>
     name === loadMachine ? null : `only the load sends bursts: target ${loadMachine}`,
-  inject({ fault: { durationMs, sameKey, inputs }, context }) {
-    const order = { durationMs, sameKey, inputs, sent: 0 };
+  inject({ fault: { durationMs, sameKey, inputs, mixPart }, context }) {
+    const order = { durationMs, sameKey, inputs, isGenerated: mixPart !== undefined, sent: 0 };
     for (const send of context.content.load?.bursts ?? []) send(order);
     return { end() {}, effect: () => ({ inputs: order.sent }) };
   },

@@ -5,8 +5,8 @@ import type { Host } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import type { Producer } from '../../kafka/client/produce/producer.ts';
-import type { Content } from '../../services/load/id-supply.ts';
 import { type LoadState, pace } from '../../services/load/pace.ts';
+import type { Content } from '../../services/load/supply.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { recordOfLine, recordsOfFile } from './file.ts';
 import { encodeRecord, type Load, loadMachine } from './load.ts';
@@ -75,13 +75,7 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
     const fail = (error: unknown): void => {
       state.problem ??= problemOf(error);
     };
-    try {
-      const made = make(n);
-      if ((made.partition ?? 0) >= partitions)
-        throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
-      const parts = [made.key, made.value, ...made.headers.map(({ value }) => value)];
-      state.repeats.get(index)?.add(parts, n < state.planned(index));
-      state.idSupplies.get(index)?.add(contentOf(made), n < state.planned(index));
+    const produce = (made: EncodedRecord): void => {
       state.count(
         index,
         sizeOf(made) * replicationFactor,
@@ -97,6 +91,17 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
           if (spoiled !== null) spoiled.offset = receipt!.offset;
         });
       }
+    };
+    try {
+      const made = make(n);
+      if ((made.partition ?? 0) >= partitions)
+        throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
+      state.offer(
+        index,
+        n,
+        () => contentOf(made),
+        () => produce(made),
+      );
       return made.key;
     } catch (error) {
       return total === Infinity && state.mayRunOut
@@ -116,6 +121,7 @@ const contentOf = ({ key, value, headers }: EncodedRecord): Content => ({
   key: textOf(key),
   value: textOf(value)!,
   headers: Object.fromEntries(headers.map((one) => [one.key, textOf(one.value)])),
+  bytes: [key, value, ...headers.map((one) => one.value)],
 });
 
 const sizeOf = ({ key, value, headers }: EncodedRecord): number =>

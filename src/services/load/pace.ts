@@ -2,8 +2,7 @@
 
 import { microsPerSecond } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
-import type { IdSupply } from './id-supply.ts';
-import type { Repeats } from './repeats.ts';
+import type { Content, Supply } from './supply.ts';
 
 const gibibyte = 1_073_741_824;
 const mostBytes = 2 * gibibyte;
@@ -16,6 +15,8 @@ export interface Burst {
   readonly sameKey: boolean;
   /** The size of a backlog. */
   readonly inputs?: number | undefined;
+  /** The service mix has planned it, and not the scenario's script. */
+  readonly isGenerated?: boolean;
   sent: number;
 }
 
@@ -38,10 +39,8 @@ export class LoadState {
   mayRunOut = false;
   /** The entries whose function failed only after the planned inputs, with its error. */
   readonly exhausted = new Map<number, string>();
-  /** Set by the runner, for the entries whose flow forbids duplicates. */
-  readonly repeats = new Map<number, Repeats>();
   /** Set by the runner, for the endless entries of `load`. */
-  readonly idSupplies = new Map<number, IdSupply>();
+  readonly supplies = new Map<number, Supply>();
   /** Set by the runner: the inputs of an entry in warm-up and chaos, at its full rate. */
   planned: (index: number) => number = () => Infinity;
   /** Why the load is not what the scenario declares. */
@@ -60,6 +59,13 @@ export class LoadState {
   failedAt(index: number, n: number, problem: string): void {
     if (n >= this.planned(index)) this.exhausted.set(index, problem);
     else this.problem ??= problem;
+  }
+
+  /** Calls `send` for input `n`, unless that input shows that the load's list has run out. */
+  offer(index: number, n: number, content: () => Content, send: () => void): void {
+    const supply = this.supplies.get(index);
+    if (supply === undefined) send();
+    else supply.offer(content(), n < this.planned(index), send);
   }
 
   bytes(index: number): number {
@@ -108,8 +114,9 @@ function sizeOf(order: Burst, { state, index, perSecond, total, isQueued }: Pace
   if (order.inputs === undefined) return (perSecond * order.durationMs) / 1000;
   if (!isQueued || total !== Infinity) return 0;
   const fitting = (mostBacklogBytes * state.sent(index)) / Math.max(1, state.bytes(index));
-  // A backlog is no larger than the planned inputs, because a load may not have many more ids.
-  return Math.min(order.inputs, perSecond * mostBacklogSeconds, fitting, state.planned(index));
+  // The mix asks for no more than the planned inputs, because a load may not have many more ids.
+  const available = order.isGenerated ? state.planned(index) : Infinity;
+  return Math.min(order.inputs, perSecond * mostBacklogSeconds, fitting, available);
 }
 
 /** Calls `send` with 0, 1, 2 and so on, at seeded intervals. It returns the key of the input. */

@@ -13,8 +13,8 @@ import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { awaitCommands, isAnyStarting, startsWithinUs } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { endsOf } from '../../services/flow/ends.ts';
-import { IdSupply } from '../../services/load/id-supply.ts';
 import { Repeats } from '../../services/load/repeats.ts';
+import { Supply } from '../../services/load/supply.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
 import type { Experiment } from '../run/experiment.ts';
 import { growTopic } from './grow-topic.ts';
@@ -139,8 +139,7 @@ function watchExhaustion({ scenario, plan }: Experiment, { state }: LoadRole): v
   for (const [index, { topic, http, count, file }] of scenario.load.entries()) {
     if (count !== undefined || file !== undefined) continue;
     const own = unique.find(({ end }) => end.name === (http ?? topic));
-    if (own) state.repeats.set(index, own.repeats);
-    state.idSupplies.set(index, new IdSupply(own?.end));
+    state.supplies.set(index, new Supply(own));
   }
 }
 
