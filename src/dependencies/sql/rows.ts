@@ -38,7 +38,15 @@ export class Rows implements EndSource {
 
   entries(itemOf: (entry: Entry) => Item): Entry[] {
     const { changes } = this.#query;
-    while (this.#applied < changes.length) this.#apply(changes[this.#applied++]!, itemOf);
+    try {
+      while (this.#applied < changes.length) this.#apply(changes[this.#applied++]!, itemOf);
+    } catch (error) {
+      // The flow's `id` threw in the middle of a change, so the next call starts over.
+      this.#applied = this.#offsets = this.#removed.length = 0;
+      this.#byOffset.clear();
+      this.#byText.clear();
+      throw error;
+    }
     return [...this.#byOffset.values()];
   }
 

@@ -34,7 +34,10 @@ export class ResultCheck {
   #required = new Set<Item>();
   /** The last answer of `isWaiting`, which holds until a record is written or changed. */
   #waiting: { readonly records: readonly Item[]; readonly answer: boolean } | null = null;
-  /** What `stalledAt` last saw. An updated row keeps its origin, so only this shows the update. */
+  /**
+   * The outputs at the last call of `stalledAt`. An updated row keeps its original time, so only a
+   * comparison detects the update.
+   */
   #seen: { outputs: readonly Item[]; atUs: Micros; changedAfterUs: Micros } = {
     outputs: [],
     atUs: 0,
@@ -64,8 +67,8 @@ export class ResultCheck {
   }
 
   /**
-   * The origin of the last output, if an input from before `cutoffUs` came after it and a result is
-   * out of date. A `read` end is known only at the end of the trial.
+   * If a result is out of date, and an input before `cutoffUs` is newer than every output, returns
+   * the origin of the newest output. A `read` end is known only at the end of the trial.
    */
   stalledAt(cutoffUs: Micros): EventOrigin | undefined {
     if (this.#to.read !== undefined) return undefined;
@@ -82,7 +85,7 @@ export class ResultCheck {
 
   /** Requires the results to include the inputs that exist now. Returns how many those are. */
   requireInputs(): number {
-    if (this.#required.size === 0) this.#items.renumber();
+    if (this.#required.size === 0) this.#items.afterLoad();
     this.#required = new Set(this.#items.at(this.#from));
     this.#waiting = null;
     return this.#required.size;

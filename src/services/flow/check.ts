@@ -54,6 +54,8 @@ export class FlowCheck {
   readonly #flow: Flow;
   readonly #ends: Ends<End>;
   readonly #items: Items;
+  /** The inputs that existed at the last call of `requireInputs`, before the filter. */
+  #due: readonly Item[] = [];
   /** The inputs that must have their outputs by the end. */
   #required: readonly Item[] = [];
   #problem: string | null = null;
@@ -75,23 +77,23 @@ export class FlowCheck {
 
   /** Requires outputs for the inputs that exist now. Returns how many those are. */
   requireInputs(): number {
-    if (this.#required.length === 0) this.#items.renumber();
+    if (this.#required.length === 0) this.#items.afterLoad();
     this.#unlessBroken(() => {
-      const inputs = this.#items
-        .at(this.#ends.from)
-        .filter((one) => !one.spoiled && !one.isOptional);
-      if (this.#required.length === 0) this.#settleFilter(inputs);
-      this.#required = inputs.filter((one) => this.#items.passes(this.#flow, one));
+      this.#due = this.#items.at(this.#ends.from).filter((one) => !one.spoiled && !one.isOptional);
+      this.#settleFilter();
+      this.#required = this.#due.filter((one) => this.#items.mayPass(this.#flow, one));
     });
     return this.#required.length;
   }
 
-  #settleFilter(inputs: readonly Item[]): void {
-    const { name, to } = this.#ends;
-    const unsure = this.#items.settleFilter(this.#flow, inputs, () => this.#items.at(to.flat()));
-    if (unsure.length === 0) return holds;
-    const message = `${unsure[0]!.ids[0]} has no output, and filter both accepted and rejected it, so it may be lost. Let filter depend only on its record`;
-    this.#context.findings.warnings.add('filter-changed', name, message, unsure.length);
+  #settleFilter(): Item[] {
+    const readOutputs = (): Item[] => this.#items.at(this.#ends.to.flat());
+    return this.#items.settleFilter(this.#flow, this.#due, readOutputs);
+  }
+
+  #refreshIds(): void {
+    const { from, to } = this.#ends;
+    this.#items.refreshIds(this.#items.at(from), this.#items.at(to.flat()));
   }
 
   /** Whether a required input still lacks an output. */
@@ -105,6 +107,7 @@ export class FlowCheck {
     const { to, deadLetter } = this.#ends;
     let missing: string[] = [];
     this.#unlessBroken(() => {
+      this.#refreshIds();
       const [required, dead] = [byId(this.#required), byId(this.#items.at(deadLetter))];
       missing = to.flatMap((ends) =>
         missingIds(this.#flow, required, byId(this.#items.at(ends)), dead),
@@ -128,6 +131,13 @@ export class FlowCheck {
     const ends = this.#ends;
     const { warnings } = this.#context.findings;
     const all = this.#items.at(ends.from);
+    this.#refreshIds();
+    const changed = this.#settleFilter();
+    this.#required = this.#due.filter((one) => this.#items.passes(this.#flow, one));
+    if (changed.length > 0) {
+      const message = `filter both accepted and rejected ${changed[0]!.ids[0]}, so its output was not checked. Let filter depend only on its record`;
+      warnings.add('filter-changed', ends.name, message, changed.length);
+    }
     const inputs = byId(all.filter((one) => this.#items.passes(this.#flow, one)));
     const dead = this.#items.at(ends.deadLetter);
     this.outputs = this.deadLetters = dead;

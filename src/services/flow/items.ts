@@ -1,6 +1,8 @@
-/** Reads the inputs and outputs of a flow, and calls the user's callbacks once for each. */
+/**
+ * Reads the inputs and outputs of a flow, and keeps what the user's callbacks return for each. The
+ * wait for a recovery needs those answers early, so a callback with state may be called again.
+ */
 
-import { sameItems } from '../../base/collections.ts';
 import type { ServiceContext } from '../context.ts';
 import { labelOf } from '../story/story.ts';
 import type { End, Entry, Item } from './end.ts';
@@ -13,6 +15,8 @@ export class CallbackError extends Error {}
 
 interface Answers {
   ids?: string[];
+  /** `id` was last called before the load ended. */
+  hasEarlyIds?: boolean;
   passes?: boolean;
   passedSoFar?: boolean;
 }
@@ -20,12 +24,14 @@ interface Answers {
 export class Items {
   readonly #context: ServiceContext;
   #known = oncePer((_: End) => new WeakMap<Entry, Item>());
-  /** What the callbacks have returned for each entry. It outlasts `renumber`. */
+  /** What the callbacks have returned for each entry. It outlasts `afterLoad`. */
   readonly #answers = oncePer((_: End) => oncePer((__: Entry): Answers => ({})));
   readonly #answersOf = new WeakMap<Item, Answers>();
   readonly #deadLetter: readonly End[];
   /** When the first spoiled input was written. Inputs are read before dead letters. */
   #spoiledUs = Number.POSITIVE_INFINITY;
+  #hasLoadEnded = false;
+  #keepsEarlyFilter = false;
 
   constructor(context: ServiceContext, deadLetter: readonly End[] = []) {
     this.#context = context;
@@ -48,8 +54,9 @@ export class Items {
     });
   }
 
-  /** Makes the items again, because a fault may have removed entries since they were numbered. */
-  renumber(): void {
+  /** Call it when the load has ended. It makes the items again, because a fault may have removed entries since they were numbered. */
+  afterLoad(): void {
+    this.#hasLoadEnded = true;
     this.#known = oncePer((_: End) => new WeakMap<Entry, Item>());
   }
 
@@ -60,7 +67,7 @@ export class Items {
     if (input.isOptional) return true;
     const answers = this.#answersOf.get(input) ?? {};
     answers.passes ??= Boolean(called('filter', filter, input.record));
-    return answers.passes;
+    return this.#keepsEarlyFilter ? (answers.passedSoFar ?? answers.passes) : answers.passes;
   }
 
   /** Like `passes`, while the services still run. `settleFilter` may replace this answer. */
@@ -72,37 +79,65 @@ export class Items {
     return answers.passedSoFar;
   }
 
+  /** Whether the filter has accepted this input in either round. */
+  mayPass(flow: Flow, input: Item): boolean {
+    const passes = this.passes(flow, input);
+    return passes || this.#answersOf.get(input)!.passes === true;
+  }
+
   /**
-   * Call it when the load has ended. A filter that reads what the services did was called too
-   * early, so it is called again. But a filter that counts its own calls was right only the first
-   * time. So the first answers stay if they fit the outputs better. Inputs after the last output
-   * are not compared, because a service may be stuck. Returns the inputs without an output that
-   * only the discarded answer required. Throws CallbackError.
+   * Chooses between the filter's answers during the faults and those after the load. A filter that
+   * reads changing state needs the later ones, and one that counts its calls needs the earlier ones.
+   * The earlier ones count only if they fit the outputs better. Returns the inputs whose answers
+   * differ. Throws CallbackError.
    */
   settleFilter(flow: Flow, inputs: readonly Item[], readOutputs: () => readonly Item[]): Item[] {
     const answers = inputs.map((one) => this.#answersOf.get(one)!);
     if (answers.every(({ passedSoFar }) => passedSoFar === undefined)) return [];
-    const first = inputs.map((one) => this.passesSoFar(flow, one));
-    const second = inputs.map((one) => this.passes(flow, one));
-    if (sameItems(first, second)) return [];
+    for (const one of inputs) this.passesSoFar(flow, one);
+    for (const one of inputs) this.passes(flow, one);
+    const changed = inputs.filter((_, at) => answers[at]!.passedSoFar === !answers[at]!.passes);
+    if (changed.length === 0) return changed;
     const outputs = readOutputs();
     const ids = new Set(outputs.flatMap((one) => one.ids));
+    // A service may be stuck, so the inputs after its last output prove nothing.
     const lastUs = outputs.reduce((most, { origin }) => Math.max(most, origin.atUs), 0);
-    const misfitsOf = (passes: readonly boolean[]): number =>
-      inputs.filter((one, at) => one.origin.atUs <= lastUs && passes[at] !== ids.has(one.ids[0]!))
-        .length;
-    const kept = misfitsOf(first) < misfitsOf(second) ? first : second;
-    for (const [at, one] of answers.entries()) one.passes = kept[at]!;
-    return inputs.filter(
-      (one, at) => first[at] !== second[at] && !kept[at] && !ids.has(one.ids[0]!),
+    const compared = changed.filter(({ origin }) => origin.atUs <= lastUs);
+    const fitting = compared.filter(
+      (one) => this.#answersOf.get(one)!.passedSoFar === ids.has(one.ids[0]!),
     );
+    this.#keepsEarlyFilter = 2 * fitting.length > compared.length;
+    return changed;
+  }
+
+  /**
+   * An `id` that reads what the services did may have been called too early. So if an output has
+   * no input, it is called again for the records without a match. Throws CallbackError.
+   */
+  refreshIds(inputs: readonly Item[], outputs: readonly Item[]): void {
+    const unmatched = (own: readonly Item[], others: readonly Item[]): Item[] => {
+      const known = new Set(others.flatMap(({ ids }) => ids));
+      return own.filter(({ ids }) => !ids.some((id) => known.has(id)));
+    };
+    const strays = unmatched(outputs, inputs);
+    if (strays.length === 0) return;
+    for (const item of [...unmatched(inputs, outputs), ...strays]) {
+      const answers = this.#answersOf.get(item)!;
+      if (!answers.hasEarlyIds) continue;
+      // All items of an entry share this array.
+      answers.ids!.splice(0, Infinity, ...idsOf(item.end.id, item.record));
+      answers.hasEarlyIds = !this.#hasLoadEnded;
+    }
   }
 
   /** A spoiled input also has its original ids: a service may recover them from key or headers. */
   #identified(made: Omit<Item, 'ids'>, answers: Answers): Item {
     const { end, record, origin } = made;
     const withIds = (read: typeof idsOf): Item => {
-      answers.ids ??= read(end.id, record);
+      if (answers.ids === undefined) {
+        answers.ids = read(end.id, record);
+        answers.hasEarlyIds = read === idsOf && !this.#hasLoadEnded;
+      }
       return { ...made, ids: answers.ids };
     };
     if (made.isOptional) return withIds(idsIfReadable);

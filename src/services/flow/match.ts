@@ -101,7 +101,7 @@ export interface Ordering {
   readonly compared: number;
   /** Keys whose outputs are in several partitions of one topic, where they have no order. */
   readonly scattered: readonly string[];
-  /** Those of them that have a key and end in a topic, with their outputs. */
+  /** The scattered keys whose destination is a topic, with their outputs. */
   readonly inPartitions: readonly (readonly [string, readonly Matched[]])[];
 }
 

@@ -5,7 +5,7 @@ import type { ById } from './end.ts';
 
 const mostSampled = 16;
 
-/** It has the last loss before each fault, so that a frequent loss does not hide a rare one. */
+/** The sample has the last loss before each fault, so that frequent losses hide no rare one. */
 export function sampleOf(
   { disturbances, now }: ServiceContext,
   lost: readonly string[],

@@ -14,6 +14,7 @@ export function lanesOfFlow(flow: Flow, { from, to, deadLetter }: Ends<End>, ite
   const isObserved = (ends: readonly End[]): boolean =>
     ends.every(({ read, source }) => read === undefined && !source.problem);
   try {
+    items.refreshIds(items.at(from), items.at(to.filter(isObserved).flat()));
     const intact = items
       .at(from)
       .filter((one) => !one.spoiled && !one.isOptional && one.ids.length > 0);
