@@ -128,6 +128,29 @@ it('does not wait for a cache file that a service fills beside its output', asyn
   expect(result.faults[1].at - result.faults[0].at).toBeLessThan(20_000);
 });
 
+it.each([
+  ['the same record once in each process is no gap', false],
+  ['a backlog of equal records after a restart is a gap', true],
+])('writing %s', async (_, hasBacklog) => {
+  let starts = 0;
+  const service = program((api) => {
+    let left = hasBacklog && starts++ > 0 ? 20 : 1;
+    return api.consume({}, async (record, commit) => {
+      for (; left > 0; left--) await api.send('schemas', { key: 'order', value: '{}' });
+      await api.send('payments', record);
+      await commit();
+    });
+  });
+  const { verdict, warned } = await run(service, {
+    ...small,
+    ...handles(),
+    topics: [...small.topics, { ...small.topics[0], name: 'schemas' }],
+    ...script(pause, { ...restart, atMs: 20_000, afterRecovery: true }),
+    phases: { warmUpMs: 0, chaosMs: 30_000, calmMs: 500 },
+  });
+  expect([verdict, warned.includes('recovery-not-checked')]).toEqual(['pass', hasBacklog]);
+});
+
 it('takes an update of a row as a new output of an aggregate', async () => {
   const init = `create table orders (body text primary key, key text);
     create table counts (key text primary key, value int)`;

@@ -8,7 +8,7 @@ import { microsToMs } from '../../base/time.ts';
 import { lanesOfRoutes } from '../../dependencies/registry.ts';
 import { captured, type Narrated, type Tell } from '../../services/checks/findings.ts';
 import type { Disturbance } from '../../services/faults/disturbance.ts';
-import { unservedIn } from '../../services/recovery/lane.ts';
+import { largestBatchIn, unservedIn } from '../../services/recovery/lane.ts';
 import { noteUndecidedRoutes } from '../../services/recovery/undecided.ts';
 import { Story } from '../../services/story/story.ts';
 import { serviceRecovers } from '../checks/properties.ts';
@@ -76,7 +76,7 @@ export class RecoveryCheck {
     this.#suspects = [];
     const proven = suspects.filter((one) => control.#worked(one));
     if (suspects[0] && proven.length === 0)
-      this.#warn(suspects[0], 'It also stops with the same inputs and no faults');
+      this.#warn(suspects[0], 'It also stops or holds inputs back without faults');
     for (const { service, kind: cause, name: what, unserved, waitedMs, tell } of proven)
       this.#context.findings.violation(
         serviceRecovers,
@@ -85,12 +85,17 @@ export class RecoveryCheck {
       );
   }
 
-  /** Whether this run has served what the suspect has not. */
+  /**
+   * Called on the control: whether the suspect's lane or instance worked without faults. It did not
+   * if it held back about as many inputs, because the suspect may then wait for a full batch.
+   */
   #worked({ kind, name, unserved }: Suspect): boolean {
     if (this.#final === null) return false;
     if (kind === 'instance') return !this.#final.absent.includes(name);
     const lane = this.#lapses.lanes.find((one) => one.name === name);
-    return lane === undefined || unservedIn(lane, this.#final.atUs).length < unserved / 2;
+    if (lane === undefined) return true;
+    const batch = kind === 'flow' ? largestBatchIn(lane) : 0;
+    return Math.max(batch, unservedIn(lane, this.#final.atUs).length) < unserved / 2;
   }
 
   #warn({ service, name, waitedMs }: Suspect, why: string): void {

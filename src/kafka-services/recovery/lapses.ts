@@ -46,7 +46,7 @@ const driedUpUs = secondsToMicros(90);
 const timesOutUs = secondsToMicros(35);
 /** Twice the longest usual interval of commits. */
 const commitsWithinUs = secondsToMicros(120);
-/** A path that has been served less often may contain an id, and never come again. */
+/** A path with fewer served requests may contain an id, and never be requested again. */
 const leastRequests = 3;
 
 export class Lapses {
@@ -98,7 +98,7 @@ export class Lapses {
     return [...this.#ofResults(cutoffUs), ...this.#ofDestinations(cutoffUs)];
   }
 
-  /** The instances that lack a role which they once shared, and which another instance has. */
+  /** The instances that have stopped listening or left their group, while another has not. */
   ofInstances(endUs: Micros): Lapse[] {
     const { context, completed } = this.#subjects;
     return [...instancesOf(context)].flatMap(([service, all]) => {

@@ -13,8 +13,8 @@ import type { KafkaServices } from '../services.ts';
 const pollsWithinUs = secondsToMicros(65);
 
 /**
- * The longest wait for a service. A lowered `catchUpWithinMs` is a promise of its owner, but not
- * after a fault of the service mix that leaves a backlog, whose size the owner does not choose.
+ * The longest wait for a service. A `catchUpWithinMs` below the default is a hard limit, unless the
+ * service mix creates a backlog, whose size the scenario does not choose.
  */
 export function patienceOf({ context, recovery }: KafkaServices, service: string): Micros {
   const isLowered = context.machines[service]!.catchUpWithinMs < usualCatchUpMs;

@@ -149,7 +149,7 @@ export class Recovery {
     if (this.hasRunOut) this.check.ranOut(wait.lapses, last, nowUs - endUs);
     else this.#recovered(wait, withRecords);
     if (!this.hasRunOut && slowest && nowUs - wait.beganUs > backlogUs) {
-      const what = `${slowest.name} to work again after ${last.kind}`;
+      const what = `${slowest.name} to work again after a fault`;
       noteSlowness(context, slowest.service, what, nowUs - endUs);
     }
     return this.hasRunOut;

@@ -18,12 +18,16 @@ export interface Destination {
   readonly service: string;
   /** In order of time. */
   readonly writes: readonly EventOrigin[];
+  /** The text of each write; null if Ordeal cannot read its protocol. */
+  readonly texts: readonly (string | null)[];
 }
 
 /** Twice the longest usual interval at which a service sends its outbox or flushes a buffer. */
 const writesWithinUs = secondsToMicros(120);
 /** Writes in fewer different seconds may belong to a start-up, or to one error. */
 const leastSeconds = 3;
+/** A lost response makes a process repeat a write. */
+const mostRetries = 4;
 
 export class Destinations {
   readonly #context: ServiceContext;
@@ -55,13 +59,31 @@ export class Destinations {
   noteResumed(): void {
     if (this.#givenUpUs.size === 0) return;
     const { findings, disturbances } = this.#context;
-    for (const { name, service, writes } of this.#all()) {
+    for (const destination of this.#all()) {
+      const { name, service, writes } = destination;
       const givenUpUs = this.#givenUpUs.get(name) ?? Infinity;
       const next = writes.find(({ atUs }) => atUs > givenUpUs);
       if (next === undefined || disturbances(givenUpUs, next.atUs).length === 0) continue;
+      if (this.#repeatsOncePerProcess(destination, givenUpUs)) continue;
       const message = `${name} stopped for over two minutes, and resumed only after the next fault. If they must not stop, add a flow that ends there`;
       findings.warnings.add('recovery-not-checked', service, message, 1, name);
     }
+  }
+
+  /**
+   * Whether later processes only write again, once each, what was written before `sinceUs`. Such
+   * writes, like the registration of a schema, are no backlog that a restart has released.
+   */
+  #repeatsOncePerProcess({ writes, texts }: Destination, sinceUs: Micros): boolean {
+    const all = writes.map((origin, at) => ({ origin, text: texts[at]! }));
+    const known = new Set(all.flatMap(({ origin, text }) => (origin.atUs > sinceUs ? [] : text)));
+    const later = all.filter(({ origin }) => origin.atUs > sinceUs);
+    return (
+      later.every(({ text }) => text !== null && known.has(text)) &&
+      [...groupBy(later, ({ origin }) => this.#context.processes.of(origin)).values()].every(
+        (own) => own.length - new Set(own.map(({ text }) => text)).size <= mostRetries,
+      )
+    );
   }
 
   /** Writes during a fault do not count, because dead letters and error logs stop with it. */
@@ -80,7 +102,9 @@ export class Destinations {
     // The requests to a server of an unknown protocol stand in for its writes.
     const requests = effects.traffic.connections
       .filter(({ server }) => declared.get(server)?.isCommand)
-      .flatMap(({ server, exchanges }) => exchanges.map(({ origin }) => ({ origin, to: server })));
+      .flatMap(({ server, exchanges }) =>
+        exchanges.map(({ origin }) => ({ origin, to: server, text: null })),
+      );
     const kept = groupBy(
       tableOf(this.#context).filter(isKept),
       ({ origin }) => processes.of(origin)?.service,
@@ -91,14 +115,17 @@ export class Destinations {
     });
     const rows = [...writes, ...requests]
       .sort((a, b) => a.origin.atUs - b.origin.atUs)
-      .flatMap(({ origin, to }) => {
+      .flatMap(({ origin, to, text }) => {
         const service = processes.of(origin)?.service;
-        return service ? [{ origin, service, name: `the writes of ${service} to ${to}` }] : [];
+        return service
+          ? [{ origin, text, service, name: `the writes of ${service} to ${to}` }]
+          : [];
       });
     return [...groupBy(rows, ({ name }) => name)].map(([name, own]) => ({
       name,
       service: own[0]!.service,
       writes: own.map(({ origin }) => origin),
+      texts: own.map(({ text }) => text),
     }));
   }
 }

@@ -1,6 +1,7 @@
 /** A stream of inputs that a service must keep serving: a route, or one partition of a flow. */
 
 import type { Micros } from '../../base/ids.ts';
+import { secondsToMicros } from '../../base/time.ts';
 import type { EventOrigin } from '../effects/effects.ts';
 import type { Story } from '../story/story.ts';
 
@@ -28,3 +29,17 @@ export interface Lane {
 /** The inputs after the last one that was served by `untilUs`. */
 export const unservedIn = ({ inputs }: Lane, untilUs: Micros = Infinity): LaneInput[] =>
   inputs.slice(inputs.findLastIndex(({ served }) => served && served.atUs <= untilUs) + 1);
+
+/** A service may need this long for an input of a burst, without holding it back. */
+const promptUs = secondsToMicros(10);
+
+/** The most inputs that arrived while an earlier one waited long for its output, as in a batch. */
+export function largestBatchIn({ inputs }: Lane): number {
+  let [most, end] = [0, 0];
+  for (const [at, { atUs, served }] of inputs.entries()) {
+    if (served === undefined || served.atUs - atUs < promptUs) continue;
+    while (end < inputs.length && inputs[end]!.atUs <= served.atUs) end++;
+    most = Math.max(most, end - at);
+  }
+  return most;
+}
