@@ -12,19 +12,36 @@ const endsFaults = ['service-makes-progress', 'service-recovers'];
 const nameOf = ({ kind, struck, target }: FaultReport): string =>
   kind.startsWith('at-') ? Object.keys(struck[0]!.effect)[0]! : `${kind} of ${target}`;
 
-/** It takes the last fault in the story, or else the last before the failure. Empty without one. */
-export function withoutLine(result: TrialResult): string {
-  if (result.verdict !== 'fail' || result.needsFault === false) return '';
+/** The fault that was planned last, and any earlier one that waited and acted only after it. */
+function lastOf(all: readonly FaultReport[]): readonly FaultReport[] {
+  const last = all.at(-1);
+  if (last === undefined || last.kind === 'at-each-effect') return all.slice(-1);
+  const lastId = Math.max(...all.map(({ id }) => id));
+  return all.slice(all.findLastIndex(({ id }) => id === lastId));
+}
+
+/** The last fault in the failure's story, or else the last faults before the failure. */
+function suspectsOf(result: TrialResult): readonly FaultReport[] {
   const failure = failureOf(result);
-  if (failure?.evidence[0]?.is !== 'service') return '';
+  if (failure?.evidence[0]?.is !== 'service') return [];
   const all = result.faults
     .filter((one) => one.tookEffect && one.mixPart)
     .sort((a, b) => a.at - b.at);
-  const named = namedFaults({ ...result, faults: all }, failure.evidence as readonly ServiceStep[]);
-  const fault = endsFaults.includes(failure.property)
-    ? all.at(-1)
-    : (named.at(-1) ?? all.findLast(({ at }) => at <= failure.at));
-  if (fault === undefined) return '';
-  const line = `faults: { service: { without: ['${fault.mixPart}'] } }`;
-  return `  ${printable(`to leave out ${nameOf(fault)}, set ${line}`)}\n`;
+  if (endsFaults.includes(failure.property)) return lastOf(all);
+  const steps = failure.evidence as readonly ServiceStep[];
+  const named = namedFaults({ ...result, faults: all }, steps);
+  if (named.length > 0) return named.slice(-1);
+  // A service chooses the partition of an output without any fault.
+  if (failure.about.cause === 'different-partitions' && !result.needsFault) return [];
+  return lastOf(all.filter(({ at }) => at <= failure.at));
+}
+
+/** Empty if no default fault can be the cause. */
+export function withoutLine(result: TrialResult): string {
+  const faults = result.verdict === 'fail' && result.needsFault !== false ? suspectsOf(result) : [];
+  if (faults.length === 0) return '';
+  const names = [...new Set(faults.map(nameOf))].join(' and ');
+  const parts = [...new Set(faults.map(({ mixPart }) => `'${mixPart}'`))].join(', ');
+  const line = `faults: { service: { without: [${parts}] } }`;
+  return `  ${printable(`to leave out ${names}, set ${line}`)}\n`;
 }
