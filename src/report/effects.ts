@@ -45,7 +45,8 @@ export function effectLines(records: readonly TrialResult[]): string {
       );
     const pairs = rows.flatMap(({ applicable }) => applicable).filter(isPair).length;
     const unmet = rows.flatMap(({ missing }) => missing).filter(isPair).length;
-    if (pairs > unmet) lines.push(`two faults at once: ${pairs - unmet} of ${pairs} of those\n`);
+    if (pairs > unmet)
+      lines.push(`two faults at once: ${pairs - unmet} of ${pairs} combinations\n`);
     lines.push(recoveryLine(runs));
     const head = `faults aimed at the effects of ${scenario}: ${covered} of ${cells} pairs of an effect and a fault`;
     return cells === 0 ? '' : `${head}\n${lines.join('')}\n`;

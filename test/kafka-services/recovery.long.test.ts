@@ -253,7 +253,7 @@ describe('a record that waits in a file', () => {
     expect([verdict, about.storedIn]).toEqual(['fail', undefined]);
   });
 
-  it('is named with its place and the setting when the wait runs out', async () => {
+  it('fails with the name of the file and catchUpWithinMs when the wait runs out', async () => {
     const { result } = await leasing(2_000_000);
     expect(describeFailure(result, '')).toMatch(/still in file \/due .* raise catchUpWithinMs/);
   });
@@ -381,27 +381,24 @@ describe('under the default faults, a correct service passes', () => {
   it.each([
     ['records', order],
     ['ids', (n, { nowMs }) => ({ value: { id: n, nowMs, retries: 0 } })],
-  ])(
-    'if the %s of its load start over after the planned inputs (earlier, the flow fails)',
-    async (_, make) => {
-      const service = billing(async (record, { commit, send }) => {
-        await commit();
-        return send('payments', record);
+  ])('if the %s of its load start over, but only after the planned inputs', async (_, make) => {
+    const service = billing(async (record, { commit, send }) => {
+      await commit();
+      return send('payments', record);
+    });
+    const wrapping = (ids) =>
+      run(service, {
+        ...mixed,
+        faults: { service: { without: ['pauses'] } },
+        load: [{ topic: 'orders', perSecond: 2, record: (n, context) => make(n % ids, context) }],
+        expect: paid({ delivery: 'at-most-once' }),
       });
-      const wrapping = (ids) =>
-        run(service, {
-          ...mixed,
-          faults: { service: { without: ['pauses'] } },
-          load: [{ topic: 'orders', perSecond: 2, record: (n, context) => make(n % ids, context) }],
-          expect: paid({ delivery: 'at-most-once' }),
-        });
-      expect(await wrapping(100)).toMatchObject({
-        ...passes,
-        warned: expect.arrayContaining(['load-exhausted']),
-      });
-      expect((await wrapping(30)).found[0]).toMatch(/^flow-at-most-once/);
-    },
-  );
+    expect(await wrapping(100)).toMatchObject({
+      ...passes,
+      warned: expect.arrayContaining(['load-exhausted']),
+    });
+    expect((await wrapping(30)).found[0]).toMatch(/^flow-at-most-once/);
+  });
 
   it('if the backlog of an added partition takes longer than its catchUpWithinMs', async () => {
     const service = billing(({ partition }, { sleep }) => partition > 1 && sleep(3_000));
@@ -411,9 +408,10 @@ describe('under the default faults, a correct service passes', () => {
   });
 
   it.each([
-    ['has no id', true, () => ({ value: {} })],
-    ['lacks an optional field', false, order],
-  ])('if an input after the planned ones %s (load ends: %s)', async (_, ends, later) => {
+    ['have no id, which ends the load', true, () => ({ value: {} })],
+    ['have the id "undefined", which ends the load', true, () => order(undefined)],
+    ['lack an optional field, which does not end the load', false, order],
+  ])('if the inputs after the planned ones %s', async (_, ends, later) => {
     const record = (n) =>
       n < 100 ? { value: { id: `o${n}`, note: n % 2 ? undefined : '' } } : later(n);
     const load = [{ topic: 'orders', perSecond: 2, record }];
@@ -456,9 +454,10 @@ describe('under the default faults, a correct service passes', () => {
   });
 
   it.each([
-    ['once accepts', 'a gap', (calls) => calls === 1],
+    ['first accepts and then rejects', 'a gap', (calls) => calls === 1],
+    ['first rejects and then accepts', 'a gap', (calls) => calls > 1],
     ['always rejects', 'no gap', () => false],
-  ])('if its filter %s a record that it skips, with %s', async (_, gap, accepts) => {
+  ])('if it skips a record that the filter %s, which is %s', async (_, gap, accepts) => {
     let calls = 0;
     const service = billing(({ n }, { commit }) => n === 0 && commit().then(() => true));
     const flows = paid({ filter: ({ value }) => !value.includes('"o0"') || accepts(++calls) });

@@ -40,7 +40,7 @@ function changelogsOf(context: KafkaContext, reader: Reader): string[] {
   return reader.group !== null && changelogs.length === topics.length ? [] : changelogs;
 }
 
-/** A restore reads what was written before its assignment, and perhaps a marker of the end. */
+/** A restore may commit this many new offsets, such as that of an end marker. An input has more. */
 const mostOwnCommits = 2;
 
 /** Whether a group commits records that are newer than its assignment, as it does for an input. */

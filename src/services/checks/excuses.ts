@@ -72,5 +72,5 @@ export const keyChanged: ServiceExcuse = {
   remedy: "Keep the key of the input, or use order: 'per-partition'",
   reason: 'A service may group its outputs by another key, and readers then get that order.',
   scope:
-    'Outputs whose own keys each stay in one partition. Not if every key is unique, and is the id of the flow or has a UUID or a long number that its input lacks. Their times are still compared.',
+    'Outputs whose own keys each stay in one partition. The times of the outputs are still compared. It does not apply if each output has a unique key that groups nothing: the id of the flow, or a key with a UUID or a long number that is not in its input.',
 };

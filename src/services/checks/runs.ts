@@ -21,7 +21,7 @@ import { unreachedBy } from './works.ts';
 
 /** Fewer exits can be a race at start-up, such as with another service. They get a warning. */
 const exitsThatFail = 3;
-/** Each takes 30 s by default, so few fit into a trial. */
+/** A probe needs 30 s by default to cause a restart, so few restarts fit into a trial. */
 const probeRestartsThatFail = 2;
 
 export function explainingFault(

@@ -62,7 +62,7 @@ interface LoadRequest extends ObservedEffect {
   readonly response: { readonly status: number } | null;
 }
 
-/** An earlier response may belong to another request, which did not wait for the held write. */
+/** Responses within this time may belong to requests that did not wait for the held write. */
 const othersRespondUs = 250_000;
 
 /** Whether the process has since committed or accepted the input that it had at `sinceUs`. */

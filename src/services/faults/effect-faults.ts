@@ -77,7 +77,10 @@ export const isDueAt = (action: EffectAction, seen: Seen): boolean =>
     [...seen.by.keys()].some(({ sessionMs }) => sessionMs !== null) ||
     seen.by.size === 0);
 
-/** Whether a fault that has acted at `first` acts again. Recovery code may have another line. */
+/**
+ * Whether a fault that has acted at `first` acts again. `crash-twice` matches by operation, because
+ * the restarted process may write from another line.
+ */
 export const repeatsAt = (armed: ArmedFault, first: Seen | null, seen: Seen): boolean =>
   armed.action === 'crash-twice'
     ? armed.operation === seen.operation

@@ -11,7 +11,7 @@ export interface Workload {
   /** Its pod has no other container. */
   readonly isAlone: boolean;
   readonly env: Env;
-  /** A function, so that the secrets of an unused probe get no placeholders. */
+  /** It is lazy, because reading a probe registers placeholders for its secrets. */
   probe(): ReturnType<typeof probeOf>;
 }
 

@@ -5,7 +5,7 @@ export const common = { 'bootstrap.servers': brokers.join(), 'allow.auto.create.
 
 export const producerSettings = {
   ...common,
-  // Pairs check only for loss, so their producers can keep the default.
+  // Pairs check only for loss, so their producers can leave idempotence off, as is the default.
   ...(!(service.variant && service.timeouts === 'default') && { 'enable.idempotence': true }),
   ...(isTransactional && { 'transactional.id': machine }),
   ...ifShort({ 'socket.timeout.ms': 10_000 }),

@@ -1,0 +1,179 @@
+/** A wait for a recovery slows the load, needs more inputs, and calls a flow's callbacks early. */
+
+import { describe, expect, it } from 'vitest';
+import { flow } from '../../src/index.ts';
+import { postgres } from '../../src/postgres.ts';
+import { withoutLine } from '../../src/report/left-out-fault.ts';
+import { base, billing, id, order, paid, passes, program, run, script } from './kit.ts';
+import { pause, restart, small } from './recovery-kit.ts';
+
+const waiting = script(pause, { ...restart, atMs: 10_000, afterRecovery: true });
+const phases = { ...base.phases, chaosMs: 15_000 };
+
+it('does not blame a service whose batch the slowed load cannot fill', async () => {
+  const service = program((api) => {
+    const [batch, commits] = [[], new Map()];
+    const flush = async () => {
+      await Promise.all(batch.splice(0).map((one) => api.send('payments', one)));
+      for (const commit of commits.values()) await commit();
+    };
+    let last = null;
+    return api.consume({}, async (record, commit) => {
+      commits.set(record.partition, commit);
+      last = record;
+      void api.sleep(5_000).then(() => last === record && flush());
+      if (batch.push(record) === 1_200 || record.n === 10) await flush();
+    });
+  });
+  const load = [{ ...small.load[0], perSecond: 10 }];
+  // The control gets a few inputs more than a full batch.
+  const faults = script(
+    { ...pause, atMs: 30_000 },
+    { ...restart, atMs: 34_000, afterRecovery: true },
+  );
+  const outcome = await run(service, {
+    ...small,
+    ...faults,
+    load,
+    phases: { ...phases, chaosMs: 35_000 },
+  });
+  expect(outcome).toMatchObject(passes);
+  expect(outcome.warned).toContain('faults-left-out');
+});
+
+describe('a rare input after the planned ones is sent', () => {
+  const rare = (record, service, expected) =>
+    run(service, {
+      ...small,
+      ...script({ ...pause, atMs: 0, durationMs: 30_000 }, { ...restart, afterRecovery: true }),
+      load: [{ topic: 'orders', perSecond: 2, record }],
+      expect: expected,
+    });
+
+  it('if it lacks a field', async () => {
+    const record = (n) => ({ value: { id: `o${n}`, ...(n !== 30 && { amount: 5 }) } });
+    const service = billing(
+      ({ value }, { commit }) => !value.includes('amount') && commit().then(() => true),
+    );
+    const { about, warned } = await rare(record, service, paid());
+    expect([about.id, about.count, warned.includes('load-exhausted')]).toEqual(['o30', 1, false]);
+  });
+
+  it('if it repeats an earlier input', async () => {
+    const record = (n) => order(n === 30 ? 0 : n);
+    const { about } = await rare(record, billing(), paid({ delivery: 'at-most-once' }));
+    expect(about).toMatchObject({ id: 'o0', outputs: 2 });
+  });
+});
+
+it('sends a scripted backlog that is larger than the planned inputs', async () => {
+  const burst = { kind: 'burst', target: 'load', inputs: 100, durationMs: 0 };
+  const { result } = await run(billing(), { ...small, ...script(burst) });
+  expect(result.faults[0].struck[0].effect).toEqual({ inputs: 100 });
+});
+
+it.each([
+  ['passes if each invoice is sent', -1, []],
+  ['fails if one invoice is lost', 8, ['inv-108']],
+])('an id that reads what the service has done %s', async (_, lost, ids) => {
+  const invoices = new Map();
+  const service = billing(async ({ n, key }, { send, commit, sleep }) => {
+    await sleep(800);
+    invoices.set(`o${n}`, 100 + n);
+    if (n !== lost) await send('payments', { key, value: `inv-${100 + n}` });
+    await commit();
+    return true;
+  });
+  const from = { topic: 'orders', id: (record) => `inv-${invoices.get(id(record))}` };
+  const { result } = await run(service, {
+    ...small,
+    ...waiting,
+    phases: { ...phases, chaosMs: 40_000 },
+    load: [{ ...small.load[0], count: 12 }],
+    expect: [flow({ from, to: 'payments', id: ({ value }) => value })],
+  });
+  expect(result.violations.map(({ about }) => about.id)).toEqual(ids);
+  expect(result.verdict).toBe(lost < 0 ? 'pass' : 'fail');
+});
+
+it('waits for the output of an input that the filter accepts only later', async () => {
+  let [isHeld, isPaid] = [true, false];
+  const service = billing(({ n }, { sleep, send, commit }) => {
+    const pay = async () => {
+      await send('payments', order(1));
+      isPaid = true;
+    };
+    if (n === 15) void sleep(40_000).then(pay);
+    return n === 1 && commit().then(() => true);
+  });
+  const record = (n) => {
+    isHeld = n < 15;
+    return order(n);
+  };
+  const { verdict, warned } = await run(service, {
+    ...small,
+    ...waiting,
+    phases: { ...phases, chaosMs: 25_000 },
+    load: [{ topic: 'orders', perSecond: 1, count: 17, record }],
+    machine: { catchUpWithinMs: 60_000 },
+    expect: paid({ filter: (one) => id(one) !== 'o1' || !isHeld }),
+  });
+  expect([verdict, warned.includes('filter-changed'), isPaid]).toEqual(['pass', true, true]);
+});
+
+it('reports an id that throws for a row, and not the loss of that row', async () => {
+  const init = `create table orders (body text primary key, key text);
+    create table counts (key text primary key, value int)`;
+  const ofRow = ({ value }) => {
+    if (value.includes('o1\\"')) throw new Error('cannot read this row');
+    return JSON.parse(JSON.parse(value).body).id;
+  };
+  const { verdict, reason } = await run(undefined, {
+    ...small,
+    ...waiting,
+    phases,
+    machine: { entry: new URL('results/roll-up.mjs', import.meta.url) },
+    machines: { db: postgres({ init }) },
+    expect: [flow({ from: 'orders', to: { sql: 'select body from orders', id: ofRow }, id })],
+  });
+  expect([verdict, reason]).toEqual(['inconclusive', expect.stringContaining('cannot read')]);
+});
+
+describe('the line that leaves out a fault', () => {
+  const crash = { kind: 'crash', target: 'billing', mixPart: 'crashes' };
+
+  it('also names a fault after which an earlier one acted', async () => {
+    const armed = { kind: 'at-effect', target: 'billing', actions: ['retriable-error'] };
+    const { result } = await run(
+      billing(({ n }, { never }) => n >= 12 && never()),
+      {
+        ...small,
+        phases,
+        ...script(
+          { ...armed, operation: 'Produce payments', hit: 8, durationMs: 14_000, mixPart: 'pairs' },
+          { ...pause, atMs: 1_500, durationMs: 500, mixPart: 'pauses' },
+        ),
+      },
+    );
+    expect(withoutLine({ ...result, needsFault: true })).toContain("without: ['pauses', 'pairs']");
+  });
+
+  it('is missing for a key that the service spreads over partitions', async () => {
+    const service = billing(async ({ n, value }, { send, commit }) => {
+      await send('payments', { key: `o${n}`, value });
+      await commit();
+      return true;
+    });
+    const given = { ...script({ ...crash, atMs: 0 }), expect: paid({ order: 'per-key' }) };
+    const load = [{ ...small.load[0], perSecond: 0.5 }];
+    const { found, result } = await run(service, {
+      ...given,
+      load,
+      phases: { ...phases, chaosMs: 40_000 },
+    });
+    expect([found, withoutLine({ ...result, needsFault: undefined })]).toEqual([
+      ['flow-order different-partitions'],
+      '',
+    ]);
+  });
+});
