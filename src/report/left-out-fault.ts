@@ -12,7 +12,7 @@ const endsFaults = ['service-makes-progress', 'service-recovers'];
 const nameOf = ({ kind, struck, target }: FaultReport): string =>
   kind.startsWith('at-') ? Object.keys(struck[0]!.effect)[0]! : `${kind} of ${target}`;
 
-/** The fault that was planned last, and any earlier one that waited and acted only after it. */
+/** The last planned fault, and the faults planned before it that took effect after it. */
 function lastOf(all: readonly FaultReport[]): readonly FaultReport[] {
   const last = all.at(-1);
   if (last === undefined || last.kind === 'at-each-effect') return all.slice(-1);
@@ -31,7 +31,7 @@ function suspectsOf(result: TrialResult): readonly FaultReport[] {
   const steps = failure.evidence as readonly ServiceStep[];
   const named = namedFaults({ ...result, faults: all }, steps);
   if (named.length > 0) return named.slice(-1);
-  // A service chooses the partition of an output without any fault.
+  // Name no fault for a key that is spread over partitions, unless a control shows the need.
   if (failure.about.cause === 'different-partitions' && !result.needsFault) return [];
   return lastOf(all.filter(({ at }) => at <= failure.at));
 }

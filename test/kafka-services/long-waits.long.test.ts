@@ -5,7 +5,7 @@ import { flow } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { withoutLine } from '../../src/report/left-out-fault.ts';
 import { base, billing, id, order, paid, passes, program, run, script } from './kit.ts';
-import { pause, restart, small } from './recovery-kit.ts';
+import { pause, restart, small, watchPause } from './recovery-kit.ts';
 
 const waiting = script(pause, { ...restart, atMs: 10_000, afterRecovery: true });
 const phases = { ...base.phases, chaosMs: 15_000 };
@@ -39,6 +39,50 @@ it('does not blame a service whose batch the slowed load cannot fill', async () 
   });
   expect(outcome).toMatchObject(passes);
   expect(outcome.warned).toContain('faults-left-out');
+});
+
+it('does not take the backlog at the start of a control for a batch', async () => {
+  const service = program((api) => {
+    const wasPaused = watchPause(api);
+    return api.consume({}, async (record, commit) => {
+      await api.sleep(20);
+      await api.send(wasPaused() ? 'dead' : 'payments', record);
+      await commit();
+    });
+  });
+  const load = [
+    { topic: 'orders', preload: true, count: 1_200, record: (n) => order(10_000 + n) },
+    ...small.load,
+  ];
+  const { found } = await run(service, {
+    ...small,
+    ...script({ ...pause, atMs: 40_000 }, { ...restart, atMs: 50_000, afterRecovery: true }),
+    topics: ['orders', 'payments', 'dead'].map((name) => ({
+      ...small.topics[0],
+      name,
+      partitions: 1,
+    })),
+    load,
+    phases: { ...phases, chaosMs: 55_000 },
+    expect: paid({ deadLetter: 'dead' }),
+  });
+  expect(found).toEqual(['service-recovers flow']);
+});
+
+it.each([
+  ['a list that alternates with generated inputs', (n) => order(n % 2 || n < 30 ? n : undefined)],
+  [
+    'a list of header values',
+    (n) => ({ ...order(n), headers: { user: `${n < 30 ? n : undefined}` } }),
+  ],
+])('ends the load at the end of %s', async (_, record) => {
+  const { warned, verdict } = await run(billing(), {
+    ...small,
+    ...script({ ...pause, atMs: 0, durationMs: 60_000 }, { ...restart, afterRecovery: true }),
+    load: [{ topic: 'orders', perSecond: 2, record }],
+    expect: paid({ delivery: 'at-most-once' }),
+  });
+  expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', true]);
 });
 
 describe('a rare input after the planned ones is sent', () => {
@@ -142,7 +186,7 @@ it('reports an id that throws for a row, and not the loss of that row', async ()
 describe('the line that leaves out a fault', () => {
   const crash = { kind: 'crash', target: 'billing', mixPart: 'crashes' };
 
-  it('also names a fault after which an earlier one acted', async () => {
+  it('names both faults if the one planned first takes effect last', async () => {
     const armed = { kind: 'at-effect', target: 'billing', actions: ['retriable-error'] };
     const { result } = await run(
       billing(({ n }, { never }) => n >= 12 && never()),
@@ -158,7 +202,7 @@ describe('the line that leaves out a fault', () => {
     expect(withoutLine({ ...result, needsFault: true })).toContain("without: ['pauses', 'pairs']");
   });
 
-  it('is missing for a key that the service spreads over partitions', async () => {
+  it('is not printed if the service spreads a key over partitions', async () => {
     const service = billing(async ({ n, value }, { send, commit }) => {
       await send('payments', { key: `o${n}`, value });
       await commit();

@@ -457,7 +457,7 @@ describe('under the default faults, a correct service passes', () => {
     ['first accepts and then rejects', 'a gap', (calls) => calls === 1],
     ['first rejects and then accepts', 'a gap', (calls) => calls > 1],
     ['always rejects', 'no gap', () => false],
-  ])('if it skips a record that the filter %s, which is %s', async (_, gap, accepts) => {
+  ])('if it skips a record that the filter %s (reports %s)', async (_, gap, accepts) => {
     let calls = 0;
     const service = billing(({ n }, { commit }) => n === 0 && commit().then(() => true));
     const flows = paid({ filter: ({ value }) => !value.includes('"o0"') || accepts(++calls) });

@@ -129,12 +129,13 @@ it('does not wait for a cache file that a service fills beside its output', asyn
 });
 
 it.each([
-  ['the same record once in each process is no gap', false],
-  ['a backlog of equal records after a restart is a gap', true],
-])('writing %s', async (_, hasBacklog) => {
+  ['no gap if each process writes the same record once', 1, 1, false],
+  ['a gap if a restart releases a backlog of equal records', 1, 20, true],
+  ['a gap if a process has repeated a record without a fault', 2, 1, true],
+])('reports %s', async (_, first, later, isGap) => {
   let starts = 0;
   const service = program((api) => {
-    let left = hasBacklog && starts++ > 0 ? 20 : 1;
+    let left = starts++ > 0 ? later : first;
     return api.consume({}, async (record, commit) => {
       for (; left > 0; left--) await api.send('schemas', { key: 'order', value: '{}' });
       await api.send('payments', record);
@@ -148,7 +149,7 @@ it.each([
     ...script(pause, { ...restart, atMs: 20_000, afterRecovery: true }),
     phases: { warmUpMs: 0, chaosMs: 30_000, calmMs: 500 },
   });
-  expect([verdict, warned.includes('recovery-not-checked')]).toEqual(['pass', hasBacklog]);
+  expect([verdict, warned.includes('recovery-not-checked')]).toEqual(['pass', isGap]);
 });
 
 it('takes an update of a row as a new output of an aggregate', async () => {

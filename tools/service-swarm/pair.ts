@@ -106,7 +106,7 @@ export async function measure(
     const options = { trace: ledger, brokerChecks: false };
     const { record } = await timedTrial(given, String(seed), options);
     const { verdict, violations, reason } = record;
-    // A gap that concerns only the neighboring service still claims that billing was checked.
+    // If the note has gaps only for the other service, billing counts as checked.
     const saysChecked = (): boolean =>
       verdict === 'pass' && !/unexplained|billing|not outputs/.test(checkedNote([record]) ?? '');
     return {

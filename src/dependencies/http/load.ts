@@ -171,10 +171,11 @@ export class HttpLoads {
   }
 }
 
-const contentOf = ({ call: { body, headers }, bytes }: EncodedRequest): Content => ({
+const contentOf = ({ call: { url, body, headers }, bytes }: EncodedRequest): Content => ({
   key: null,
   value: body,
   headers,
+  url,
   bytes: [bytes],
 });
 

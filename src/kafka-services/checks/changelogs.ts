@@ -40,7 +40,7 @@ function changelogsOf(context: KafkaContext, reader: Reader): string[] {
   return reader.group !== null && changelogs.length === topics.length ? [] : changelogs;
 }
 
-/** A restore may commit this many new offsets, such as that of an end marker. An input has more. */
+/** A restore may commit an end marker. A group that commits more new offsets reads an input. */
 const mostOwnCommits = 2;
 
 /** Whether a group commits records that are newer than its assignment, as it does for an input. */

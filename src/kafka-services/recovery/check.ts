@@ -86,8 +86,8 @@ export class RecoveryCheck {
   }
 
   /**
-   * Called on the control: whether the suspect's lane or instance worked without faults. It did not
-   * if it held back about as many inputs, because the suspect may then wait for a full batch.
+   * Called on the control: whether the suspect worked without faults. Returns false if the control
+   * held back at least half as many inputs, because the suspect may only wait for a full batch.
    */
   #worked({ kind, name, unserved }: Suspect): boolean {
     if (this.#final === null) return false;

@@ -135,7 +135,7 @@ export class FlowCheck {
     const changed = this.#settleFilter();
     this.#required = this.#due.filter((one) => this.#items.passes(this.#flow, one));
     if (changed.length > 0) {
-      const message = `filter both accepted and rejected ${changed[0]!.ids[0]}, so its output was not checked. Let filter depend only on its record`;
+      const message = `filter both accepted and rejected ${changed[0]!.ids[0]}, so the trial cannot tell whether it needs an output. Let filter depend only on its record`;
       warnings.add('filter-changed', ends.name, message, changed.length);
     }
     const inputs = byId(all.filter((one) => this.#items.passes(this.#flow, one)));

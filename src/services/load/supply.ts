@@ -1,7 +1,7 @@
 /**
  * Ends a load whose list runs out or starts over, because a long wait needs more inputs than the
- * scenario plans. A load may also make a rare bad input on purpose. So a doubtful input is held
- * back, and is sent as soon as a usual one follows it.
+ * scenario plans. A load may also make a rare bad input on purpose. So a doubtful input and those
+ * after it are held back, until enough usual inputs show that it is rare.
  */
 
 import type { DeclaredEnd } from '../flow/ends.ts';
@@ -9,8 +9,9 @@ import type { FlowRecord } from '../flow/flow.ts';
 import { idsIfReadable } from '../flow/items.ts';
 import type { Repeats } from './repeats.ts';
 
-/** Fields and ids are read from the text, so only repetitions show under a binary schema. */
+/** With a binary schema, only exact repeats are detected. */
 export interface Content extends Pick<FlowRecord, 'key' | 'value' | 'headers'> {
+  readonly url?: string;
   readonly bytes: readonly (Uint8Array | null)[];
 }
 
@@ -20,51 +21,56 @@ interface UniqueEnd {
   readonly repeats: Repeats;
 }
 
-/** This many doubtful inputs in a row end the load. */
-const mostHeld = 20;
+/** This many doubtful inputs among the held ones end the load. */
+const mostDoubtful = 20;
+/** Doubtful inputs are rare if they are less than one in this many. */
+const rareOneIn = 5;
 
 export class Supply {
   readonly #unique: UniqueEnd | undefined;
-  /** The first inputs, with which a list that starts over would go on. */
+  /** The first inputs. A list that starts over repeats their ids. */
   readonly #first: Content[] = [];
+  readonly #firstIds: (string | undefined)[] = [];
   /** The parts of the first input that no other planned input has. */
   #onlyInFirst: unknown[] = [];
-  /** What all planned inputs have in common. */
-  #usual: string[] | undefined;
+  /** The doubts that no planned input has raised. */
+  #unusual: string[] | undefined;
   readonly #held: (() => void)[] = [];
+  #doubtful = 0;
 
   constructor(unique: UniqueEnd | undefined) {
     this.#unique = unique;
   }
 
-  /** Calls `send` now, later or never. Throws if the list has run out. */
+  /** Calls `send` now, later or never, in the order of the inputs. Throws if the list has run out. */
   offer(content: Content, isPlanned: boolean, send: () => void): void {
     const doubt = [
       this.#lackOf(content, isPlanned),
       this.#unique?.repeats.add(content.bytes, isPlanned) && 'repeat earlier inputs',
       this.#repeatsId(content, isPlanned) && 'repeat the first ids',
     ].find(Boolean);
-    if (this.#first.length < mostHeld) this.#first.push(content);
+    if (this.#first.length < mostDoubtful * rareOneIn) this.#first.push(content);
     this.#held.push(send);
-    if (!doubt) for (const one of this.#held.splice(0)) one();
-    else if (this.#held.length === mostHeld)
-      throw new Error(`it and the ${mostHeld - 1} inputs before it ${doubt}`);
+    if (doubt && ++this.#doubtful === mostDoubtful)
+      throw new Error(`${mostDoubtful} of the last ${this.#held.length} inputs ${doubt}`);
+    if (this.#held.length <= this.#doubtful * rareOneIn) return;
+    this.#doubtful = 0;
+    for (const one of this.#held.splice(0)) one();
   }
 
-  /** Beyond the end of a list, a value is undefined. JSON leaves it out, and text spells it out. */
-  #lackOf({ key, value }: Content, isPlanned: boolean): string | undefined {
+  /** Past the end of a list, JSON omits the field, and a template string contains "undefined". */
+  #lackOf({ key, value, headers, url }: Content, isPlanned: boolean): string | undefined {
     const fields = value?.startsWith('{') ? (value.match(/"\w+"(?=:)/g) ?? []) : [];
-    const own = new Set([
-      ...fields.map((name) => `the field ${name}`),
-      ...(key === null ? [] : ['a key']),
-      ...(value === null ? [] : ['a value']),
-      ...(/undefined|NaN/.test(`${key} ${value}`)
-        ? []
-        : ['a value where the text says "undefined" or "NaN"']),
+    const text = [key, value, url, ...Object.values(headers)].join(' ');
+    const refuted = new Set([
+      ...fields.map((name) => `lack the field ${name}`),
+      ...(key === null ? [] : ['lack a key']),
+      ...(value === null ? [] : ['lack a value']),
+      ...(/undefined|NaN/.test(text) ? [] : ['contain "undefined" or "NaN"']),
     ]);
-    if (isPlanned) this.#usual = (this.#usual ?? [...own]).filter((one) => own.has(one));
-    const missing = this.#usual?.find((one) => !own.has(one));
-    return missing && `lack ${missing}`;
+    if (isPlanned)
+      this.#unusual = (this.#unusual ?? [...refuted]).filter((one) => refuted.has(one));
+    return this.#unusual?.find((one) => !refuted.has(one));
   }
 
   /** The flow's `id` may keep state, so it is called only once a part of the first input recurs. */
@@ -76,16 +82,17 @@ export class Supply {
       ...Object.values(headers),
       ...(value?.split(/[,{}]/) ?? []),
     ]);
-    const earlier = this.#first[this.#held.length];
     if (this.#first.length === 0) this.#onlyInFirst = [...parts];
     else if (isPlanned) this.#onlyInFirst = this.#onlyInFirst.filter((one) => !parts.has(one));
-    if (isPlanned || earlier === undefined) return false;
+    if (isPlanned) return false;
     if (this.#held.length === 0 && !this.#onlyInFirst.some((one) => parts.has(one))) return false;
     const { name: topic, id } = this.#unique.end;
     const place = { topic, partition: 0, machine: 'load', keyBytes: null, valueBytes: null };
-    const [first, own] = [earlier, content].map(
-      ({ bytes: _, ...one }, offset) => idsIfReadable(id, { ...place, ...one, offset })[0],
-    );
-    return own !== undefined && own === first;
+    const idOf = ({ bytes: _, ...one }: Content, offset: number): string | undefined =>
+      idsIfReadable(id, { ...place, ...one, offset })[0];
+    for (const one of this.#first.slice(this.#firstIds.length))
+      this.#firstIds.push(idOf(one, this.#firstIds.length));
+    const own = idOf(content, this.#first.length);
+    return own !== undefined && this.#firstIds.includes(own);
   }
 }

@@ -26,8 +26,8 @@ export interface Destination {
 const writesWithinUs = secondsToMicros(120);
 /** Writes in fewer different seconds may belong to a start-up, or to one error. */
 const leastSeconds = 3;
-/** A lost response makes a process repeat a write. */
-const mostRetries = 4;
+/** More equal writes of one process are a backlog, even during a fault. */
+const mostAttempts = 5;
 
 export class Destinations {
   readonly #context: ServiceContext;
@@ -64,26 +64,30 @@ export class Destinations {
       const givenUpUs = this.#givenUpUs.get(name) ?? Infinity;
       const next = writes.find(({ atUs }) => atUs > givenUpUs);
       if (next === undefined || disturbances(givenUpUs, next.atUs).length === 0) continue;
-      if (this.#repeatsOncePerProcess(destination, givenUpUs)) continue;
+      if (this.#isOncePerProcess(destination, givenUpUs)) continue;
       const message = `${name} stopped for over two minutes, and resumed only after the next fault. If they must not stop, add a flow that ends there`;
       findings.warnings.add('recovery-not-checked', service, message, 1, name);
     }
   }
 
   /**
-   * Whether later processes only write again, once each, what was written before `sinceUs`. Such
+   * Whether each process makes each write once, and no write after `sinceUs` has a new text. Such
    * writes, like the registration of a schema, are no backlog that a restart has released.
    */
-  #repeatsOncePerProcess({ writes, texts }: Destination, sinceUs: Micros): boolean {
-    const all = writes.map((origin, at) => ({ origin, text: texts[at]! }));
-    const known = new Set(all.flatMap(({ origin, text }) => (origin.atUs > sinceUs ? [] : text)));
-    const later = all.filter(({ origin }) => origin.atUs > sinceUs);
-    return (
-      later.every(({ text }) => text !== null && known.has(text)) &&
-      [...groupBy(later, ({ origin }) => this.#context.processes.of(origin)).values()].every(
-        (own) => own.length - new Set(own.map(({ text }) => text)).size <= mostRetries,
-      )
-    );
+  #isOncePerProcess({ writes, texts }: Destination, sinceUs: Micros): boolean {
+    const { processes, disturbances } = this.#context;
+    const all = writes.map((origin, at) => ({ origin, text: texts[at] ?? null }));
+    return [...groupBy(all, ({ text }) => text)].every(([text, same]) => {
+      if (text === null || same[0]!.origin.atUs > sinceUs) return false;
+      // A lost response makes a process repeat a write.
+      return [...groupBy(same, ({ origin }) => processes.of(origin)).values()].every(
+        (own) =>
+          own.length <= mostAttempts &&
+          own.slice(1).every(({ origin }, at) => {
+            return disturbances(own[at]!.origin.atUs, origin.atUs).length > 0;
+          }),
+      );
+    });
   }
 
   /** Writes during a fault do not count, because dead letters and error logs stop with it. */

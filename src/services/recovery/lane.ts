@@ -30,16 +30,19 @@ export interface Lane {
 export const unservedIn = ({ inputs }: Lane, untilUs: Micros = Infinity): LaneInput[] =>
   inputs.slice(inputs.findLastIndex(({ served }) => served && served.atUs <= untilUs) + 1);
 
-/** A service may need this long for an input of a burst, without holding it back. */
+/** A shorter wait counts as queueing or as a start-up, and not as batching. */
 const promptUs = secondsToMicros(10);
 
-/** The most inputs that arrived while an earlier one waited long for its output, as in a batch. */
+/** The most inputs that arrived while the lane had waited long for any output, as for a batch. */
 export function largestBatchIn({ inputs }: Lane): number {
-  let [most, end] = [0, 0];
-  for (const [at, { atUs, served }] of inputs.entries()) {
-    if (served === undefined || served.atUs - atUs < promptUs) continue;
-    while (end < inputs.length && inputs[end]!.atUs <= served.atUs) end++;
-    most = Math.max(most, end - at);
+  const outputsUs = inputs.flatMap(({ served }) => served?.atUs ?? []).sort((a, b) => a - b);
+  let [most, from] = [0, 0];
+  for (const outputUs of outputsUs) {
+    let to = from;
+    while (to < inputs.length && inputs[to]!.atUs <= outputUs) to++;
+    const arrived = inputs.slice(from, to);
+    most = Math.max(most, arrived.filter(({ atUs }) => atUs > arrived[0]!.atUs + promptUs).length);
+    from = to;
   }
   return most;
 }
