@@ -54,7 +54,10 @@ export class Items {
     });
   }
 
-  /** Call it when the load has ended. It makes the items again, because a fault may have removed entries since they were numbered. */
+  /**
+   * Call it when the load has ended. It makes the items again, because a fault may have removed
+   * entries since they were numbered.
+   */
   afterLoad(): void {
     this.#hasLoadEnded = true;
     this.#known = oncePer((_: End) => new WeakMap<Entry, Item>());
@@ -87,9 +90,9 @@ export class Items {
 
   /**
    * Chooses between the filter's answers during the faults and those after the load. A filter that
-   * reads changing state needs the later ones, and one that counts its calls needs the earlier ones.
-   * The earlier ones count only if they fit the outputs better. Returns the inputs whose answers
-   * differ. Throws CallbackError.
+   * reads changing state needs the later ones, and one that counts its calls needs the earlier
+   * ones. The earlier ones count only if they fit the outputs better. Returns the inputs whose
+   * answers differ. Throws CallbackError.
    */
   settleFilter(flow: Flow, inputs: readonly Item[], readOutputs: () => readonly Item[]): Item[] {
     const answers = inputs.map((one) => this.#answersOf.get(one)!);
