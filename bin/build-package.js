@@ -17,6 +17,9 @@ if (!process.argv.includes('--prepare')) await build();
 else if (!existsSync(clusterProcess)) await prepare();
 
 async function prepare() {
+  // `npx ordeal` in a checkout also prepares it, while other commands may be running from dist/.
+  const isInCheckout = join(process.env.npm_config_local_prefix ?? '', '/') === root;
+  if (process.env.npm_command === 'exec' && isInCheckout) return;
   // npm builds in a temporary clone that has the development dependencies, and packs the result.
   if (process.env.npm_package_resolved) return build();
   // Bun copies the whole repository into node_modules, without the development dependencies.
