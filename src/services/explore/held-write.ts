@@ -28,6 +28,8 @@ export class HeldWrite {
   readonly second: keyof typeof afterMs;
   readonly afterMs: number;
   readonly isDelayed: boolean;
+  /** When another request of its operation last got past it. */
+  overtakenUs: Micros = -1;
   readonly #content: string;
   #errors = { atUs: -1, count: 0 };
 
@@ -50,9 +52,12 @@ export class HeldWrite {
   }
 
   /** Errors hit the whole operation. A delay hits only the retries, so later records overtake. */
-  holds(request: RequestFrame): boolean {
+  holds(request: RequestFrame, nowUs: Micros): boolean {
     if (this.armed.isOver || request.effect?.operation !== this.armed.operation) return false;
-    return !this.isDelayed || (this.#content !== '' && contentOf(request).includes(this.#content));
+    if (!this.isDelayed || (this.#content !== '' && contentOf(request).includes(this.#content)))
+      return true;
+    this.overtakenUs = nowUs;
+    return false;
   }
 }
 

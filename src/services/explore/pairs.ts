@@ -5,6 +5,11 @@ import type { HeldWrite } from './held-write.ts';
 import { type Due, kill, type ProcessParts } from './process-parts.ts';
 
 const downMs = 500;
+/**
+ * A later record can move the next commit past the held one, so the hold starts over when a write
+ * overtakes it. This leaves time for a record of the same partition.
+ */
+const overtakesWithinMs = 15_000;
 
 /** Starts the first fault, and schedules the second. */
 export function beginPair(
@@ -15,9 +20,12 @@ export function beginPair(
 ): void {
   const { points, machine, watched, hasPromised, now } = parts;
   const [{ armed, forMs, begin }, sinceUs] = [due, now()];
-  begin(write.isDelayed ? 'late-request' : 'repeated-error', machine, forMs + write.afterMs);
-  const isTime = (): boolean =>
-    watched.end !== null || now() - sinceUs >= msToMicros(forMs) || hasPromised(sinceUs);
+  const mostMs = forMs + (write.isDelayed ? overtakesWithinMs : 0);
+  begin(write.isDelayed ? 'late-request' : 'repeated-error', machine, mostMs + write.afterMs);
+  const hasHadTurn = (): boolean =>
+    now() - sinceUs >= msToMicros(mostMs) ||
+    now() - Math.max(sinceUs, write.overtakenUs) >= msToMicros(forMs);
+  const isTime = (): boolean => watched.end !== null || hasHadTurn() || hasPromised(sinceUs);
   points.when(armed, isTime, () => {
     if (watched.end !== null) return armed.end();
     points.after(write.afterMs, () => armed.end());

@@ -80,7 +80,7 @@ export class ProcessPoints {
       reject(failing, effect === 'request' ? undefined : request.fail!(true, 1, true));
       return;
     }
-    if (this.#heldWrite?.holds(request)) {
+    if (this.#heldWrite?.holds(request, now())) {
       this.#hold(this.#heldWrite, exchange, reject);
       return;
     }

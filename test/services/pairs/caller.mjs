@@ -30,7 +30,8 @@ process.on('SIGTERM', () => {
 });
 
 const received = new Map();
-if (has('commits-on-timer'))
+let stored;
+if (process.argv[2].includes('timer'))
   setInterval(() => consumer.commitOffsets([...received.values()]).catch(() => {}), 5_000);
 
 await consumer.subscribe({ topic: 'orders', fromBeginning: true });
@@ -50,11 +51,25 @@ const oneByOne = {
 const concurrently = {
   eachBatchAutoResolve: false,
   async eachBatch({ batch: { messages }, resolveOffset }) {
-    const stored = await Promise.all(messages.map(({ value }) => post(value)));
+    const results = await Promise.all(messages.map(({ value }) => post(value)));
     const last = has('batch-skips-failure')
-      ? stored.lastIndexOf(true)
-      : [...stored, false].indexOf(false) - 1;
+      ? results.lastIndexOf(true)
+      : [...results, false].indexOf(false) - 1;
     if (last >= 0) resolveOffset(messages[last].offset);
   },
 };
-await consumer.run(process.argv[2].startsWith('batch') ? concurrently : oneByOne);
+const inBackground = {
+  autoCommit: false,
+  async eachMessage({ topic, partition, message }) {
+    const store = async () => {
+      while (!(await post(message.value))) await sleep(500);
+    };
+    const offset = Number(message.offset) + 1;
+    stored = Promise.all([store(), has('timer-commits-in-order') && stored]).then(() => {
+      if (offset > Number(received.get(partition)?.offset ?? 0))
+        received.set(partition, { topic, partition, offset: String(offset) });
+    });
+  },
+};
+const handlers = { batch: concurrently, timer: inBackground };
+await consumer.run(handlers[process.argv[2].split('-')[0]] ?? oneByOne);

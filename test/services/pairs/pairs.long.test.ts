@@ -42,6 +42,23 @@ it.each(['crash-before', 'repeated-error'])(
   },
 );
 
+it.each([
+  ['the newest stored record', false, 'fail'],
+  ['only records whose predecessors are stored', true, 'pass'],
+])(
+  'crash-during-delay outlasts a slow load, for a concurrent service that commits %s',
+  async (_, inOrder, verdict) => {
+    const args = [inOrder ? 'timer-commits-in-order' : 'timer-commits-newest'];
+    const machine = { entry: new URL('caller.mjs', import.meta.url), args };
+    const load = [{ topic: 'orders', perSecond: 0.3, record: order }];
+    const phases = { warmUpMs: 0, chaosMs: 40_000, calmMs: 500 };
+    for (const seed of [1, 2, 3, 4]) {
+      const outcome = await under('crash-during-delay', '', {}, { machine, load, phases, seed });
+      expect([seed, outcome.verdict]).toEqual([seed, verdict]);
+    }
+  },
+);
+
 it('crash-twice kills two processes in a row', async () => {
   const { verdict, result } = await under('crash-twice', 'none');
   expect([verdict, result.processes[0].started]).toEqual(['pass', 3]);
