@@ -42,6 +42,11 @@ export class Supply {
     this.#unique = unique;
   }
 
+  /** The inputs that are held back now. */
+  get held(): number {
+    return this.#held.length;
+  }
+
   /** Calls `send` now, later or never, in the order of the inputs. Throws if the list has run out. */
   offer(content: Content, isPlanned: boolean, send: () => void): void {
     const doubt = [
