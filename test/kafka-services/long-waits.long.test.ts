@@ -85,6 +85,20 @@ it.each([
   expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', true]);
 });
 
+it('reports the inputs that are still held back when the trial ends', async () => {
+  const record = (n) => order(n < 12 || n > 22 ? n : undefined);
+  const { verdict, warnings } = await run(billing(), {
+    ...small,
+    ...script(
+      { ...pause, atMs: 0, durationMs: 30_000 },
+      { ...restart, atMs: 0, afterRecovery: true },
+    ),
+    load: [{ topic: 'orders', perSecond: 1, record }],
+  });
+  expect(verdict).toBe('pass');
+  expect(warnings.find(({ rule }) => rule === 'load-exhausted').message).toMatch(/were not sent/);
+});
+
 describe('a rare input after the planned ones is sent', () => {
   const rare = (record, service, expected) =>
     run(service, {
@@ -138,31 +152,6 @@ it.each([
   });
   expect(result.violations.map(({ about }) => about.id)).toEqual(ids);
   expect(result.verdict).toBe(lost < 0 ? 'pass' : 'fail');
-});
-
-it('waits for the output of an input that the filter accepts only later', async () => {
-  let [isHeld, isPaid] = [true, false];
-  const service = billing(({ n }, { sleep, send, commit }) => {
-    const pay = async () => {
-      await send('payments', order(1));
-      isPaid = true;
-    };
-    if (n === 15) void sleep(40_000).then(pay);
-    return n === 1 && commit().then(() => true);
-  });
-  const record = (n) => {
-    isHeld = n < 15;
-    return order(n);
-  };
-  const { verdict, warned } = await run(service, {
-    ...small,
-    ...waiting,
-    phases: { ...phases, chaosMs: 25_000 },
-    load: [{ topic: 'orders', perSecond: 1, count: 17, record }],
-    machine: { catchUpWithinMs: 60_000 },
-    expect: paid({ filter: (one) => id(one) !== 'o1' || !isHeld }),
-  });
-  expect([verdict, warned.includes('filter-changed'), isPaid]).toEqual(['pass', true, true]);
 });
 
 it('reports an id that throws for a row, and not the loss of that row', async () => {

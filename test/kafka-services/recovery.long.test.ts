@@ -453,18 +453,6 @@ describe('under the default faults, a correct service passes', () => {
     expect(await run(service, { ...mixed, seed: 1, load, expect: flows })).toMatchObject(passes);
   });
 
-  it.each([
-    ['first accepts and then rejects', 'a gap', (calls) => calls === 1],
-    ['first rejects and then accepts', 'a gap', (calls) => calls > 1],
-    ['always rejects', 'no gap', () => false],
-  ])('if it skips a record that the filter %s (reports %s)', async (_, gap, accepts) => {
-    let calls = 0;
-    const service = billing(({ n }, { commit }) => n === 0 && commit().then(() => true));
-    const flows = paid({ filter: ({ value }) => !value.includes('"o0"') || accepts(++calls) });
-    const { verdict, warned } = await run(service, { ...mixed, seed: 1, expect: flows });
-    expect([verdict, warned.includes('filter-changed')]).toEqual(['pass', gap === 'a gap']);
-  });
-
   it('if its topic keeps records for less time than it needs to find a new partition', async () => {
     const configs = { 'retention.ms': '120000', 'segment.ms': '10000' };
     const short = [{ name: 'orders', partitions: 2, configs }, ...topics('payments')];

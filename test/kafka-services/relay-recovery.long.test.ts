@@ -150,6 +150,7 @@ it.each([
     phases: { warmUpMs: 0, chaosMs: 30_000, calmMs: 500 },
   });
   expect([verdict, warned.includes('recovery-not-checked')]).toEqual(['pass', isGap]);
+  expect(warned.includes('once-per-process')).toBe(!isGap);
 });
 
 it('takes an update of a row as a new output of an aggregate', async () => {

@@ -12,7 +12,8 @@ import { tableOf } from '../../services/effects/table/table.ts';
 import { FlowCheck } from '../../services/flow/check.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { Destinations } from '../../services/recovery/destinations.ts';
-import { type Lane, unservedIn } from '../../services/recovery/lane.ts';
+import { isCatchingUp, type Lane, unservedIn } from '../../services/recovery/lane.ts';
+import { isSustained } from '../../services/recovery/sustained.ts';
 import { behindOf, isFinished } from '../checks/progress.ts';
 import { ownerOf, type Reader } from '../checks/readers.ts';
 import type { KafkaContext } from '../context.ts';
@@ -66,6 +67,11 @@ export class Lapses {
     return [...lanesOfRoutes(this.#subjects.context), ...this.#flowLanes];
   }
 
+  askFiltersUntil(untilUs: Micros): void {
+    for (const one of this.#subjects.flows)
+      if (one instanceof FlowCheck) one.askFilterUntil(untilUs);
+  }
+
   /** The routes that have served no request since the fault ended, or fail since `cutoffUs`. */
   ofRoutes(endUs: Micros, cutoffUs: Micros): Lapse[] {
     const { context } = this.#subjects;
@@ -79,14 +85,14 @@ export class Lapses {
     });
   }
 
-  /** The partitions and flows that have inputs from before `cutoffUs`, and no progress since. */
+  /** The partitions and flows with open inputs from before `cutoffUs`, and no lasting progress. */
   ofRecords(cutoffUs: Micros): Lapse[] {
     const lanes = this.#flowLanes;
     const { readers, context } = this.#subjects;
     const isStalled = (lane: Lane): boolean => {
       const waiting = unservedIn(lane);
       if (waiting[0] === undefined || waiting[0].atUs > cutoffUs) return false;
-      if (lane.inputs.some(({ served }) => served && served.atUs > cutoffUs)) return false;
+      if (isCatchingUp(lane, cutoffUs)) return false;
       return waiting.some(({ atUs, isRequired }) => isRequired || context.now() - atUs < driedUpUs);
     };
     const lapses = [
@@ -142,19 +148,15 @@ export class Lapses {
     const { handled, readEnds, context } = this.#subjects;
     if (handled.length + readEnds.length === 0) return [];
     const inputsUs = context.history.observed.events.flatMap((one) => {
-      if (one.atUs > cutoffUs) return [];
-      if (one.is === 'request') return one.sentUs;
+      if (one.is === 'request') return one.atUs > cutoffUs ? one.atUs : one.sentUs;
       return one.is === 'produce' && one.machine === loadMachine ? one.atUs : [];
     });
-    if (inputsUs.length === 0) return [];
-    return this.destinations
-      .silentSince(inputsUs.at(-1)!, inputsUs[0]!)
-      .map(({ name, service, writes }) => ({
-        kind: 'destination',
-        name,
-        service,
-        machine: writes.at(-1)!.machine,
-      }));
+    return this.destinations.silentSince(cutoffUs, inputsUs).map(({ name, service, writes }) => ({
+      kind: 'destination',
+      name,
+      service,
+      machine: writes.at(-1)!.machine,
+    }));
   }
 
   #rolesOf(machine: string, sinceUs: Micros): string[] {
@@ -196,8 +198,14 @@ export class Lapses {
       .filter((one) => one.group === group && isStored(one) && isFinal(one));
     const hasAdvanced = (partition: string): boolean => {
       const own = commits.filter((one) => one.partition === partition);
-      const before = own.findLast(({ atUs }) => atUs <= cutoffUs)?.offset ?? 0;
-      return (own.at(-1)?.offset ?? 0) > before;
+      let most = own.findLast(({ atUs }) => atUs <= cutoffUs)?.offset ?? 0;
+      const advancesUs: Micros[] = [];
+      for (const { atUs, offset } of own) {
+        if (atUs <= cutoffUs || offset <= most) continue;
+        most = offset;
+        advancesUs.push(atUs);
+      }
+      return isSustained(advancesUs);
     };
     const lapseOf = (kind: Lapse['kind'], name: string): Lapse[] =>
       hasAdvanced(name) ? [] : [{ kind, name, service, machine: processes.at(-1)!.machine }];

@@ -25,6 +25,8 @@ const nextInputUs = secondsToMicros(5);
 const inFlightUs = secondsToMicros(3);
 /** After this time, a consumer that stands still gets no more input. */
 const backlogUs = secondsToMicros(25);
+/** Flows that alone keep a wait going for this long may only lack inputs that pass a filter. */
+const filteredUs = secondsToMicros(20);
 
 interface Wait {
   /** When the last fault ended. */
@@ -33,6 +35,8 @@ interface Wait {
   /** The services must get past the inputs up to this time. Null until one has come. */
   cutoffUs: Micros | null;
   nextLookUs: Micros;
+  /** Since when all lapses are flows; null while there are others. */
+  onlyFlowsUs: Micros | null;
   lapses: readonly Lapse[];
 }
 
@@ -130,7 +134,14 @@ export class Recovery {
     const [endUs, nowUs] = [this.#endUs, context.now()];
     if (this.withinUs === 0 || endUs < 0) return false;
     if (this.#wait?.endUs !== endUs)
-      this.#wait = { endUs, beganUs: nowUs, cutoffUs: null, nextLookUs: 0, lapses: [] };
+      this.#wait = {
+        endUs,
+        beganUs: nowUs,
+        cutoffUs: null,
+        nextLookUs: 0,
+        onlyFlowsUs: null,
+        lapses: [],
+      };
     const wait = this.#wait;
     wait.cutoffUs ??= withRecords
       ? this.#cutoffAfter(endUs, nowUs - graceUs)
@@ -142,7 +153,14 @@ export class Recovery {
     wait.nextLookUs = Math.min(deadlineUs, nowUs + this.waitedUs / 10);
     // A service may seldom commit or write, so a wait for those does not show that it was slow.
     const slowest = wait.lapses.find(({ kind }) => kind !== 'commit' && kind !== 'destination');
+    // A filter may keep state, so it is called early only when the wait depends on it. Inputs that
+    // it first sees after the load can then show that it depends on its own calls.
+    if (nowUs >= deadlineUs) this.#lapses.askFiltersUntil(nowUs);
+    else if (nowUs - (wait.onlyFlowsUs ?? nowUs) > filteredUs)
+      this.#lapses.askFiltersUntil(nowUs - filteredUs / 2);
     wait.lapses = context.isolated(this.check, () => this.#look(wait, withRecords)) ?? [];
+    const hasOthers = wait.lapses.some(({ kind }) => kind !== 'flow');
+    wait.onlyFlowsUs = hasOthers ? null : (wait.onlyFlowsUs ?? nowUs);
     if (wait.lapses.length > 0 && nowUs < Math.max(deadlineUs, wait.beganUs + backlogUs))
       return true;
     this.hasRunOut = wait.lapses.length > 0;

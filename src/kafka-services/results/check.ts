@@ -10,6 +10,7 @@ import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
+import { isSustained } from '../../services/recovery/sustained.ts';
 import type { WrongResult } from '../checks/properties.ts';
 import { aggregateResult, joinResult } from '../checks/properties.ts';
 import type { KafkaContext } from '../context.ts';
@@ -38,11 +39,9 @@ export class ResultCheck {
    * The outputs at the last call of `stalledAt`. An updated row keeps its original time, so only a
    * comparison detects the update.
    */
-  #seen: { outputs: readonly Item[]; atUs: Micros; changedAfterUs: Micros } = {
-    outputs: [],
-    atUs: 0,
-    changedAfterUs: 0,
-  };
+  #seen: { outputs: readonly Item[]; atUs: Micros } = { outputs: [], atUs: 0 };
+  /** For each update that was detected so, the last time before it. */
+  readonly #updatesUs: Micros[] = [];
 
   constructor(
     context: KafkaContext,
@@ -67,20 +66,24 @@ export class ResultCheck {
   }
 
   /**
-   * If a result is out of date, and an input before `cutoffUs` is newer than every output, returns
-   * the origin of the newest output. A `read` end is known only at the end of the trial.
+   * If a result lacks an input from before `cutoffUs`, and the outputs have not gone on since then,
+   * returns the origin of the newest output. A `read` end is known only at the end of the trial.
    */
   stalledAt(cutoffUs: Micros): EventOrigin | undefined {
     if (this.#to.read !== undefined) return undefined;
     const [{ outputs }, seen] = [this, this.#seen];
-    const changedAfterUs = sameItems(outputs, seen.outputs) ? seen.changedAfterUs : seen.atUs;
-    this.#seen = { outputs, atUs: this.#context.now(), changedAfterUs };
-    const last = outputs.map(({ origin }) => origin).sort((a, b) => b.atUs - a.atUs)[0];
-    const lastUs = Math.max(last?.atUs ?? Infinity, changedAfterUs);
-    const inputs = this.#items.at(this.#from);
-    if (!inputs.some(({ origin: { atUs } }) => atUs > lastUs && atUs <= cutoffUs)) return undefined;
-    const found = this.#compare(new Set(inputs));
-    return typeof found !== 'string' && found.mismatches.length > 0 ? last : undefined;
+    this.#seen = { outputs, atUs: this.#context.now() };
+    const origins = outputs.map(({ origin }) => origin).sort((a, b) => b.atUs - a.atUs);
+    const [last] = origins;
+    if (last === undefined) return undefined;
+    if (last.atUs <= seen.atUs && !sameItems(outputs, seen.outputs))
+      this.#updatesUs.push(seen.atUs);
+    const timesUs = [...origins.map(({ atUs }) => atUs), ...this.#updatesUs];
+    if (isSustained(timesUs.filter((atUs) => atUs > cutoffUs))) return undefined;
+    const due = this.#items.at(this.#from).filter(({ origin }) => origin.atUs <= cutoffUs);
+    const found = this.#compare(new Set(due));
+    if (typeof found === 'string') return undefined;
+    return found.mismatches.length + found.undecided.length > 0 ? last : undefined;
   }
 
   /** Requires the results to include the inputs that exist now. Returns how many those are. */

@@ -58,6 +58,15 @@ export const unidentifiedRequest: ServiceExcuse = {
     'One output id for each earlier request that needs no output and for which `id` gives none.',
 };
 
+export const oncePerProcess: ServiceExcuse = {
+  name: 'once-per-process',
+  class: 'allowed',
+  reason:
+    'A write that each process makes once, such as the registration of a schema, stops without a fault too.',
+  scope:
+    'A destination whose writes resumed only after the next fault, if none of those has a new text. A process may repeat a write only across a fault, and at most four times.',
+};
+
 export const keyMovedByGrowth: ServiceExcuse = {
   name: 'key-moved-by-growth',
   class: 'allowed',

@@ -4,6 +4,7 @@
  * verified only with `value`.
  */
 
+import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { microsToMs } from '../../base/time.ts';
 import { holds, reported } from '../../harness/check/exit.ts';
@@ -34,6 +35,7 @@ import { compareContent } from './content.ts';
 import type { ById, End, EndSource, FailedWrite, Item } from './end.ts';
 import type { DeclaredEnd, Ends } from './ends.ts';
 import { endsOf, nameOfEnds } from './ends.ts';
+import { Filter } from './filter.ts';
 import type { Flow } from './flow.ts';
 import { CallbackError, Items } from './items.ts';
 import { byId, intact, missingIds, ofUnidentified, repeatedIds, withoutSpoiled } from './match.ts';
@@ -54,6 +56,7 @@ export class FlowCheck {
   readonly #flow: Flow;
   readonly #ends: Ends<End>;
   readonly #items: Items;
+  readonly #filter: Filter;
   /** The inputs that existed at the last call of `requireInputs`, before the filter. */
   #due: readonly Item[] = [];
   /** The inputs that must have their outputs by the end. */
@@ -69,26 +72,33 @@ export class FlowCheck {
     this.#flow = flow;
     this.#ends = { name, from: open(from), to: to.map(open), deadLetter: open(deadLetter) };
     this.#items = new Items(context, this.#ends.deadLetter);
+    this.#filter = new Filter(flow, this.#items);
   }
 
   get lanes(): Lane[] {
-    return lanesOfFlow(this.#flow, this.#ends, this.#items);
+    return lanesOfFlow(this.#flow, this.#ends, this.#items, this.#filter);
+  }
+
+  /** Makes the lanes leave out the inputs up to `untilUs` that the filter rejects. */
+  askFilterUntil(untilUs: Micros): void {
+    this.#filter.earlyUntilUs = Math.max(this.#filter.earlyUntilUs, untilUs);
   }
 
   /** Requires outputs for the inputs that exist now. Returns how many those are. */
   requireInputs(): number {
     if (this.#required.length === 0) this.#items.afterLoad();
     this.#unlessBroken(() => {
+      for (const end of this.#ends.from) this.#items.settleIds(end, false);
       this.#due = this.#items.at(this.#ends.from).filter((one) => !one.spoiled && !one.isOptional);
       this.#settleFilter();
-      this.#required = this.#due.filter((one) => this.#items.mayPass(this.#flow, one));
+      this.#required = this.#due.filter((one) => this.#filter.mayPass(one));
     });
     return this.#required.length;
   }
 
   #settleFilter(): Item[] {
     const readOutputs = (): Item[] => this.#items.at(this.#ends.to.flat());
-    return this.#items.settleFilter(this.#flow, this.#due, readOutputs);
+    return this.#filter.settle(this.#due, readOutputs);
   }
 
   #refreshIds(): void {
@@ -132,13 +142,17 @@ export class FlowCheck {
     const { warnings } = this.#context.findings;
     const all = this.#items.at(ends.from);
     this.#refreshIds();
+    const every = [...ends.from, ...ends.to.flat(), ...ends.deadLetter];
+    // Each record gets its first call before any gets a second.
+    this.#items.at(every);
+    for (const end of every) this.#items.settleIds(end, true);
     const changed = this.#settleFilter();
-    this.#required = this.#due.filter((one) => this.#items.passes(this.#flow, one));
+    this.#required = this.#due.filter((one) => this.#filter.passes(one));
     if (changed.length > 0) {
       const message = `filter both accepted and rejected ${changed[0]!.ids[0]}, so the trial cannot tell whether it needs an output. Let filter depend only on its record`;
       warnings.add('filter-changed', ends.name, message, changed.length);
     }
-    const inputs = byId(all.filter((one) => this.#items.passes(this.#flow, one)));
+    const inputs = byId(all.filter((one) => this.#filter.passes(one)));
     const dead = this.#items.at(ends.deadLetter);
     this.outputs = this.deadLetters = dead;
     const spoiled = all.filter((one) => one.spoiled);

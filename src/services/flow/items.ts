@@ -1,37 +1,40 @@
 /**
- * Reads the inputs and outputs of a flow, and keeps what the user's callbacks return for each. The
- * wait for a recovery needs those answers early, so a callback with state may be called again.
+ * Reads the inputs and outputs of a flow, and keeps what `id` returns for each. A wait for a
+ * recovery needs the ids early, so `id` is called again in case it reads state that has changed.
  */
 
 import type { ServiceContext } from '../context.ts';
 import { labelOf } from '../story/story.ts';
+import { dependsOnItsCalls } from './call-state.ts';
 import type { End, Entry, Item } from './end.ts';
 import { oncePer } from './end.ts';
 import { nameOfEnds } from './ends.ts';
-import type { Flow, FlowRecord, IdOf } from './flow.ts';
+import type { FlowRecord, IdOf } from './flow.ts';
 
 /** A callback of a flow threw, or returned no id. The message names the record. */
 export class CallbackError extends Error {}
 
 interface Answers {
+  /** Orders the entries by their first call of `id`. */
+  readonly nth: number;
   ids?: string[];
   /** `id` was last called before the load ended. */
   hasEarlyIds?: boolean;
-  passes?: boolean;
-  passedSoFar?: boolean;
 }
 
 export class Items {
   readonly #context: ServiceContext;
   #known = oncePer((_: End) => new WeakMap<Entry, Item>());
-  /** What the callbacks have returned for each entry. It outlasts `afterLoad`. */
-  readonly #answers = oncePer((_: End) => oncePer((__: Entry): Answers => ({})));
+  /** What `id` has returned for each entry. It outlasts `afterLoad`. */
+  readonly #answers = oncePer((_: End) =>
+    oncePer((__: Entry): Answers => ({ nth: this.#entries++ })),
+  );
   readonly #answersOf = new WeakMap<Item, Answers>();
   readonly #deadLetter: readonly End[];
   /** When the first spoiled input was written. Inputs are read before dead letters. */
   #spoiledUs = Number.POSITIVE_INFINITY;
   #hasLoadEnded = false;
-  #keepsEarlyFilter = false;
+  #entries = 0;
 
   constructor(context: ServiceContext, deadLetter: readonly End[] = []) {
     this.#context = context;
@@ -63,54 +66,9 @@ export class Items {
     this.#known = oncePer((_: End) => new WeakMap<Entry, Item>());
   }
 
-  /** Throws CallbackError. */
-  passes({ filter }: Flow, input: Item): boolean {
-    if (filter === undefined || input.spoiled) return true;
-    // A filter may read the response.
-    if (input.isOptional) return true;
-    const answers = this.#answersOf.get(input) ?? {};
-    answers.passes ??= Boolean(called('filter', filter, input.record));
-    return this.#keepsEarlyFilter ? (answers.passedSoFar ?? answers.passes) : answers.passes;
-  }
-
-  /** Like `passes`, while the services still run. `settleFilter` may replace this answer. */
-  passesSoFar({ filter }: Flow, input: Item): boolean {
-    if (filter === undefined) return true;
-    const answers = this.#answersOf.get(input)!;
-    if (answers.passes !== undefined) return answers.passes;
-    answers.passedSoFar ??= Boolean(called('filter', filter, input.record));
-    return answers.passedSoFar;
-  }
-
-  /** Whether the filter has accepted this input in either round. */
-  mayPass(flow: Flow, input: Item): boolean {
-    const passes = this.passes(flow, input);
-    return passes || this.#answersOf.get(input)!.passes === true;
-  }
-
-  /**
-   * Chooses between the filter's answers during the faults and those after the load. A filter that
-   * reads changing state needs the later ones, and one that counts its calls needs the earlier
-   * ones. The earlier ones count only if they fit the outputs better. Returns the inputs whose
-   * answers differ. Throws CallbackError.
-   */
-  settleFilter(flow: Flow, inputs: readonly Item[], readOutputs: () => readonly Item[]): Item[] {
-    const answers = inputs.map((one) => this.#answersOf.get(one)!);
-    if (answers.every(({ passedSoFar }) => passedSoFar === undefined)) return [];
-    for (const one of inputs) this.passesSoFar(flow, one);
-    for (const one of inputs) this.passes(flow, one);
-    const changed = inputs.filter((_, at) => answers[at]!.passedSoFar === !answers[at]!.passes);
-    if (changed.length === 0) return changed;
-    const outputs = readOutputs();
-    const ids = new Set(outputs.flatMap((one) => one.ids));
-    // A service may be stuck, so the inputs after its last output prove nothing.
-    const lastUs = outputs.reduce((most, { origin }) => Math.max(most, origin.atUs), 0);
-    const compared = changed.filter(({ origin }) => origin.atUs <= lastUs);
-    const fitting = compared.filter(
-      (one) => this.#answersOf.get(one)!.passedSoFar === ids.has(one.ids[0]!),
-    );
-    this.#keepsEarlyFilter = 2 * fitting.length > compared.length;
-    return changed;
+  /** The same object for all items of one entry, also across `afterLoad`. */
+  keyOf(item: Item): object {
+    return this.#answersOf.get(item) ?? item;
   }
 
   /**
@@ -131,6 +89,29 @@ export class Items {
       answers.ids!.splice(0, Infinity, ...idsOf(item.end.id, item.record));
       answers.hasEarlyIds = !this.#hasLoadEnded;
     }
+  }
+
+  /**
+   * Replaces the ids that were read before the load ended, unless `id` depends on its own calls.
+   * Until `isFinal`, it asks only for records without an id: further calls would move a counter
+   * that later outputs need.
+   */
+  settleIds(end: End, isFinal: boolean): void {
+    const textOf = (ids: readonly string[]): string | null =>
+      ids.length > 0 ? JSON.stringify(ids) : null;
+    const all = this.at([end]).map((item) => {
+      const answers = this.#answersOf.get(item)!;
+      const isAsked = answers.hasEarlyIds && (isFinal || item.ids.length === 0);
+      const ask = (): readonly string[] =>
+        isAsked ? idsIfReadable(end.id, item.record) : item.ids;
+      const ids = [...ask()];
+      const [early, later] = [textOf(item.ids), textOf(ids)];
+      return { answers, ids, early, later, askAgain: () => textOf(ask()) };
+    });
+    const changed = all.filter(({ early, later }) => early !== later);
+    all.sort((a, b) => a.answers.nth - b.answers.nth);
+    if (changed.length === 0 || dependsOnItsCalls(all)) return;
+    for (const { answers, ids } of changed) answers.ids!.splice(0, Infinity, ...ids);
   }
 
   /** A spoiled input also has its original ids: a service may recover them from key or headers. */

@@ -7,10 +7,12 @@
 import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
+import { oncePerProcess } from '../checks/excuses.ts';
 import type { ServiceContext } from '../context.ts';
 import type { EventOrigin } from '../effects/effects.ts';
 import { isKept } from '../effects/table/row.ts';
 import { tableOf } from '../effects/table/table.ts';
+import { isSustained, sustainedUs } from './sustained.ts';
 
 export interface Destination {
   /** Such as `the writes of relay to topic payments`. */
@@ -29,6 +31,14 @@ const leastSeconds = 3;
 /** More equal writes of one process are a backlog, even during a fault. */
 const mostAttempts = 5;
 
+/** Late writes must go on for a while, unless the load has ended. */
+function hasResumed(writes: readonly EventOrigin[], inputUs: Micros, lastInputUs: Micros): boolean {
+  const timesUs = writes.map(({ atUs }) => atUs).filter((atUs) => atUs >= inputUs);
+  if (timesUs[0] === undefined) return false;
+  const isPrompt = timesUs[0] - inputUs < sustainedUs;
+  return isPrompt || isSustained(timesUs) || lastInputUs < timesUs[0] - sustainedUs;
+}
+
 export class Destinations {
   readonly #context: ServiceContext;
   readonly #hasReadEnd: () => boolean;
@@ -41,18 +51,17 @@ export class Destinations {
     this.#hasReadEnd = hasReadEnd;
   }
 
-  /** The regular destinations that have had no write since the input at `inputUs`. */
-  silentSince(inputUs: Micros, firstInputUs: Micros): Destination[] {
-    const nowUs = this.#context.now();
-    const silent = this.#all().filter(
-      ({ name, writes }) =>
-        !this.#givenUpUs.has(name) &&
-        writes.at(-1)!.atUs < inputUs &&
-        this.#isRegular(writes, firstInputUs),
-    );
-    if (nowUs - inputUs < writesWithinUs) return silent;
-    for (const { name } of silent) this.#givenUpUs.set(name, nowUs);
-    return [];
+  /** The regular destinations whose writes have not resumed since the last input by `cutoffUs`. */
+  silentSince(cutoffUs: Micros, inputsUs: readonly Micros[]): Destination[] {
+    const [nowUs, inputUs] = [this.#context.now(), inputsUs.findLast((one) => one <= cutoffUs)];
+    if (inputUs === undefined) return [];
+    return this.#all().filter(({ name, writes }) => {
+      if (this.#givenUpUs.has(name) || hasResumed(writes, inputUs, inputsUs.at(-1)!)) return false;
+      if (!this.#isRegular(writes, inputsUs[0]!)) return false;
+      if (nowUs - Math.max(inputUs, writes.at(-1)!.atUs) < writesWithinUs) return true;
+      this.#givenUpUs.set(name, nowUs);
+      return false;
+    });
   }
 
   /** Call it at the end. If a destination stayed silent, the final checks see what it lacks. */
@@ -64,7 +73,10 @@ export class Destinations {
       const givenUpUs = this.#givenUpUs.get(name) ?? Infinity;
       const next = writes.find(({ atUs }) => atUs > givenUpUs);
       if (next === undefined || disturbances(givenUpUs, next.atUs).length === 0) continue;
-      if (this.#isOncePerProcess(destination, givenUpUs)) continue;
+      if (this.#isOncePerProcess(destination, givenUpUs)) {
+        findings.warnings.add(oncePerProcess, service, `${name} are the same in each process`);
+        continue;
+      }
       const message = `${name} stopped for over two minutes, and resumed only after the next fault. If they must not stop, add a flow that ends there`;
       findings.warnings.add('recovery-not-checked', service, message, 1, name);
     }

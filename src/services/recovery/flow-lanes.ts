@@ -3,6 +3,7 @@
 import { groupBy } from '../../base/collections.ts';
 import type { End } from '../flow/end.ts';
 import { type Ends, nameOfEnds } from '../flow/ends.ts';
+import type { Filter } from '../flow/filter.ts';
 import type { Flow } from '../flow/flow.ts';
 import type { Items } from '../flow/items.ts';
 import { byId } from '../flow/match.ts';
@@ -10,7 +11,12 @@ import { tellItem } from '../story/journey/effects.ts';
 import type { Lane } from './lane.ts';
 
 /** A dead letter does not show that the service works. A `read` end is known only at the end. */
-export function lanesOfFlow(flow: Flow, { from, to, deadLetter }: Ends<End>, items: Items): Lane[] {
+export function lanesOfFlow(
+  flow: Flow,
+  { from, to, deadLetter }: Ends<End>,
+  items: Items,
+  filter: Filter,
+): Lane[] {
   const isObserved = (ends: readonly End[]): boolean =>
     ends.every(({ read, source }) => read === undefined && !source.problem);
   try {
@@ -22,7 +28,7 @@ export function lanesOfFlow(flow: Flow, { from, to, deadLetter }: Ends<End>, ite
     const mayLose = flow.delivery === 'at-most-once' || !isObserved(deadLetter);
     return to.filter(isObserved).flatMap((destination) => {
       const outputs = byId(items.at(destination));
-      const due = intact.filter((one) => items.passesSoFar(flow, one));
+      const due = intact.filter((one) => filter.passesSoFar(one));
       return [...groupBy(due, ({ sequence }) => sequence)].map(
         ([sequence, inputs]): Lane => ({
           kind: 'flow',
@@ -32,6 +38,7 @@ export function lanesOfFlow(flow: Flow, { from, to, deadLetter }: Ends<End>, ite
             const served = outputs.get(id)?.[0]?.origin;
             return {
               isRequired: !mayLose && !dead.has(id),
+              hasDeadLetter: dead.has(id),
               atUs: input.origin.atUs,
               served,
               tell: (story) => tellItem(story, input, id),

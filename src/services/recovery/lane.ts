@@ -4,6 +4,7 @@ import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import type { EventOrigin } from '../effects/effects.ts';
 import type { Story } from '../story/story.ts';
+import { isSustained } from './sustained.ts';
 
 export interface LaneInput {
   readonly atUs: Micros;
@@ -13,6 +14,7 @@ export interface LaneInput {
   readonly machine?: string;
   /** Its flow requires an output for it, and it has no dead letter. */
   readonly isRequired?: boolean;
+  readonly hasDeadLetter?: boolean;
   /** The service responded with a client error, which may be right. */
   readonly isRejected?: boolean;
   tell(story: Story): void;
@@ -29,6 +31,19 @@ export interface Lane {
 /** The inputs after the last one that was served by `untilUs`. */
 export const unservedIn = ({ inputs }: Lane, untilUs: Micros = Infinity): LaneInput[] =>
   inputs.slice(inputs.findLastIndex(({ served }) => served && served.atUs <= untilUs) + 1);
+
+/** Twice the usual longest back-off between two retries. */
+const retriesForUs = secondsToMicros(120);
+
+/**
+ * Whether the lane is working off a backlog. Dead letters of newer inputs suggest that only retries
+ * of older ones succeed, so the outputs must then go on for longer than retries do.
+ */
+export function isCatchingUp(lane: Lane, sinceUs: Micros): boolean {
+  const outputsUs = unservedIn(lane, sinceUs).flatMap(({ served }) => served?.atUs ?? []);
+  const failsNewer = unservedIn(lane).some(({ hasDeadLetter }) => hasDeadLetter);
+  return isSustained(outputsUs, failsNewer ? retriesForUs : undefined);
+}
 
 /** A shorter wait counts as queueing or as a start-up, and not as batching. */
 const promptUs = secondsToMicros(10);

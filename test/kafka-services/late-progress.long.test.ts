@@ -1,0 +1,93 @@
+/** Work from before a fault that ends late does not show that a service has recovered. */
+
+import { expect, it } from 'vitest';
+import { aggregate, handled } from '../../src/index.ts';
+import { base, order, paid, passes, program, run, script } from './kit.ts';
+import { pause, restart, small, watchPause } from './recovery-kit.ts';
+
+const given = {
+  ...small,
+  ...script({ ...pause, atMs: 10_000 }, { ...restart, atMs: 20_000, afterRecovery: true }),
+  topics: ['orders', 'payments', 'dead'].map((name) => ({
+    ...small.topics[0],
+    name,
+    partitions: 1,
+  })),
+  phases: { ...base.phases, chaosMs: 25_000 },
+};
+
+it.each([
+  ['an old order', ({ n }) => n === 2],
+  ['its last orders, one after another', ({ n }) => n >= 4],
+])('fails a service that dead-letters all new orders, and pays %s late', async (_, isLate) => {
+  const service = program((api) => {
+    const wasPaused = watchPause(api);
+    return api.consume({}, async (record, commit) => {
+      if (wasPaused()) await api.send('dead', record);
+      else if (record.n > 20 || !isLate(record)) await api.send('payments', record);
+      else void api.sleep(record.n * 6_000 + 10_000).then(() => api.send('payments', record));
+      await commit();
+    });
+  });
+  const { found, result } = await run(service, { ...given, expect: paid({ deadLetter: 'dead' }) });
+  expect([found, result.faults[1].tookEffect]).toEqual([['service-recovers flow'], false]);
+});
+
+/**
+ * It fetches ahead. The record that it has after a pause takes 30 s, and each later one `laterMs`.
+ * `outputOf` gets the record, and the number of records up to it.
+ */
+const slowAfterPause = (laterMs, outputOf = (record) => record) =>
+  program((api) => {
+    const wasPaused = watchPause(api);
+    let [queue, waitMs] = [Promise.resolve(), 30_000];
+    return api.consume({}, (record, commit) => {
+      queue = queue.then(async () => {
+        if (wasPaused()) {
+          await (waitMs === Infinity ? api.never() : api.sleep(waitMs));
+          waitMs = laterMs;
+        }
+        await api.send('payments', outputOf(record, record.offset + 1));
+        await commit();
+      });
+    });
+  });
+
+const counted = aggregate({ from: 'orders', to: 'payments', compute: 'count' });
+const oneKey = [{ ...small.load[0], perSecond: 2, record: (n) => ({ ...order(n), key: 'a' }) }];
+it.each([
+  ['a flow', paid(), undefined],
+  ['an aggregate', [counted], (_, count) => ({ key: 'a', value: `${count}` })],
+  ['no expectation', [], undefined],
+])('with %s, a restart waits for more than one late record', async (_, checks, outputOf) => {
+  // The backlog keeps the late record older than the fault.
+  const burst = { kind: 'pause', target: 'billing', atMs: 10_000, durationMs: 5_000 };
+  const more = { ...given, ...script(burst, given.faults.script[1]), load: oneKey, expect: checks };
+  const stuck = await run(slowAfterPause(Infinity, outputOf), more);
+  expect([stuck.verdict, stuck.result.faults[1].tookEffect]).toEqual(['fail', false]);
+
+  const slow = await run(slowAfterPause(2_000, outputOf), more);
+  expect(slow).toMatchObject(passes);
+  expect(slow.result.faults[1].at - slow.result.faults[0].at).toBeLessThan(50_000);
+});
+
+it.each([
+  ['a gap if only one late write precedes the next fault', 1, true],
+  ['no gap if the late writes go on', Infinity, false],
+])('with handled, reports %s', async (_, most, isGap) => {
+  const outbox = [];
+  const service = program((api) => {
+    const wasPaused = watchPause(api);
+    void (async () => {
+      for (let late = 0; late < most; await api.sleep(100)) {
+        if (outbox.length === 0) continue;
+        if (wasPaused() && late++ === 0) await api.sleep(30_000);
+        await api.send('payments', outbox[0]);
+        outbox.shift();
+      }
+    })();
+    return api.consume({}, (record, commit) => outbox.push(record) && commit());
+  });
+  const { warned } = await run(service, { ...given, expect: [handled({ from: 'orders' })] });
+  expect(warned.includes('recovery-not-checked')).toBe(isGap);
+});
