@@ -50,7 +50,7 @@ function gapsOf(runs: readonly TrialResult[]): string[] {
     ...named('after the faults, no request succeeded at', 'not-recovered', 'detail'),
     ...named('faults ended early, while waiting for', 'faults-left-out', 'detail'),
     ...named('a recovery could not be judged for', 'recovery-not-checked', 'subject'),
-    ...named('the filter changed its answers in', 'filter-changed', 'subject'),
+    ...named('id or filter changed its answers in', 'callback-changed', 'subject'),
     ...named('readers may get a key out of order in', 'key-changed', 'subject'),
     ...named('no flow covers', 'outside-flows', 'subject'),
     ...named('flows may not cover', 'writer-unknown', 'subject'),

@@ -45,7 +45,7 @@ describe('if a filter rejects all inputs for a long time after a fault', () => {
       () => false,
       () => true,
     );
-    expect([verdict, warned.includes('filter-changed')]).toEqual(['pass', false]);
+    expect([verdict, warned.includes('callback-changed')]).toEqual(['pass', false]);
     expect(result.faults[1].at - result.faults[0].at).toBeLessThan(35_000);
   });
 
@@ -64,7 +64,7 @@ describe('if a filter rejects all inputs for a long time after a fault', () => {
       },
     );
     expect(result.violations.map((one) => one.property)).toEqual(property ? [property] : []);
-    expect(warned).toContain('filter-changed');
+    expect(warned).toContain('callback-changed');
   });
 
   const once = (seen, n) => !seen.has(n) && Boolean(seen.add(n));
@@ -89,6 +89,33 @@ describe('if a filter rejects all inputs for a long time after a fault', () => {
       );
     expect(await losing(-1)).toMatchObject(passes);
     expect((await losing(1)).verdict).toBe('fail');
+  });
+});
+
+describe('the wait for an input that a selective filter accepts', () => {
+  const selective = (faults, chaosMs) =>
+    run(
+      skipping((n) => n % 200 !== 1),
+      {
+        ...small,
+        ...script(...faults),
+        machine: { catchUpWithinMs: 5_000 },
+        phases: { ...base.phases, chaosMs },
+        expect: paid({ filter: (one) => numberOf(one) % 200 === 1 }),
+      },
+    );
+
+  it('does not delay a scripted fault', async () => {
+    const { result } = await selective([pause, restart], 125_000);
+    expect(Math.round(result.faults[1].at - result.faults[0].at)).toBe(restart.atMs - pause.atMs);
+  });
+
+  it('happens only once in a trial, and is no slow recovery', async () => {
+    const crash = { kind: 'crash', target: 'billing', atMs: 4_000, durationMs: 8_000 };
+    const later = [13_000, 17_000].map((atMs) => ({ ...pause, atMs, afterRecovery: true }));
+    const { result, warned } = await selective([crash, ...later], 25_000);
+    expect(result.faults[2].at - result.faults[1].at).toBeLessThan(10_000);
+    expect([result.verdict, warned.includes('slow-recovery')]).toEqual(['pass', false]);
   });
 });
 
@@ -121,13 +148,14 @@ describe('the id of an input', () => {
       (one, { seen }) => (seen.has(id(one)) ? null : seen.add(id(one)) && id(one)),
       -1,
     ],
-  ])('%s', async (_, ofInput, skipped) => {
+  ])('keeps its first answer and gives a gap if it %s', async (_, ofInput, skipped) => {
     const losing = (lost, state = { seen: new Set(), calls: 0 }) =>
       trial(
         skipping((n) => n === skipped || n === lost),
         withId((one) => ofInput(one, state)),
       );
-    expect(await losing(-1)).toMatchObject(passes);
+    const { verdict, warned } = await losing(-1);
+    expect([verdict, warned.includes('callback-changed')]).toEqual(['pass', true]);
     expect((await losing(2)).about.id).toBe('o2');
   });
 });

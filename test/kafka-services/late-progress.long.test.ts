@@ -59,7 +59,7 @@ it.each([
   ['a flow', paid(), undefined],
   ['an aggregate', [counted], (_, count) => ({ key: 'a', value: `${count}` })],
   ['no expectation', [], undefined],
-])('with %s, a restart waits for more than one late record', async (_, checks, outputOf) => {
+])('with %s, one late record is no recovery, and slow progress is', async (_, checks, outputOf) => {
   // The backlog keeps the late record older than the fault.
   const burst = { kind: 'pause', target: 'billing', atMs: 10_000, durationMs: 5_000 };
   const more = { ...given, ...script(burst, given.faults.script[1]), load: oneKey, expect: checks };
@@ -90,4 +90,26 @@ it.each([
   });
   const { warned } = await run(service, { ...given, expect: [handled({ from: 'orders' })] });
   expect(warned.includes('recovery-not-checked')).toBe(isGap);
+});
+
+it('does not delay a scripted fault for a service that writes once a minute', async () => {
+  const service = program((api) => {
+    const buffer = [];
+    void (async () => {
+      for (;;) {
+        await api.sleep(60_000);
+        for (const [record, commit] of buffer.splice(0))
+          await api.send('payments', record).then(() => commit());
+      }
+    })();
+    return api.consume({}, (...both) => void buffer.push(both));
+  });
+  const { result } = await run(service, {
+    ...given,
+    ...script({ ...pause, atMs: 70_000 }, { ...restart, atMs: 225_000 }),
+    machine: { catchUpWithinMs: 90_000 },
+    phases: { ...base.phases, chaosMs: 230_000 },
+    expect: [handled({ from: 'orders' })],
+  });
+  expect(Math.round(result.faults[1].at - result.faults[0].at)).toBe(155_000);
 });

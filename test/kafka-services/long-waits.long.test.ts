@@ -41,6 +41,38 @@ it('does not blame a service whose batch the slowed load cannot fill', async () 
   expect(outcome.warned).toContain('faults-left-out');
 });
 
+it('does not blame a service whose last batch stays open after the load has ended', async () => {
+  const service = program((api) => {
+    const [batch, wasPaused] = [[], watchPause(api)];
+    let [commitLast, hasFlushedEarly] = [null, false];
+    const flush = async () => {
+      await Promise.all(batch.splice(0).map((one) => api.send('payments', one)));
+      await commitLast?.();
+    };
+    api.onStop = () => flush().then(() => api.host.exit(0, 'stopped'));
+    return api.consume({}, async (record, commit) => {
+      commitLast = commit;
+      // The pause shifts the batches, so only the control ends with a full one.
+      const isEarly = wasPaused() && !hasFlushedEarly;
+      hasFlushedEarly ||= isEarly;
+      if (batch.push(record) === 30 || isEarly) await flush();
+    });
+  });
+  const outcome = await run(service, {
+    ...small,
+    ...script(
+      { ...pause, atMs: 200 },
+      { ...pause, atMs: 8_000, afterRecovery: false },
+      { ...restart, atMs: 12_000, afterRecovery: true },
+    ),
+    topics: small.topics.map((one) => ({ ...one, partitions: 1 })),
+    load: [{ ...small.load[0], perSecond: 10, count: 60 }],
+    phases,
+  });
+  expect(outcome).toMatchObject(passes);
+  expect(outcome.warned).toContain('faults-left-out');
+});
+
 it('does not take the backlog at the start of a control for a batch', async () => {
   const service = program((api) => {
     const wasPaused = watchPause(api);
@@ -71,6 +103,10 @@ it('does not take the backlog at the start of a control for a batch', async () =
 
 it.each([
   ['a list that alternates with generated inputs', (n) => order(n % 2 || n < 30 ? n : undefined)],
+  [
+    'a list that supplies every tenth id',
+    (n) => ({ value: { id: n % 10 > 0 || n < 30 ? `o${n}` : undefined } }),
+  ],
   [
     'a list of header values',
     (n) => ({ ...order(n), headers: { user: `${n < 30 ? n : undefined}` } }),

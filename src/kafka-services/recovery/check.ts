@@ -8,7 +8,7 @@ import { microsToMs } from '../../base/time.ts';
 import { lanesOfRoutes } from '../../dependencies/registry.ts';
 import { captured, type Narrated, type Tell } from '../../services/checks/findings.ts';
 import type { Disturbance } from '../../services/faults/disturbance.ts';
-import { largestBatchIn, unservedIn } from '../../services/recovery/lane.ts';
+import { driedUpUs, largestBatchIn, unservedIn } from '../../services/recovery/lane.ts';
 import { noteUndecidedRoutes } from '../../services/recovery/undecided.ts';
 import { Story } from '../../services/story/story.ts';
 import { serviceRecovers } from '../checks/properties.ts';
@@ -17,6 +17,8 @@ import type { Lapse, Lapses } from './lapses.ts';
 
 interface Suspect extends Lapse {
   readonly unserved: number;
+  /** Its inputs had ended, so even a batch that usually fills at once may have stayed open. */
+  readonly hasDriedUp: boolean;
   readonly waitedMs: number;
   readonly tell: Tell<object>;
 }
@@ -47,6 +49,7 @@ export class RecoveryCheck {
     this.#suspects = lapses.map((lapse) => ({
       ...lapse,
       unserved: lapse.lane ? unservedIn(lapse.lane).length : 0,
+      hasDriedUp: this.#context.now() - (lapse.lane?.inputs.at(-1)?.atUs ?? 0) > driedUpUs,
       waitedMs: Math.floor(microsToMs(waitedUs) / 1_000) * 1_000,
       tell: captured(() => this.#storyOf(lapse, fault)),
     }));
@@ -89,12 +92,12 @@ export class RecoveryCheck {
    * Called on the control: whether the suspect worked without faults. Returns false if the control
    * held back at least half as many inputs, because the suspect may only wait for a full batch.
    */
-  #worked({ kind, name, unserved }: Suspect): boolean {
+  #worked({ kind, name, unserved, hasDriedUp }: Suspect): boolean {
     if (this.#final === null) return false;
     if (kind === 'instance') return !this.#final.absent.includes(name);
     const lane = this.#lapses.lanes.find((one) => one.name === name);
     if (lane === undefined) return true;
-    const batch = kind === 'flow' ? largestBatchIn(lane) : 0;
+    const batch = kind === 'flow' ? largestBatchIn(lane, hasDriedUp) : 0;
     return Math.max(batch, unservedIn(lane, this.#final.atUs).length) < unserved / 2;
   }
 

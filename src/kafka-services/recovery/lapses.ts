@@ -12,7 +12,7 @@ import { tableOf } from '../../services/effects/table/table.ts';
 import { FlowCheck } from '../../services/flow/check.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { Destinations } from '../../services/recovery/destinations.ts';
-import { isCatchingUp, type Lane, unservedIn } from '../../services/recovery/lane.ts';
+import { driedUpUs, isCatchingUp, type Lane, unservedIn } from '../../services/recovery/lane.ts';
 import { isSustained } from '../../services/recovery/sustained.ts';
 import { behindOf, isFinished } from '../checks/progress.ts';
 import { ownerOf, type Reader } from '../checks/readers.ts';
@@ -41,8 +41,6 @@ export interface Subjects {
   readonly completed: ReadonlySet<string>;
 }
 
-/** A lane that has no input for this long, and owes no output, cannot show whether it works. */
-const driedUpUs = secondsToMicros(90);
 /** A request that hangs is known only when the load's timeout of 30 s has passed. */
 const timesOutUs = secondsToMicros(35);
 /** Twice the longest usual interval of commits. */
@@ -85,8 +83,11 @@ export class Lapses {
     });
   }
 
-  /** The partitions and flows with open inputs from before `cutoffUs`, and no lasting progress. */
-  ofRecords(cutoffUs: Micros): Lapse[] {
+  /**
+   * The partitions and flows with open inputs from before `cutoffUs`, and no lasting progress.
+   * `isScripted`: the next fault keeps its time unless work is known to be missing.
+   */
+  ofRecords(cutoffUs: Micros, isScripted: boolean): Lapse[] {
     const lanes = this.#flowLanes;
     const { readers, context } = this.#subjects;
     const isStalled = (lane: Lane): boolean => {
@@ -101,7 +102,7 @@ export class Lapses {
     ];
     // Stale results and silent destinations cost more to find, so they come last.
     if (lapses.length > 0) return lapses;
-    return [...this.#ofResults(cutoffUs), ...this.#ofDestinations(cutoffUs)];
+    return [...this.#ofResults(cutoffUs), ...this.#ofDestinations(cutoffUs, isScripted)];
   }
 
   /** The instances that have stopped listening or left their group, while another has not. */
@@ -144,19 +145,21 @@ export class Lapses {
   }
 
   /** Only `handled` and `read` ends need this: other checks know which outputs are missing. */
-  #ofDestinations(cutoffUs: Micros): Lapse[] {
+  #ofDestinations(cutoffUs: Micros, isScripted: boolean): Lapse[] {
     const { handled, readEnds, context } = this.#subjects;
     if (handled.length + readEnds.length === 0) return [];
     const inputsUs = context.history.observed.events.flatMap((one) => {
       if (one.is === 'request') return one.atUs > cutoffUs ? one.atUs : one.sentUs;
       return one.is === 'produce' && one.machine === loadMachine ? one.atUs : [];
     });
-    return this.destinations.silentSince(cutoffUs, inputsUs).map(({ name, service, writes }) => ({
-      kind: 'destination',
-      name,
-      service,
-      machine: writes.at(-1)!.machine,
-    }));
+    return this.destinations
+      .silentSince(cutoffUs, inputsUs, isScripted)
+      .map(({ name, service, writes }) => ({
+        kind: 'destination',
+        name,
+        service,
+        machine: writes.at(-1)!.machine,
+      }));
   }
 
   #rolesOf(machine: string, sinceUs: Micros): string[] {

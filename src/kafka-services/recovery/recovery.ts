@@ -25,8 +25,8 @@ const nextInputUs = secondsToMicros(5);
 const inFlightUs = secondsToMicros(3);
 /** After this time, a consumer that stands still gets no more input. */
 const backlogUs = secondsToMicros(25);
-/** Flows that alone keep a wait going for this long may only lack inputs that pass a filter. */
-const filteredUs = secondsToMicros(20);
+/** If only filtered flows have lacked outputs for this long, their filters are asked. */
+const beforeFiltersUs = secondsToMicros(20);
 
 interface Wait {
   /** When the last fault ended. */
@@ -35,8 +35,8 @@ interface Wait {
   /** The services must get past the inputs up to this time. Null until one has come. */
   cutoffUs: Micros | null;
   nextLookUs: Micros;
-  /** Since when all lapses are flows; null while there are others. */
-  onlyFlowsUs: Micros | null;
+  /** Since when every lapse is a flow with a filter; null while there are others. */
+  onlyFilteredUs: Micros | null;
   lapses: readonly Lapse[];
 }
 
@@ -67,6 +67,7 @@ export class Recovery {
   #wait: Wait | null = null;
   /** The end of the last fault from which the services have recovered. */
   #recoveredUs: Micros = -1;
+  #hasAskedFilters = false;
 
   constructor(subjects: Subjects & { readonly load: LoadState }) {
     this.#subjects = subjects;
@@ -139,7 +140,7 @@ export class Recovery {
         beganUs: nowUs,
         cutoffUs: null,
         nextLookUs: 0,
-        onlyFlowsUs: null,
+        onlyFilteredUs: null,
         lapses: [],
       };
     const wait = this.#wait;
@@ -152,15 +153,19 @@ export class Recovery {
     // Finding the lapses reads every record, so its interval grows with the wait.
     wait.nextLookUs = Math.min(deadlineUs, nowUs + this.waitedUs / 10);
     // A service may seldom commit or write, so a wait for those does not show that it was slow.
-    const slowest = wait.lapses.find(({ kind }) => kind !== 'commit' && kind !== 'destination');
-    // A filter may keep state, so it is called early only when the wait depends on it. Inputs that
-    // it first sees after the load can then show that it depends on its own calls.
-    if (nowUs >= deadlineUs) this.#lapses.askFiltersUntil(nowUs);
-    else if (nowUs - (wait.onlyFlowsUs ?? nowUs) > filteredUs)
-      this.#lapses.askFiltersUntil(nowUs - filteredUs / 2);
-    wait.lapses = context.isolated(this.check, () => this.#look(wait, withRecords)) ?? [];
-    const hasOthers = wait.lapses.some(({ kind }) => kind !== 'flow');
-    wait.onlyFlowsUs = hasOthers ? null : (wait.onlyFlowsUs ?? nowUs);
+    // A flow may only be waiting for an input that its filter accepts.
+    const slowest = wait.lapses.find(
+      ({ kind, lane }) =>
+        kind !== 'commit' && kind !== 'destination' && (this.#hasAskedFilters || !lane?.hasFilter),
+    );
+    const isScripted = graceUs > inFlightUs;
+    wait.lapses = this.#look(wait, withRecords, isScripted);
+    if (this.#asksFilters(wait, isScripted || nowUs >= deadlineUs)) {
+      // The newest inputs are left for the end, where they can show that a filter counts its calls.
+      const untilUs = nowUs >= deadlineUs ? nowUs : nowUs - beforeFiltersUs / 2;
+      this.#lapses.askFiltersUntil(Math.max(wait.cutoffUs, untilUs));
+      wait.lapses = this.#look(wait, withRecords, isScripted);
+    }
     if (wait.lapses.length > 0 && nowUs < Math.max(deadlineUs, wait.beganUs + backlogUs))
       return true;
     this.hasRunOut = wait.lapses.length > 0;
@@ -171,6 +176,17 @@ export class Recovery {
       noteSlowness(context, slowest.service, what, nowUs - endUs);
     }
     return this.hasRunOut;
+  }
+
+  /** A filter may keep state, so its first early call is put off for as long as possible. */
+  #asksFilters(wait: Wait, isUrgent: boolean): boolean {
+    const nowUs = this.#subjects.context.now();
+    const filtered = wait.lapses.filter(({ lane }) => lane?.hasFilter);
+    const isOnlyFiltered = filtered.length > 0 && filtered.length === wait.lapses.length;
+    wait.onlyFilteredUs = isOnlyFiltered ? (wait.onlyFilteredUs ?? nowUs) : null;
+    if (filtered.length === 0) return false;
+    this.#hasAskedFilters ||= isUrgent || nowUs - (wait.onlyFilteredUs ?? nowUs) > beforeFiltersUs;
+    return this.#hasAskedFilters;
   }
 
   #recovered({ endUs, beganUs }: Wait, withRecords: boolean): void {
@@ -200,14 +216,17 @@ export class Recovery {
     return Math.max(input?.atUs ?? endUs, leastUs);
   }
 
-  #look({ endUs, cutoffUs }: Wait, withRecords: boolean): Lapse[] {
-    const { findings } = this.#subjects.context;
-    atRisk(serviceRecovers);
-    return [
-      ...(withRecords ? this.#lapses.ofRecords(cutoffUs!) : []),
-      ...this.#lapses.ofRoutes(endUs, cutoffUs!),
-      ...this.#lapses.ofInstances(endUs),
-    ].filter(
+  #look({ endUs, cutoffUs }: Wait, withRecords: boolean, isScripted: boolean): Lapse[] {
+    const { findings, isolated } = this.#subjects.context;
+    const find = (): Lapse[] => {
+      atRisk(serviceRecovers);
+      return [
+        ...(withRecords ? this.#lapses.ofRecords(cutoffUs!, isScripted) : []),
+        ...this.#lapses.ofRoutes(endUs, cutoffUs!),
+        ...this.#lapses.ofInstances(endUs),
+      ];
+    };
+    return (isolated(this.check, find) ?? []).filter(
       ({ service }) =>
         !findings.isRelaxed(serviceRecovers, service) &&
         !findings.isRelaxed(serviceMakesProgress, service),

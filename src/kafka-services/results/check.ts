@@ -40,7 +40,7 @@ export class ResultCheck {
    * comparison detects the update.
    */
   #seen: { outputs: readonly Item[]; atUs: Micros } = { outputs: [], atUs: 0 };
-  /** For each update that was detected so, the last time before it. */
+  /** For each such update of a row, the time of the call before the one that detected it. */
   readonly #updatesUs: Micros[] = [];
 
   constructor(

@@ -64,7 +64,7 @@ export const oncePerProcess: ServiceExcuse = {
   reason:
     'A write that each process makes once, such as the registration of a schema, stops without a fault too.',
   scope:
-    'A destination whose writes resumed only after the next fault, if none of those has a new text. A process may repeat a write only across a fault, and at most four times.',
+    'A destination whose writes resumed only after the next fault, if each resumed write has the content of an earlier one. A process may repeat a write only across a fault, and at most four times.',
 };
 
 export const keyMovedByGrowth: ServiceExcuse = {

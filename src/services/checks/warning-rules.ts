@@ -114,10 +114,10 @@ export const warningRules = {
     class: 'not-checked',
     remedy: 'Make the load fit into the trial',
   },
-  'filter-changed': {
+  'callback-changed': {
     kind: 'warning',
     class: 'not-checked',
-    remedy: 'Let the filter depend only on its record',
+    remedy: 'Let id and filter depend only on their record',
   },
   'load-exhausted': {
     kind: 'warning',

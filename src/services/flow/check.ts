@@ -37,7 +37,7 @@ import type { DeclaredEnd, Ends } from './ends.ts';
 import { endsOf, nameOfEnds } from './ends.ts';
 import { Filter } from './filter.ts';
 import type { Flow } from './flow.ts';
-import { CallbackError, Items } from './items.ts';
+import { CallbackError, describe, Items } from './items.ts';
 import { byId, intact, missingIds, ofUnidentified, repeatedIds, withoutSpoiled } from './match.ts';
 import { checkOrder } from './order.ts';
 import { writesSeen } from './outlets.ts';
@@ -101,6 +101,23 @@ export class FlowCheck {
     return this.#filter.settle(this.#due, readOutputs);
   }
 
+  /** Takes the final answers of `id` and `filter`, and reports those that leave a doubt. */
+  #settleCallbacks(): void {
+    const { name, from, to, deadLetter } = this.#ends;
+    const ends = [...from, ...to.flat(), ...deadLetter];
+    // Each record gets its first call before any gets a second.
+    this.#items.at(ends);
+    this.#refreshIds();
+    for (const [callback, changed] of [
+      ['id', ends.flatMap((end) => this.#items.settleIds(end, true))],
+      ['filter', this.#settleFilter()],
+    ] as const) {
+      if (changed[0] === undefined) continue; // no case
+      const message = `${callback} gave two answers for ${describe(changed[0].record)}, so the trial cannot tell which output it needs. Let ${callback} depend only on its record`;
+      this.#context.findings.warnings.add('callback-changed', name, message, changed.length);
+    }
+  }
+
   #refreshIds(): void {
     const { from, to } = this.#ends;
     this.#items.refreshIds(this.#items.at(from), this.#items.at(to.flat()));
@@ -141,17 +158,8 @@ export class FlowCheck {
     const ends = this.#ends;
     const { warnings } = this.#context.findings;
     const all = this.#items.at(ends.from);
-    this.#refreshIds();
-    const every = [...ends.from, ...ends.to.flat(), ...ends.deadLetter];
-    // Each record gets its first call before any gets a second.
-    this.#items.at(every);
-    for (const end of every) this.#items.settleIds(end, true);
-    const changed = this.#settleFilter();
+    this.#settleCallbacks();
     this.#required = this.#due.filter((one) => this.#filter.passes(one));
-    if (changed.length > 0) {
-      const message = `filter both accepted and rejected ${changed[0]!.ids[0]}, so the trial cannot tell whether it needs an output. Let filter depend only on its record`;
-      warnings.add('filter-changed', ends.name, message, changed.length);
-    }
     const inputs = byId(all.filter((one) => this.#filter.passes(one)));
     const dead = this.#items.at(ends.deadLetter);
     this.outputs = this.deadLetters = dead;

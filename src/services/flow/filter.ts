@@ -1,6 +1,6 @@
 /**
- * Keeps the answers of a flow's `filter`. It is asked once for each input, after the load. A wait
- * for a recovery can need an earlier answer, and a filter with state may then give two.
+ * Keeps the answers of a flow's `filter`. It is usually asked once for each input, after the load.
+ * If a wait for a recovery needs an earlier answer, every input is put to it at least twice.
  * Each method that asks it throws CallbackError.
  */
 

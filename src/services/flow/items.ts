@@ -94,9 +94,9 @@ export class Items {
   /**
    * Replaces the ids that were read before the load ended, unless `id` depends on its own calls.
    * Until `isFinal`, it asks only for records without an id: further calls would move a counter
-   * that later outputs need.
+   * that later outputs need. Returns the items that keep an id although it has changed.
    */
-  settleIds(end: End, isFinal: boolean): void {
+  settleIds(end: End, isFinal: boolean): Item[] {
     const textOf = (ids: readonly string[]): string | null =>
       ids.length > 0 ? JSON.stringify(ids) : null;
     const all = this.at([end]).map((item) => {
@@ -106,12 +106,13 @@ export class Items {
         isAsked ? idsIfReadable(end.id, item.record) : item.ids;
       const ids = [...ask()];
       const [early, later] = [textOf(item.ids), textOf(ids)];
-      return { answers, ids, early, later, askAgain: () => textOf(ask()) };
+      return { item, answers, ids, early, later, askAgain: () => textOf(ask()) };
     });
     const changed = all.filter(({ early, later }) => early !== later);
     all.sort((a, b) => a.answers.nth - b.answers.nth);
-    if (changed.length === 0 || dependsOnItsCalls(all)) return;
+    if (changed.length === 0 || dependsOnItsCalls(all)) return changed.map(({ item }) => item);
     for (const { answers, ids } of changed) answers.ids!.splice(0, Infinity, ...ids);
+    return [];
   }
 
   /** A spoiled input also has its original ids: a service may recover them from key or headers. */
@@ -160,7 +161,8 @@ export function idsIfReadable(idOf: IdOf, record: FlowRecord): string[] {
   }
 }
 
-function idsOf(idOf: IdOf, record: FlowRecord): string[] {
+/** Throws CallbackError. */
+export function idsOf(idOf: IdOf, record: FlowRecord): string[] {
   const returned: unknown = called('id', idOf, record);
   if (returned === null) return [];
   const ids: readonly unknown[] = Array.isArray(returned) ? returned : [returned];
@@ -184,7 +186,7 @@ export function called<T>(
   }
 }
 
-function describe(record: FlowRecord): string {
+export function describe(record: FlowRecord): string {
   const { topic, partition, offset, key, machine } = record;
   const place = `${topic}-${partition} offset ${offset}, written by ${machine}`;
   return `${place} (key ${JSON.stringify(key)}, value ${labelOf(record)})`;

@@ -6,10 +6,10 @@
 
 import type { DeclaredEnd } from '../flow/ends.ts';
 import type { FlowRecord } from '../flow/flow.ts';
-import { idsIfReadable } from '../flow/items.ts';
+import { idsIfReadable, idsOf } from '../flow/items.ts';
 import type { Repeats } from './repeats.ts';
 
-/** With a binary schema, only exact repeats are detected. */
+/** With a binary schema, `value` shows no missing field. */
 export interface Content extends Pick<FlowRecord, 'key' | 'value' | 'headers'> {
   readonly url?: string;
   readonly bytes: readonly (Uint8Array | null)[];
@@ -26,19 +26,31 @@ const mostDoubtful = 20;
 /** Doubtful inputs are rare if they are less than one in this many. */
 const rareOneIn = 5;
 
+function recordOf(
+  { name }: DeclaredEnd,
+  { bytes: _, ...content }: Content,
+  offset: number,
+): FlowRecord {
+  const place = { topic: name, partition: 0, offset, machine: 'load' };
+  return { ...place, keyBytes: null, valueBytes: null, ...content };
+}
+
 export class Supply {
+  /** The load's topic or route as the input of a flow. */
+  readonly #end: DeclaredEnd | undefined;
   readonly #unique: UniqueEnd | undefined;
   /** The first inputs. A list that starts over repeats their ids. */
   readonly #first: Content[] = [];
   readonly #firstIds: (string | undefined)[] = [];
   /** The parts of the first input that no other planned input has. */
   #onlyInFirst: unknown[] = [];
-  /** The doubts that no planned input has raised. */
-  #unusual: string[] | undefined;
+  /** The flaws, such as `lack a key`, that no planned input has. */
+  #unusualFlaws: string[] | undefined;
   readonly #held: (() => void)[] = [];
   #doubtful = 0;
 
-  constructor(unique: UniqueEnd | undefined) {
+  constructor(end: DeclaredEnd | undefined, unique: UniqueEnd | undefined) {
+    this.#end = end;
     this.#unique = unique;
   }
 
@@ -49,8 +61,12 @@ export class Supply {
 
   /** Calls `send` now, later or never, in the order of the inputs. Throws if the list has run out. */
   offer(content: Content, isPlanned: boolean, send: () => void): void {
+    const lack = this.#lackOf(content, isPlanned);
+    // However rare it is, such an input would make the trial inconclusive.
+    if (lack && this.#breaksId(content) && !this.#breaksId(this.#first[0]!))
+      throw new Error(`the next inputs ${lack}, and the flow cannot read their id`);
     const doubt = [
-      this.#lackOf(content, isPlanned),
+      lack,
       this.#unique?.repeats.add(content.bytes, isPlanned) && 'repeat earlier inputs',
       this.#repeatsId(content, isPlanned) && 'repeat the first ids',
     ].find(Boolean);
@@ -67,15 +83,27 @@ export class Supply {
   #lackOf({ key, value, headers, url }: Content, isPlanned: boolean): string | undefined {
     const fields = value?.startsWith('{') ? (value.match(/"\w+"(?=:)/g) ?? []) : [];
     const text = [key, value, url, ...Object.values(headers)].join(' ');
-    const refuted = new Set([
+    const absentFlaws = new Set([
       ...fields.map((name) => `lack the field ${name}`),
       ...(key === null ? [] : ['lack a key']),
       ...(value === null ? [] : ['lack a value']),
       ...(/undefined|NaN/.test(text) ? [] : ['contain "undefined" or "NaN"']),
     ]);
     if (isPlanned)
-      this.#unusual = (this.#unusual ?? [...refuted]).filter((one) => refuted.has(one));
-    return this.#unusual?.find((one) => !refuted.has(one));
+      this.#unusualFlaws = (this.#unusualFlaws ?? [...absentFlaws]).filter((one) =>
+        absentFlaws.has(one),
+      );
+    return this.#unusualFlaws?.find((one) => !absentFlaws.has(one));
+  }
+
+  #breaksId(content: Content): boolean {
+    if (this.#end === undefined) return false;
+    try {
+      idsOf(this.#end.id, recordOf(this.#end, content, 0));
+      return false;
+    } catch {
+      return true;
+    }
   }
 
   /** The flow's `id` may keep state, so it is called only once a part of the first input recurs. */
@@ -91,10 +119,9 @@ export class Supply {
     else if (isPlanned) this.#onlyInFirst = this.#onlyInFirst.filter((one) => !parts.has(one));
     if (isPlanned) return false;
     if (this.#held.length === 0 && !this.#onlyInFirst.some((one) => parts.has(one))) return false;
-    const { name: topic, id } = this.#unique.end;
-    const place = { topic, partition: 0, machine: 'load', keyBytes: null, valueBytes: null };
-    const idOf = ({ bytes: _, ...one }: Content, offset: number): string | undefined =>
-      idsIfReadable(id, { ...place, ...one, offset })[0];
+    const { end } = this.#unique;
+    const idOf = (one: Content, offset: number): string | undefined =>
+      idsIfReadable(end.id, recordOf(end, one, offset))[0];
     for (const one of this.#first.slice(this.#firstIds.length))
       this.#firstIds.push(idOf(one, this.#firstIds.length));
     const own = idOf(content, this.#first.length);

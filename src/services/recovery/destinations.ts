@@ -28,15 +28,16 @@ export interface Destination {
 const writesWithinUs = secondsToMicros(120);
 /** Writes in fewer different seconds may belong to a start-up, or to one error. */
 const leastSeconds = 3;
-/** More equal writes of one process are a backlog, even during a fault. */
+/** More than this many equal writes of one process are a backlog, even during a fault. */
 const mostAttempts = 5;
 
-/** Late writes must go on for a while, unless the load has ended. */
-function hasResumed(writes: readonly EventOrigin[], inputUs: Micros, lastInputUs: Micros): boolean {
-  const timesUs = writes.map(({ atUs }) => atUs).filter((atUs) => atUs >= inputUs);
-  if (timesUs[0] === undefined) return false;
-  const isPrompt = timesUs[0] - inputUs < sustainedUs;
-  return isPrompt || isSustained(timesUs) || lastInputUs < timesUs[0] - sustainedUs;
+/**
+ * A write soon after the input is enough. A late one may only finish older work, so more must
+ * follow it, unless the load had ended well before it.
+ */
+function hasResumed(timesUs: readonly Micros[], inputUs: Micros, lastInputUs: Micros): boolean {
+  const isPrompt = timesUs[0]! - inputUs < sustainedUs;
+  return isPrompt || isSustained(timesUs) || lastInputUs < timesUs[0]! - sustainedUs;
 }
 
 export class Destinations {
@@ -51,13 +52,22 @@ export class Destinations {
     this.#hasReadEnd = hasReadEnd;
   }
 
-  /** The regular destinations whose writes have not resumed since the last input by `cutoffUs`. */
-  silentSince(cutoffUs: Micros, inputsUs: readonly Micros[]): Destination[] {
+  /**
+   * The regular destinations whose writes have not resumed since the last input by `cutoffUs`.
+   * `takesAnyWrite`: even one late write counts.
+   */
+  silentSince(
+    cutoffUs: Micros,
+    inputsUs: readonly Micros[],
+    takesAnyWrite: boolean,
+  ): Destination[] {
     const [nowUs, inputUs] = [this.#context.now(), inputsUs.findLast((one) => one <= cutoffUs)];
     if (inputUs === undefined) return [];
     return this.#all().filter(({ name, writes }) => {
-      if (this.#givenUpUs.has(name) || hasResumed(writes, inputUs, inputsUs.at(-1)!)) return false;
-      if (!this.#isRegular(writes, inputsUs[0]!)) return false;
+      const timesUs = writes.map(({ atUs }) => atUs).filter((atUs) => atUs >= inputUs);
+      if (timesUs.length > 0 && (takesAnyWrite || hasResumed(timesUs, inputUs, inputsUs.at(-1)!)))
+        return false;
+      if (this.#givenUpUs.has(name) || !this.#isRegular(writes, inputsUs[0]!)) return false;
       if (nowUs - Math.max(inputUs, writes.at(-1)!.atUs) < writesWithinUs) return true;
       this.#givenUpUs.set(name, nowUs);
       return false;

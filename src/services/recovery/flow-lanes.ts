@@ -33,6 +33,7 @@ export function lanesOfFlow(
         ([sequence, inputs]): Lane => ({
           kind: 'flow',
           name: `${sequence} to ${nameOfEnds(destination)}`,
+          hasFilter: flow.filter !== undefined,
           inputs: inputs.map((input) => {
             const id = input.ids[0]!;
             const served = outputs.get(id)?.[0]?.origin;

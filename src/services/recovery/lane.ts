@@ -24,9 +24,14 @@ export interface Lane {
   readonly kind: 'route' | 'flow';
   /** Such as `POST http://api/orders on api1`, or `orders-0 to payments`. */
   readonly name: string;
+  /** Until its flow's filter is asked, `inputs` includes those that need no output. */
+  readonly hasFilter?: boolean;
   /** In order of time. */
   readonly inputs: readonly LaneInput[];
 }
+
+/** A lane that has no input for this long, and owes no output, cannot show whether it works. */
+export const driedUpUs = secondsToMicros(90);
 
 /** The inputs after the last one that was served by `untilUs`. */
 export const unservedIn = ({ inputs }: Lane, untilUs: Micros = Infinity): LaneInput[] =>
@@ -45,18 +50,22 @@ export function isCatchingUp(lane: Lane, sinceUs: Micros): boolean {
   return isSustained(outputsUs, failsNewer ? retriesForUs : undefined);
 }
 
-/** A shorter wait counts as queueing or as a start-up, and not as batching. */
+/** Inputs that wait for less than this may be a backlog, as at a start-up, and not a batch. */
 const promptUs = secondsToMicros(10);
 
-/** The most inputs that arrived while the lane had waited long for any output, as for a batch. */
-export function largestBatchIn({ inputs }: Lane): number {
+/**
+ * The most inputs that arrived between two outputs. Without `countsQuick`, it leaves out those of
+ * the first `promptUs`.
+ */
+export function largestBatchIn({ inputs }: Lane, countsQuick: boolean): number {
   const outputsUs = inputs.flatMap(({ served }) => served?.atUs ?? []).sort((a, b) => a - b);
   let [most, from] = [0, 0];
   for (const outputUs of outputsUs) {
     let to = from;
     while (to < inputs.length && inputs[to]!.atUs <= outputUs) to++;
     const arrived = inputs.slice(from, to);
-    most = Math.max(most, arrived.filter(({ atUs }) => atUs > arrived[0]!.atUs + promptUs).length);
+    const counted = arrived.filter(({ atUs }) => countsQuick || atUs > arrived[0]!.atUs + promptUs);
+    most = Math.max(most, counted.length);
     from = to;
   }
   return most;

@@ -131,15 +131,17 @@ export async function startLoad(
 
 function watchExhaustion({ scenario, plan }: Experiment, { state }: LoadRole): void {
   if (!plan.faults.some(({ afterRecovery }) => afterRecovery)) return;
-  const unique = scenario.expect
-    .filter(isFlow)
+  const flows = scenario.expect.filter(isFlow);
+  const inputs = flows.flatMap((flow) => endsOf(flow).from);
+  const unique = flows
     .filter(({ delivery = 'at-least-once' }) => delivery !== 'at-least-once')
     .flatMap((flow) => (flow.repeatedIds === 'separate' ? [] : endsOf(flow).from))
     .map((end) => ({ end, repeats: new Repeats() }));
   for (const [index, { topic, http, count, file }] of scenario.load.entries()) {
     if (count !== undefined || file !== undefined) continue;
+    const input = inputs.find(({ name }) => name === (http ?? topic));
     const own = unique.find(({ end }) => end.name === (http ?? topic));
-    state.supplies.set(index, new Supply(own));
+    state.supplies.set(index, new Supply(input, own));
   }
 }
 

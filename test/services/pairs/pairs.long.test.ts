@@ -46,7 +46,7 @@ it.each([
   ['the newest stored record', false, 'fail'],
   ['only records whose predecessors are stored', true, 'pass'],
 ])(
-  'crash-during-delay outlasts a slow load, for a concurrent service that commits %s',
+  'with rare inputs, crash-during-delay judges a concurrent service that commits %s',
   async (_, inOrder, verdict) => {
     const args = [inOrder ? 'timer-commits-in-order' : 'timer-commits-newest'];
     const machine = { entry: new URL('caller.mjs', import.meta.url), args };
