@@ -113,6 +113,24 @@ describe('one of two instances', () => {
     expect(about.what).toBe('billing1 as a member of group billing');
   });
 
+  it.each([
+    ['fails if it never returns', (api) => api.never(), ['service-recovers instance']],
+    ['passes if it returns', (api) => api.sleep(200_000), []],
+  ])('is evicted for a slow handler after the load has ended, and %s', async (_, wait, found) => {
+    const service = program((api) => {
+      const wasPaused = watchPause(api);
+      let hasWaited = false;
+      return api.consume({ maxPollIntervalMs: 60_000 }, async (record, commit) => {
+        if (wasPaused() && !hasWaited) await wait(api);
+        hasWaited = wasPaused();
+        await api.send('payments', record);
+        return commit();
+      });
+    });
+    const machine = { count: 2, catchUpWithinMs: 90_000 };
+    expect((await run(service, { ...given, machine })).found).toEqual(found);
+  });
+
   it('may be a standby that never joins', async () => {
     const service = (host, told) =>
       (host.machine === 'billing1' ? program(async () => {}) : billing())(host, told);

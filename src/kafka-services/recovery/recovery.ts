@@ -113,6 +113,13 @@ export class Recovery {
     return !this.hasRunOut && this.#waits(inFlightUs, this.isPlanned && isNew);
   }
 
+  /** Whether to wait for an instance that dropped out while the others caught up. */
+  lacksInstance(): boolean {
+    if (this.hasRunOut) return false;
+    const isMissing = this.#wait !== null || this.#lapses.ofInstances(0).length > 0;
+    return isMissing && this.#waits(inFlightUs, false);
+  }
+
   /** A hang does not end, so the time for recovery counts from its beginning. */
   #endOf({ kind, fromUs, toUs }: Disturbance): Micros {
     return isHang(kind) ? fromUs : toUs;

@@ -150,6 +150,7 @@ export async function finishServices(
   if (isHealthy) {
     await catchUp(experiment, services, shortWait);
     services.checkPace(loadEndUs);
+    await pollWhile(experiment, () => services.recovery.lacksInstance());
     noteUnusedConfigs(experiment, context);
   }
   await stopOwnMachines(experiment, services, isHealthy);
