@@ -280,11 +280,6 @@ export class KafkaServices extends Services<KafkaContext> {
         `load.${index}`,
         `${problem}, so that load ended early`,
       );
-    for (const [index, { held }] of this.load.supplies) {
-      const message = `the last ${held} inputs were not sent, because one looked like the end of a list`;
-      if (held > 0 && !this.load.exhausted.has(index))
-        findings.warnings.add('load-exhausted', `load.${index}`, message);
-    }
     for (const [index, unsent] of this.load.unsent) {
       const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
       if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);

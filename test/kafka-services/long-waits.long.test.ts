@@ -121,18 +121,37 @@ it.each([
   expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', true]);
 });
 
-it('reports the inputs that are still held back when the trial ends', async () => {
-  const record = (n) => order(n < 12 || n > 22 ? n : undefined);
-  const { verdict, warnings } = await run(billing(), {
-    ...small,
-    ...script(
-      { ...pause, atMs: 0, durationMs: 30_000 },
-      { ...restart, atMs: 0, afterRecovery: true },
-    ),
-    load: [{ topic: 'orders', perSecond: 1, record }],
+describe.each([3, 10, 40])('a list that supplies one input in %i', (share) => {
+  const withLoad = (record, service, expected) =>
+    run(service, {
+      ...small,
+      ...script({ ...pause, atMs: 0, durationMs: 60_000 }, { ...restart, afterRecovery: true }),
+      load: [{ topic: 'orders', perSecond: 4, record }],
+      expect: expected,
+    });
+  const last = (n) => n % share === share - 1;
+  const firstAfterList = share * Math.ceil(80 / share) + share - 1;
+  const exhaustion = ({ warnings }) => warnings.find(({ rule }) => rule === 'load-exhausted');
+
+  it('ends the load before the first input that lacks its value', async () => {
+    const record = (n) => ({
+      value: { id: `o${n}`, amount: last(n) && n >= firstAfterList ? undefined : 5 },
+    });
+    const service = billing(({ value }) => JSON.parse(value).amount.toFixed(2) === '');
+    const outcome = await withLoad(record, service, paid());
+    expect(outcome).toMatchObject(passes);
+    expect(exhaustion(outcome).message).toContain(
+      `input ${firstAfterList} and later ones lack the field "amount"`,
+    );
   });
-  expect(verdict).toBe('pass');
-  expect(warnings.find(({ rule }) => rule === 'load-exhausted').message).toMatch(/were not sent/);
+
+  it('ends the load before its ids start over', async () => {
+    const lap = firstAfterList - share + 1;
+    const record = (n) => ({ value: { id: last(n) ? `vip${n % lap}` : `o${n}`, n } });
+    const outcome = await withLoad(record, billing(), paid({ delivery: 'at-most-once' }));
+    expect(outcome).toMatchObject(passes);
+    expect(exhaustion(outcome).message).toContain(`input ${firstAfterList} and later ones repeat`);
+  });
 });
 
 describe('a rare input after the planned ones is sent', () => {
@@ -143,14 +162,27 @@ describe('a rare input after the planned ones is sent', () => {
       load: [{ topic: 'orders', perSecond: 2, record }],
       expect: expected,
     });
+  const needsAmount = billing(
+    ({ value }, { commit }) => !value.includes('amount') && commit().then(() => true),
+  );
 
-  it('if it lacks a field', async () => {
-    const record = (n) => ({ value: { id: `o${n}`, ...(n !== 30 && { amount: 5 }) } });
-    const service = billing(
-      ({ value }, { commit }) => !value.includes('amount') && commit().then(() => true),
-    );
-    const { about, warned } = await rare(record, service, paid());
-    expect([about.id, about.count, warned.includes('load-exhausted')]).toEqual(['o30', 1, false]);
+  const withAmount = (n, hasAmount) => ({
+    value: { id: `o${n}`, ...(hasAmount && { amount: 5 }) },
+  });
+  it.each([
+    ['one input', (n) => withAmount(n, n !== 30), 1],
+    ['three inputs in a row', (n) => withAmount(n, n < 30 || n > 32), 3],
+    ['every 30th input', (n) => withAmount(n, n === 0 || n > 90 || n % 30 > 0), 3],
+  ])('if a field is missing in %s', async (_, record, count) => {
+    const { about, warned } = await rare(record, needsAmount, paid());
+    expect([about.id, about.count]).toEqual(['o30', count]);
+    expect(warned).not.toContain('load-exhausted');
+  });
+
+  it('if it lacks a field, and the list of all inputs ends later', async () => {
+    const inputs = Array.from({ length: 45 }, (_, n) => withAmount(n, n !== 30));
+    const { about, warned } = await rare((n) => inputs[n], needsAmount, paid());
+    expect([about.id, warned.includes('load-exhausted')]).toEqual(['o30', true]);
   });
 
   it('if it repeats an earlier input', async () => {
@@ -158,6 +190,20 @@ describe('a rare input after the planned ones is sent', () => {
     const { about } = await rare(record, billing(), paid({ delivery: 'at-most-once' }));
     expect(about).toMatchObject({ id: 'o0', outputs: 2 });
   });
+});
+
+it('goes on with a load whose planned inputs repeat ids on purpose', async () => {
+  const record = (n) => ({ value: { id: `o${n % 3 === 2 ? n - 2 : n}`, n } });
+  const service = billing(
+    ({ value }, { commit }) => JSON.parse(value).n % 3 === 2 && commit().then(() => true),
+  );
+  const { verdict, warned } = await run(service, {
+    ...small,
+    ...script({ ...pause, atMs: 0, durationMs: 30_000 }, { ...restart, afterRecovery: true }),
+    load: [{ topic: 'orders', perSecond: 2, record }],
+    expect: paid({ delivery: 'at-most-once' }),
+  });
+  expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', false]);
 });
 
 it('sends a scripted backlog that is larger than the planned inputs', async () => {

@@ -4,8 +4,8 @@ import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import type { HttpCall, HttpResponse } from '../../services/flow/calls.ts';
+import type { Content } from '../../services/load/flaws.ts';
 import { type LoadState, pace } from '../../services/load/pace.ts';
-import type { Content } from '../../services/load/supply.ts';
 import type { Router } from '../../services/machines/router.ts';
 import { describeOutcome, exchange, type Outcome } from './client.ts';
 import type { EncodedRequest, HttpRequest } from './message.ts';
@@ -88,23 +88,17 @@ export class HttpLoads {
     if (!this.#sessions.has(setUp)) this.#sessions.set(setUp, this.#setUp(load, index));
     const session = await this.#sessions.get(setUp)!;
     state.settingUp--;
-    pace(this.#host, { state, index, perSecond, total, isPaused }, (n) => {
-      const fail = (error: unknown): void => {
-        const problem = `load.${index}: request ${n} was not sent: ${String(error)}`;
-        if (total === Infinity && state.mayRunOut) state.failedAt(index, n, problem);
-        else state.problem ??= problem;
-      };
-      try {
-        const given = this.#make(load, index, session, n);
-        const defaults = { ...load, headers: headersOf(load, session) };
-        const request = encodeRequest(load.http, defaults, given);
-        const send = (): void =>
-          void this.#send(load, index, request, given.key ?? null, n).catch(fail);
-        state.offer(index, n, () => contentOf(request), send);
-        return given?.key;
-      } catch (error) {
-        return fail(error);
-      }
+    const problemOf = (n: number, error: unknown): string =>
+      `load.${index}: request ${n} was not sent: ${String(error)}`;
+    pace(this.#host, { state, index, perSecond, total, isPaused, problemOf }, (n) => {
+      const given = this.#make(load, index, session, n);
+      const defaults = { ...load, headers: headersOf(load, session) };
+      const request = encodeRequest(load.http, defaults, given);
+      const send = (): void =>
+        void this.#send(load, index, request, given.key ?? null, n).catch((error) => {
+          state.problem ??= problemOf(n, error);
+        });
+      return { key: given?.key, content: () => contentOf(request), send };
     });
   }
 

@@ -5,8 +5,9 @@ import type { Host } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import type { Producer } from '../../kafka/client/produce/producer.ts';
-import { type LoadState, pace } from '../../services/load/pace.ts';
-import type { Content } from '../../services/load/supply.ts';
+import type { Content } from '../../services/load/flaws.ts';
+import { type LoadState, pace, sendInput } from '../../services/load/pace.ts';
+import type { Input } from '../../services/load/supply.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { recordOfLine, recordsOfFile } from './file.ts';
 import { encodeRecord, type Load, loadMachine } from './load.ts';
@@ -69,49 +70,39 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
     const text = String(key);
     return { ...made, key: withSchema('key', text) ?? new TextEncoder().encode(text) };
   };
-  const send = (n: number): unknown => {
-    const problemOf = (error: unknown): string =>
-      `load.${index}: record ${n} for ${topic} was not written: ${String(error)}`;
-    const fail = (error: unknown): void => {
-      state.problem ??= problemOf(error);
-    };
-    const produce = (made: EncodedRecord): void => {
-      state.count(
-        index,
-        sizeOf(made) * replicationFactor,
-        preload ? total : Math.min(total, perSecond * role.seconds),
-      );
-      const spoiled = spoil(role.spoiling, topic, made);
-      for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
-        state.pending++;
-        producer.send({ topic, ...one }, (error, receipt) => {
-          state.pending--;
-          if (error !== null) return fail(error.message);
-          state.numbers.set(`${topic}-${receipt!.partition} ${receipt!.offset}`, `${index}/${n}`);
-          if (spoiled !== null) spoiled.offset = receipt!.offset;
-        });
-      }
-    };
-    try {
-      const made = make(n);
-      if ((made.partition ?? 0) >= partitions)
-        throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
-      state.offer(
-        index,
-        n,
-        () => contentOf(made),
-        () => produce(made),
-      );
-      return made.key;
-    } catch (error) {
-      return total === Infinity && state.mayRunOut
-        ? state.failedAt(index, n, problemOf(error))
-        : fail(error);
+  const problemOf = (n: number, error: unknown): string =>
+    `load.${index}: record ${n} for ${topic} was not written: ${String(error)}`;
+  const produce = (n: number, made: EncodedRecord): void => {
+    state.count(
+      index,
+      sizeOf(made) * replicationFactor,
+      preload ? total : Math.min(total, perSecond * role.seconds),
+    );
+    const spoiled = spoil(role.spoiling, topic, made);
+    for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
+      state.pending++;
+      producer.send({ topic, ...one }, (error, receipt) => {
+        state.pending--;
+        if (error !== null) {
+          state.problem ??= problemOf(n, error.message);
+          return;
+        }
+        state.numbers.set(`${topic}-${receipt!.partition} ${receipt!.offset}`, `${index}/${n}`);
+        if (spoiled !== null) spoiled.offset = receipt!.offset;
+      });
     }
   };
-  if (preload) for (let n = 0; n < total && state.problem === null; n++) send(n);
-  else
-    pace(host, { state, index, perSecond, total, isQueued: true, isPaused: role.isPaused }, send);
+  const inputOf = (n: number): Input => {
+    const made = make(n);
+    if ((made.partition ?? 0) >= partitions)
+      throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
+    return { key: made.key, content: () => contentOf(made), send: () => produce(n, made) };
+  };
+  const { isPaused } = role;
+  const given = { state, index, perSecond, total, isQueued: true, isPaused, problemOf };
+  if (preload)
+    for (let n = 0; n < total && state.problem === null; n++) sendInput(given, inputOf, n);
+  else pace(host, given, inputOf);
 }
 
 const textOf = (bytes: Uint8Array | null): string | null =>

@@ -2,7 +2,7 @@
 
 import { microsPerSecond } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
-import type { Content, Supply } from './supply.ts';
+import { Exhausted, type MakeInput, type Supply } from './supply.ts';
 
 const gibibyte = 1_073_741_824;
 const mostBytes = 2 * gibibyte;
@@ -37,7 +37,7 @@ export class LoadState {
   readonly unsent = new Map<number, number>();
   /** Set by the runner: the faults can ask for many more inputs than the scenario plans. */
   mayRunOut = false;
-  /** The entries whose function failed only after the planned inputs, with its error. */
+  /** The entries that could make no more inputs after the planned ones, with the reason. */
   readonly exhausted = new Map<number, string>();
   /** Set by the runner, for the endless entries of `load`. */
   readonly supplies = new Map<number, Supply>();
@@ -53,19 +53,6 @@ export class LoadState {
 
   sent(index: number): number {
     return this.#sizes.get(index)?.inputs ?? 0;
-  }
-
-  /** Input `n` could not be made. After the planned inputs, that only ends this load. */
-  failedAt(index: number, n: number, problem: string): void {
-    if (n >= this.planned(index)) this.exhausted.set(index, problem);
-    else this.problem ??= problem;
-  }
-
-  /** Calls `send` for input `n`, unless that input shows that the load's list has run out. */
-  offer(index: number, n: number, content: () => Content, send: () => void): void {
-    const supply = this.supplies.get(index);
-    if (supply === undefined) send();
-    else supply.offer(content(), n < this.planned(index), send);
   }
 
   bytes(index: number): number {
@@ -100,6 +87,8 @@ export interface Pace {
   /** Its inputs wait until a service takes them, as records do. */
   readonly isQueued?: boolean;
   isPaused(): boolean;
+  /** The message for an error of input `n`. */
+  problemOf(n: number, error: unknown): string;
 }
 
 /** Bounds the search for a key that comes again. */
@@ -119,8 +108,24 @@ function sizeOf(order: Burst, { state, index, perSecond, total, isQueued }: Pace
   return Math.min(order.inputs, perSecond * mostBacklogSeconds, fitting, available);
 }
 
-/** Calls `send` with 0, 1, 2 and so on, at seeded intervals. It returns the key of the input. */
-export function pace(host: Host, given: Pace, send: (n: number) => unknown): void {
+/** Sends input `n`, and returns its key. After the planned inputs, an error only ends this load. */
+export function sendInput(given: Pace, make: MakeInput, n: number): unknown {
+  const { state, index, total, problemOf } = given;
+  try {
+    const input = state.supplies.get(index)?.take(n, make) ?? make(n);
+    input.send();
+    return input.key;
+  } catch (error) {
+    if (error instanceof Exhausted) state.exhausted.set(index, error.message);
+    else if (total === Infinity && state.mayRunOut && n >= state.planned(index))
+      state.exhausted.set(index, problemOf(n, error));
+    else state.problem ??= problemOf(n, error);
+    return undefined;
+  }
+}
+
+/** Sends the inputs 0, 1, 2 and so on, at seeded intervals. */
+export function pace(host: Host, given: Pace, make: MakeInput): void {
   const { state, index, perSecond, total } = given;
   const random = host.random.stream(`pace/${index}`);
   let next = 0;
@@ -133,7 +138,7 @@ export function pace(host: Host, given: Pace, send: (n: number) => unknown): voi
     state.isFinished || state.problem !== null || next === total || state.exhausted.has(index);
   const sendNext = (): unknown => {
     if (Number.isFinite(total)) state.unsent.set(index, total - next - 1);
-    return send(next++);
+    return sendInput(given, make, next++);
   };
   const step = (): void => {
     if (isOver()) return;

@@ -10,6 +10,10 @@ export class Repeats {
   /** Null once a planned input was a repetition: such a load repeats inputs on purpose. */
   #seen: Set<string> | null = new Set();
 
+  get areIntended(): boolean {
+    return this.#seen === null;
+  }
+
   /** Returns whether an input after the planned ones repeats an earlier one. */
   add(parts: readonly (Uint8Array | null)[], isPlanned: boolean): boolean {
     if (this.#seen === null) return false;

@@ -13,6 +13,7 @@ import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { awaitCommands, isAnyStarting, startsWithinUs } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { endsOf } from '../../services/flow/ends.ts';
+import { Flaws } from '../../services/load/flaws.ts';
 import { Repeats } from '../../services/load/repeats.ts';
 import { Supply } from '../../services/load/supply.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
@@ -141,7 +142,7 @@ function watchExhaustion({ scenario, plan }: Experiment, { state }: LoadRole): v
     if (count !== undefined || file !== undefined) continue;
     const input = inputs.find(({ name }) => name === (http ?? topic));
     const own = unique.find(({ end }) => end.name === (http ?? topic));
-    state.supplies.set(index, new Supply(input, own));
+    state.supplies.set(index, new Supply(new Flaws(input, own), state.planned(index)));
   }
 }
 
