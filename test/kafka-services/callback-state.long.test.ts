@@ -67,6 +67,21 @@ describe('if a filter rejects all inputs for a long time after a fault', () => {
     expect(warned).toContain('callback-changed');
   });
 
+  it.each([
+    ['fails if it loses', true, ['o0']],
+    ['passes if it pays', false, []],
+  ])('a service %s a first order that is approved later', async (_, loses, ids) => {
+    let isApproved = false;
+    const { result } = await filtered(
+      (n) => n === 0 && loses,
+      (n) => n > 0 || isApproved,
+      (n) => {
+        if (n === 55) isApproved = true;
+      },
+    );
+    expect(result.violations.map(({ about }) => about.id)).toEqual(ids);
+  });
+
   const once = (seen, n) => !seen.has(n) && Boolean(seen.add(n));
   /** Orders 1 and 2 have one value, and so have the first and the last order. */
   const changes = (n, state) => {
@@ -79,6 +94,12 @@ describe('if a filter rejects all inputs for a long time after a fault', () => {
     ['skips its first record', (n) => n === 0, (_, state) => state.calls++ > 0],
     ['accepts its first three records', (n) => n > 2, (_, state) => state.calls++ < 3],
     ['skips every third call', (n) => (n < 5 ? n : n - 40) % 3 === 2, (_, s) => s.calls++ % 3 < 2],
+    ['skips every other call', (n) => (n < 5 ? n : n - 40) % 2 === 0, (_, s) => s.calls++ % 2 > 0],
+    [
+      'skips its first record and order 3',
+      (n) => n === 0 || n === 3,
+      (n, s) => s.calls++ && n !== 3,
+    ],
     ['accepts each change of a value', (n) => n === 2, changes],
     ['accepts order 4 always, and others once', () => false, (n, s) => n === 4 || once(s.seen, n)],
   ])('the first answers count for a filter that %s', async (_, skips, accepts) => {
@@ -90,6 +111,26 @@ describe('if a filter rejects all inputs for a long time after a fault', () => {
     expect(await losing(-1)).toMatchObject(passes);
     expect((await losing(1)).verdict).toBe('fail');
   });
+});
+
+it('keeps the first answers of a partly stateful filter if the load ends during the wait', async () => {
+  const losing = (lost, seen = new Set()) =>
+    run(
+      skipping((n) => n >= 5 || n === lost),
+      {
+        ...small,
+        ...script(pause, { ...restart, atMs: 10_000, afterRecovery: true }),
+        load: [{ ...small.load[0], count: 12, record: (n) => ({ ...order(n), key: 'a' }) }],
+        phases: { ...base.phases, chaosMs: 40_000 },
+        expect: paid({
+          filter: (one) =>
+            numberOf(one) === 4 || (numberOf(one) < 5 && !seen.has(id(one)) && seen.add(id(one))),
+        }),
+      },
+    );
+  const correct = await losing(-1);
+  expect([correct.verdict, correct.warned.includes('callback-changed')]).toEqual(['pass', true]);
+  expect((await losing(1)).about.id).toBe('o1');
 });
 
 describe('the wait for an input that a selective filter accepts', () => {
@@ -138,6 +179,23 @@ describe('the id of an input', () => {
       },
     );
     expect(result.violations.map((one) => one.property)).toEqual(property ? [property] : []);
+  });
+
+  it.each([
+    ['the first order', (n) => n === 0],
+    ['the first three orders', (n) => n < 3],
+    ['every order', () => true],
+  ])('is known only later for %s, so the loss of the first one fails', async (_, isLate) => {
+    const losing = (lost, isKnown = false) =>
+      trial(
+        skipping((n) => n === lost),
+        withId((one) => (isKnown || !isLate(numberOf(one)) ? id(one) : null)),
+        (n) => {
+          if (n === 55) isKnown = true;
+        },
+      );
+    expect(await losing(-1)).toMatchObject(passes);
+    expect((await losing(0)).about).toMatchObject({ id: 'o0', count: 1 });
   });
 
   it.each([

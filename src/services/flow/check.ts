@@ -90,15 +90,10 @@ export class FlowCheck {
     this.#unlessBroken(() => {
       for (const end of this.#ends.from) this.#items.settleIds(end, false);
       this.#due = this.#items.at(this.#ends.from).filter((one) => !one.spoiled && !one.isOptional);
-      this.#settleFilter();
-      this.#required = this.#due.filter((one) => this.#filter.mayPass(one));
+      this.#filter.settle(this.#due);
+      this.#required = this.#due.filter((one) => this.#filter.passes(one));
     });
     return this.#required.length;
-  }
-
-  #settleFilter(): Item[] {
-    const readOutputs = (): Item[] => this.#items.at(this.#ends.to.flat());
-    return this.#filter.settle(this.#due, readOutputs);
   }
 
   /** Takes the final answers of `id` and `filter`, and reports those that leave a doubt. */
@@ -110,7 +105,7 @@ export class FlowCheck {
     this.#refreshIds();
     for (const [callback, changed] of [
       ['id', ends.flatMap((end) => this.#items.settleIds(end, true))],
-      ['filter', this.#settleFilter()],
+      ['filter', this.#filter.settle(this.#due)],
     ] as const) {
       if (changed[0] === undefined) continue; // no case
       const message = `${callback} gave two answers for ${describe(changed[0].record)}, so the trial cannot tell which output it needs. Let ${callback} depend only on its record`;

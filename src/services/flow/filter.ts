@@ -5,7 +5,7 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import { dependsOnItsCalls, type TwoAnswers } from './call-state.ts';
+import { type Answer, dependsOnItsCalls, skipsFirstCalls } from './call-state.ts';
 import type { Item } from './end.ts';
 import type { Flow } from './flow.ts';
 import { called, type Items } from './items.ts';
@@ -35,22 +35,26 @@ export class Filter {
   }
 
   /** Like `passes`, while the services still run. An input passes until the filter is asked. */
-  passesSoFar(input: Item): boolean {
-    const later = this.#later.get(this.#items.keyOf(input));
-    return later ?? (input.origin.atUs > this.earlyUntilUs || this.#answer(this.#early, input));
-  }
-
-  /** Whether the input passes, or could if `settle` chose the later answers. */
-  mayPass(input: Item): boolean {
-    return this.passes(input) || this.#answer(this.#later, input);
+  passingSoFar(inputs: readonly Item[]): readonly Item[] {
+    if (this.#filter === undefined) return inputs;
+    const known = (one: Item): boolean | undefined =>
+      this.#later.get(this.#items.keyOf(one)) ?? this.#early.get(this.#items.keyOf(one));
+    const unasked = inputs.filter((one) => known(one) === undefined);
+    const due = unasked.filter(({ origin }) => origin.atUs <= this.earlyUntilUs);
+    const isFirst = this.#early.size === 0;
+    const answers = due.map((one) => this.#answerOf(this.#early, one));
+    if (isFirst) this.#hasCallState = skipsFirstCalls(answers);
+    // No input is left with which `settle` could test the filter.
+    if (due.length === unasked.length)
+      this.#hasCallState ||= answers.some(({ answer, askAgain }) => askAgain() !== answer);
+    return inputs.filter((one) => known(one) ?? true);
   }
 
   /**
    * Chooses between the early answers and the later ones. The early ones count only if the filter
-   * seems to depend on its own calls, and if they fit the outputs better. Returns the inputs whose
-   * answers differ.
+   * depends on its own calls. Returns the inputs whose answers differ.
    */
-  settle(inputs: readonly Item[], readOutputs: () => readonly Item[]): Item[] {
+  settle(inputs: readonly Item[]): Item[] {
     if (this.#early.size === 0) return [];
     const unasked = inputs.filter((one) => !this.#early.has(this.#items.keyOf(one)));
     const early = (one: Item): boolean => this.#answer(this.#early, one);
@@ -59,28 +63,15 @@ export class Filter {
     const changed = inputs.filter(hasChanged);
     if (changed.length === 0) return changed;
     this.#hasCallState ||= unasked.some(hasChanged);
-    const outputs = readOutputs();
-    const ids = new Set(outputs.flatMap((one) => one.ids));
-    // A service may be stuck, so the inputs after its last output prove nothing.
-    const lastUs = outputs.reduce((most, { origin }) => Math.max(most, origin.atUs), 0);
-    const compared = changed.filter(({ origin }) => origin.atUs <= lastUs);
-    const fitting = compared.filter((one) => early(one) === ids.has(one.ids[0]!));
     this.#keepsEarly =
-      2 * fitting.length > compared.length &&
-      (this.#hasCallState || dependsOnItsCalls(this.#bothAnswers(inputs)));
+      this.#hasCallState ||
+      dependsOnItsCalls(inputs.map((one) => this.#answerOf(this.#later, one)));
     return changed;
   }
 
-  #bothAnswers(inputs: readonly Item[]): TwoAnswers[] {
-    const byKey = new Map(inputs.map((one) => [this.#items.keyOf(one), one]));
-    const textOf = (passes: boolean | undefined): string | null => (passes ? 'passes' : null);
-    return [...this.#early]
-      .filter(([key]) => byKey.has(key))
-      .map(([key, early]) => ({
-        early: textOf(early),
-        later: textOf(this.#later.get(key)),
-        askAgain: () => textOf(this.#ask(byKey.get(key)!)),
-      }));
+  #answerOf(round: Map<object, boolean>, input: Item): Answer {
+    const textOf = (passes: boolean): string | null => (passes ? 'passes' : null);
+    return { answer: textOf(this.#answer(round, input)), askAgain: () => textOf(this.#ask(input)) };
   }
 
   #answer(round: Map<object, boolean>, input: Item): boolean {

@@ -5,7 +5,7 @@
 
 import type { ServiceContext } from '../context.ts';
 import { labelOf } from '../story/story.ts';
-import { dependsOnItsCalls } from './call-state.ts';
+import { type Answer, dependsOnItsCalls, skipsFirstCalls } from './call-state.ts';
 import type { End, Entry, Item } from './end.ts';
 import { oncePer } from './end.ts';
 import { nameOfEnds } from './ends.ts';
@@ -15,8 +15,6 @@ import type { FlowRecord, IdOf } from './flow.ts';
 export class CallbackError extends Error {}
 
 interface Answers {
-  /** Orders the entries by their first call of `id`. */
-  readonly nth: number;
   ids?: string[];
   /** `id` was last called before the load ended. */
   hasEarlyIds?: boolean;
@@ -26,15 +24,14 @@ export class Items {
   readonly #context: ServiceContext;
   #known = oncePer((_: End) => new WeakMap<Entry, Item>());
   /** What `id` has returned for each entry. It outlasts `afterLoad`. */
-  readonly #answers = oncePer((_: End) =>
-    oncePer((__: Entry): Answers => ({ nth: this.#entries++ })),
-  );
+  readonly #answers = oncePer((_: End) => oncePer((__: Entry): Answers => ({})));
   readonly #answersOf = new WeakMap<Item, Answers>();
   readonly #deadLetter: readonly End[];
   /** When the first spoiled input was written. Inputs are read before dead letters. */
   #spoiledUs = Number.POSITIVE_INFINITY;
   #hasLoadEnded = false;
-  #entries = 0;
+  /** For each end that was read before the load ended, whether its `id` skips its first calls. */
+  readonly #skipsFirst = new Map<End, boolean>();
 
   constructor(context: ServiceContext, deadLetter: readonly End[] = []) {
     this.#context = context;
@@ -53,7 +50,12 @@ export class Items {
         }
         return known.get(entry)!;
       };
-      return end.source.entries(itemOf).map(itemOf);
+      const items = end.source.entries(itemOf).map(itemOf);
+      if (!this.#hasLoadEnded && items.length > 0 && !this.#skipsFirst.has(end)) {
+        const asked = items.filter((one) => this.#answersOf.get(one)!.hasEarlyIds);
+        this.#skipsFirst.set(end, skipsFirstCalls(asked.map((one) => answerOf(one, one.ids))));
+      }
+      return items;
     });
   }
 
@@ -97,20 +99,16 @@ export class Items {
    * that later outputs need. Returns the items that keep an id although it has changed.
    */
   settleIds(end: End, isFinal: boolean): Item[] {
-    const textOf = (ids: readonly string[]): string | null =>
-      ids.length > 0 ? JSON.stringify(ids) : null;
     const all = this.at([end]).map((item) => {
       const answers = this.#answersOf.get(item)!;
       const isAsked = answers.hasEarlyIds && (isFinal || item.ids.length === 0);
-      const ask = (): readonly string[] =>
-        isAsked ? idsIfReadable(end.id, item.record) : item.ids;
-      const ids = [...ask()];
-      const [early, later] = [textOf(item.ids), textOf(ids)];
-      return { item, answers, ids, early, later, askAgain: () => textOf(ask()) };
+      const ids = isAsked ? idsIfReadable(end.id, item.record) : [...item.ids];
+      const { answer, askAgain } = answerOf(item, ids);
+      return { item, answers, ids, answer, askAgain: isAsked ? askAgain : () => answer };
     });
-    const changed = all.filter(({ early, later }) => early !== later);
-    all.sort((a, b) => a.answers.nth - b.answers.nth);
-    if (changed.length === 0 || dependsOnItsCalls(all)) return changed.map(({ item }) => item);
+    const changed = all.filter(({ item, answer }) => answer !== textOf(item.ids));
+    if (changed.length === 0 || this.#skipsFirst.get(end) || dependsOnItsCalls(all))
+      return changed.map(({ item }) => item);
     for (const { answers, ids } of changed) answers.ids!.splice(0, Infinity, ...ids);
     return [];
   }
@@ -141,6 +139,14 @@ export class Items {
     return { ...made, ids: [...new Set(ids)], spoiled: found.content };
   }
 }
+
+const textOf = (ids: readonly string[]): string | null =>
+  ids.length > 0 ? JSON.stringify(ids) : null;
+
+const answerOf = ({ end, record }: Item, ids: readonly string[]): Answer => ({
+  answer: textOf(ids),
+  askAgain: () => textOf(idsIfReadable(end.id, record)),
+});
 
 const bytesOf = (text: string | null): Uint8Array | null =>
   text === null ? null : new TextEncoder().encode(text);

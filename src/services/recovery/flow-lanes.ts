@@ -26,9 +26,9 @@ export function lanesOfFlow(
       .filter((one) => !one.spoiled && !one.isOptional && one.ids.length > 0);
     const dead = byId(isObserved(deadLetter) ? items.at(deadLetter) : []);
     const mayLose = flow.delivery === 'at-most-once' || !isObserved(deadLetter);
+    const due = filter.passingSoFar(intact);
     return to.filter(isObserved).flatMap((destination) => {
       const outputs = byId(items.at(destination));
-      const due = intact.filter((one) => filter.passesSoFar(one));
       return [...groupBy(due, ({ sequence }) => sequence)].map(
         ([sequence, inputs]): Lane => ({
           kind: 'flow',
