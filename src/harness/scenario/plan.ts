@@ -74,8 +74,13 @@ export function versionOfPlan(plan: BasePlan): number {
   return hasEffects || isPlaced || 'startDate' in plan || 'sharedFiles' in plan ? 4 : 3;
 }
 
+const actionOfFormat5 = /-during-|crash-twice|no-response|silent-connection/;
+
 const isOfFormat5 = (fault: BaseFault): boolean =>
-  'afterRecovery' in fault || 'mixPart' in fault || (fault.kind === 'burst' && 'inputs' in fault);
+  'afterRecovery' in fault ||
+  'mixPart' in fault ||
+  (fault.kind === 'burst' && 'inputs' in fault) ||
+  ('actions' in fault && actionOfFormat5.test(String(fault.actions)));
 
 const recordedSchema = z.object({ ordealVersion: z.string(), digest: z.string() }).partial();
 

@@ -59,6 +59,8 @@ it("keeps the replicas of a service's topics in an upgrade", () => {
 it.each([
   [{ cluster: { fixedPlacement: true } }, 4],
   [{ topics: [{ replicas: [[1]] }] }, 4],
+  [{ faults: [{ kind: 'at-effect', actions: ['cut', 'crash-during-delay'] }] }, 5],
+  [{ faults: [{ kind: 'at-effect', actions: ['cut'] }] }, 3],
   [{ cluster: { brokers: 3 }, topics: [{ name: 'orders' }] }, 3],
 ])('saves a plan with %j as version %i', (fields, version) => {
   expect(versionOfPlan({ faults: [], ...fields })).toBe(version);
