@@ -28,6 +28,8 @@ export class HeldWrite {
   readonly second: keyof typeof afterMs;
   readonly afterMs: number;
   readonly isDelayed: boolean;
+  /** No library retries its errors. */
+  readonly isFatal: boolean;
   /** When another request of its operation last got past it. */
   overtakenUs: Micros = -1;
   readonly #content: string;
@@ -38,9 +40,10 @@ export class HeldWrite {
     const [second, , first] = armed.action.split('-');
     this.armed = armed;
     this.second = second as HeldWrite['second'];
-    this.afterMs =
-      armed.action === 'sigterm-during-errors' ? errorsAfterSigtermMs : afterMs[this.second];
     this.isDelayed = first === 'delay';
+    this.isFatal = first === 'fatal';
+    this.afterMs =
+      second === 'sigterm' && !this.isDelayed ? errorsAfterSigtermMs : afterMs[this.second];
     this.#content = request ? contentOf(request) : '';
   }
 
