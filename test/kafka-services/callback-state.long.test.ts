@@ -133,6 +133,39 @@ it('keeps the first answers of a partly stateful filter if the load ends during 
   expect((await losing(1)).about.id).toBe('o1');
 });
 
+describe.each([2, 4])('under the default faults of seed %i, a correct service passes', (seed) => {
+  const withFilter = (accepts, record, filter) =>
+    run(
+      skipping((n) => !accepts(n)),
+      {
+        ...small,
+        seed,
+        faults: undefined,
+        phases: undefined,
+        load: [{ topic: 'orders', perSecond: 4, record }],
+        expect: paid({ filter }),
+      },
+    );
+
+  it('if its filter accepts each change of a status', async () => {
+    const [last, statusOf] = [new Map(), (n) => (n < 4 ? 'new' : Math.floor(n / 120))];
+    const filter = (one) => {
+      const before = last.get(one.key);
+      return last.set(one.key, statusOf(numberOf(one))).get(one.key) !== before;
+    };
+    const changes = (n) => n < 4 || statusOf(n) !== statusOf(n - 4);
+    expect(await withFilter(changes, order, filter)).toMatchObject(passes);
+  });
+
+  it.each([0, 1])('if its filter accepts call %i of every 20 for a key', async (nth) => {
+    const counts = new Map();
+    const filter = ({ key }) => counts.set(key, (counts.get(key) ?? -1) + 1).get(key) % 20 === nth;
+    const record = (n) => (n === 0 ? counts.clear() : undefined) ?? order(n);
+    const isSampled = (n) => Math.floor(n / 4) % 20 === nth;
+    expect(await withFilter(isSampled, record, filter)).toMatchObject(passes);
+  });
+});
+
 describe('the wait for an input that a selective filter accepts', () => {
   const selective = (faults, chaosMs) =>
     run(
@@ -201,6 +234,7 @@ describe('the id of an input', () => {
   it.each([
     ['is the number of the call', (_, state) => `o${state.calls++}`, -1],
     ['is null at the first call', (one, state) => (state.calls++ > 0 ? id(one) : null), 0],
+    ['counts the records after a header', (one, s) => (numberOf(one) ? `o${++s.calls}` : null), 0],
     [
       'is null for a repeat',
       (one, { seen }) => (seen.has(id(one)) ? null : seen.add(id(one)) && id(one)),

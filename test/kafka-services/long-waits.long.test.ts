@@ -172,6 +172,7 @@ describe('a rare input after the planned ones is sent', () => {
   it.each([
     ['one input', (n) => withAmount(n, n !== 30), 1],
     ['three inputs in a row', (n) => withAmount(n, n < 30 || n > 32), 3],
+    ['two inputs far apart', (n) => withAmount(n, n !== 30 && n !== 52), 2],
     ['every 30th input', (n) => withAmount(n, n === 0 || n > 90 || n % 30 > 0), 3],
   ])('if a field is missing in %s', async (_, record, count) => {
     const { about, warned } = await rare(record, needsAmount, paid());
@@ -204,6 +205,33 @@ it('goes on with a load whose planned inputs repeat ids on purpose', async () =>
     expect: paid({ delivery: 'at-most-once' }),
   });
   expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', false]);
+});
+
+it('gives each input of a backlog its own nowMs', async () => {
+  const timesMs = [];
+  const record = (n, { nowMs }) => timesMs.push(nowMs) && order(n);
+  const burst = { kind: 'burst', target: 'load', inputs: 100, durationMs: 0 };
+  await run(billing(), { ...small, ...script(burst), load: [{ ...small.load[0], record }] });
+  expect(timesMs.length).toBeGreaterThan(100);
+  expect(timesMs).toEqual([...new Set(timesMs)].sort((a, b) => a - b));
+});
+
+it('does not extend a short catchUpWithinMs by the wait for an evicted instance', async () => {
+  const service = program((api) =>
+    api.consume({ maxPollIntervalMs: 10_000 }, async (record, commit) => {
+      await commit();
+      if (record.n === 19) await api.sleep(200_000);
+      await api.send('payments', record);
+    }),
+  );
+  const { about } = await run(service, {
+    ...small,
+    ...script({ ...pause, target: 'billing1', atMs: 2_000, durationMs: 1_000 }),
+    machine: { count: 2, catchUpWithinMs: 20_000 },
+    load: [{ topic: 'orders', perSecond: 2, count: 20, record: order }],
+    phases,
+  });
+  expect(about.id).toBe('o19');
 });
 
 it('sends a scripted backlog that is larger than the planned inputs', async () => {

@@ -90,8 +90,8 @@ export class HttpLoads {
     state.settingUp--;
     const problemOf = (n: number, error: unknown): string =>
       `load.${index}: request ${n} was not sent: ${String(error)}`;
-    pace(this.#host, { state, index, perSecond, total, isPaused, problemOf }, (n) => {
-      const given = this.#make(load, index, session, n);
+    pace(this.#host, { state, index, perSecond, total, isPaused, problemOf }, (n, nowMs) => {
+      const given = this.#make(load, index, session, n, nowMs);
       const defaults = { ...load, headers: headersOf(load, session) };
       const request = encodeRequest(load.http, defaults, given);
       const send = (): void =>
@@ -120,10 +120,9 @@ export class HttpLoads {
     return session;
   }
 
-  #make(load: HttpLoad, index: number, session: Session, n: number): HttpRequest {
-    const { random, clock } = this.#host;
-    const contents = random.stream(`contents/${index}`);
-    const context = { random: () => contents.next(), nowMs: clock.wallMs(), state: session.state };
+  #make(load: HttpLoad, index: number, session: Session, n: number, nowMs: number): HttpRequest {
+    const contents = this.#host.random.stream(`contents/${index}`);
+    const context = { random: () => contents.next(), nowMs, state: session.state };
     return load.request === undefined ? {} : load.request(n, context);
   }
 

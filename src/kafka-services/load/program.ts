@@ -61,9 +61,9 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   const { partitions, replicationFactor } = role.topics.find(({ name }) => name === topic)!;
   const contents = host.random.stream(`contents/${index}`);
   const ranks = keys === undefined ? null : new Zipf(keys.count, keys.skew);
-  const make = (n: number): EncodedRecord => {
+  const make = (n: number, nowMs: number): EncodedRecord => {
     const key = ranks?.draw(host.random.stream(`keys/${index}`)) ?? null;
-    const context = { random: () => contents.next(), nowMs: host.clock.wallMs(), key };
+    const context = { random: () => contents.next(), nowMs, key };
     const given = lines ? recordOfLine(lines[n]!, hasSchema) : record!(n, context);
     const made = encodeRecord(given, withSchema);
     if (key === null || made.key !== null) return made;
@@ -92,8 +92,8 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       });
     }
   };
-  const inputOf = (n: number): Input => {
-    const made = make(n);
+  const inputOf = (n: number, nowMs: number): Input => {
+    const made = make(n, nowMs);
     if ((made.partition ?? 0) >= partitions)
       throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
     return { key: made.key, content: () => contentOf(made), send: () => produce(n, made) };
@@ -101,7 +101,8 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   const { isPaused } = role;
   const given = { state, index, perSecond, total, isQueued: true, isPaused, problemOf };
   if (preload)
-    for (let n = 0; n < total && state.problem === null; n++) sendInput(given, inputOf, n);
+    for (let n = 0; n < total && state.problem === null; n++)
+      sendInput(given, n, () => inputOf(n, host.clock.wallMs()));
   else pace(host, given, inputOf);
 }
 

@@ -65,9 +65,9 @@ export class Lapses {
     return [...lanesOfRoutes(this.#subjects.context), ...this.#flowLanes];
   }
 
-  askFiltersUntil(untilUs: Micros): void {
+  askFiltersUntil(untilUs: Micros, hasLoadEnded: boolean): void {
     for (const one of this.#subjects.flows)
-      if (one instanceof FlowCheck) one.askFilterUntil(untilUs);
+      if (one instanceof FlowCheck) one.askFilterUntil(untilUs, hasLoadEnded);
   }
 
   /** The routes that have served no request since the fault ended, or fail since `cutoffUs`. */

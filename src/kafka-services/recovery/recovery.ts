@@ -160,7 +160,7 @@ export class Recovery {
     // Finding the lapses reads every record, so its interval grows with the wait.
     wait.nextLookUs = Math.min(deadlineUs, nowUs + this.waitedUs / 10);
     // A service may seldom commit or write, so a wait for those does not show that it was slow.
-    // A flow may only be waiting for an input that its filter accepts.
+    // A filtered flow might merely lack an input that its filter accepts.
     const slowest = wait.lapses.find(
       ({ kind, lane }) =>
         kind !== 'commit' && kind !== 'destination' && (this.#hasAskedFilters || !lane?.hasFilter),
@@ -170,7 +170,7 @@ export class Recovery {
     if (this.#asksFilters(wait, isScripted || nowUs >= deadlineUs)) {
       // The newest inputs are left for the end, where they can show that a filter counts its calls.
       const untilUs = nowUs >= deadlineUs ? nowUs : nowUs - beforeFiltersUs / 2;
-      this.#lapses.askFiltersUntil(Math.max(wait.cutoffUs, untilUs));
+      this.#lapses.askFiltersUntil(Math.max(wait.cutoffUs, untilUs), this.#subjects.load.hasEnded);
       wait.lapses = this.#look(wait, withRecords, isScripted);
     }
     if (wait.lapses.length > 0 && nowUs < Math.max(deadlineUs, wait.beganUs + backlogUs))

@@ -7,7 +7,7 @@ import { type Due, kill, type ProcessParts } from './process-parts.ts';
 const downMs = 500;
 /**
  * A later record can move the next commit past the held one, so the hold starts over when a write
- * overtakes it. The hold grows by at most this time, in which a record of its partition can come.
+ * overtakes it. The hold grows by at most this time.
  */
 const overtakesWithinMs = 15_000;
 

@@ -16,12 +16,20 @@ export interface Answer {
  */
 export function skipsFirstCalls(first: readonly Answer[]): boolean {
   const accepts = first.map(({ answer }) => answer !== null);
-  const rejected = first.slice(0, Math.max(0, accepts.indexOf(true)));
-  // A further call would shift a callback that rejects every nth call.
-  if (rejected.length === 0 || isPeriodic(accepts.slice(0, accepts.lastIndexOf(true) + 1)))
+  const span = accepts.slice(0, accepts.lastIndexOf(true) + 1);
+  // Further calls would shift a callback that accepts or rejects every nth call.
+  if (span[0] !== false || 2 * span.filter(Boolean).length < span.length || isPeriodic(span))
     return false;
-  return rejected.some(({ askAgain }) => askAgain() !== null);
+  const skipped = span.indexOf(true);
+  if (!changesAtOnce(first.slice(0, skipped))) return false;
+  // A callback that keeps its last record must have the same one as before.
+  for (const { askAgain } of first.slice(skipped)) askAgain();
+  return true;
 }
+
+/** Repeats all the calls, in order. */
+export const changesAtOnce = (answers: readonly Answer[]): boolean =>
+  answers.filter(({ answer, askAgain }) => askAgain() !== answer).length > 0;
 
 function isPeriodic(values: readonly boolean[]): boolean {
   for (let period = 2; 2 * period <= values.length; period++)

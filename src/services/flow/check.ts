@@ -80,7 +80,8 @@ export class FlowCheck {
   }
 
   /** Makes the lanes leave out the inputs up to `untilUs` that the filter rejects. */
-  askFilterUntil(untilUs: Micros): void {
+  askFilterUntil(untilUs: Micros, hasLoadEnded: boolean): void {
+    this.#filter.hasLoadEnded = hasLoadEnded;
     this.#filter.earlyUntilUs = Math.max(this.#filter.earlyUntilUs, untilUs);
   }
 

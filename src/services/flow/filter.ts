@@ -5,7 +5,7 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import { type Answer, dependsOnItsCalls, skipsFirstCalls } from './call-state.ts';
+import { type Answer, changesAtOnce, dependsOnItsCalls, skipsFirstCalls } from './call-state.ts';
 import type { Item } from './end.ts';
 import type { Flow } from './flow.ts';
 import { called, type Items } from './items.ts';
@@ -13,6 +13,8 @@ import { called, type Items } from './items.ts';
 export class Filter {
   /** A wait for a recovery needs the answers for the inputs up to this time. */
   earlyUntilUs: Micros = -1;
+  /** The load will send no further input. */
+  hasLoadEnded = false;
   readonly #filter: Flow['filter'];
   readonly #items: Items;
   /** By `Items.keyOf`, in the order of the calls. */
@@ -44,9 +46,9 @@ export class Filter {
     const isFirst = this.#early.size === 0;
     const answers = due.map((one) => this.#answerOf(this.#early, one));
     if (isFirst) this.#hasCallState = skipsFirstCalls(answers);
-    // No input is left with which `settle` could test the filter.
-    if (due.length === unasked.length)
-      this.#hasCallState ||= answers.some(({ answer, askAgain }) => askAgain() !== answer);
+    // No input will be left with which `settle` could test the filter.
+    if (this.hasLoadEnded && due.length === unasked.length)
+      this.#hasCallState ||= changesAtOnce(answers);
     return inputs.filter((one) => known(one) ?? true);
   }
 

@@ -34,8 +34,8 @@ export class Flaws {
   readonly #end: DeclaredEnd | undefined;
   readonly #unique: UniqueEnd | undefined;
   #first: Content | undefined;
-  /** The lacks, such as `lack a key`, that no planned input has. */
-  #unusualLacks: string[] | undefined;
+  /** What all planned inputs have. Each is named by the flaw of an input without it. */
+  #usualTraits: string[] | undefined;
   /** For each part of an input that could be an id, whether no other input has it. */
   readonly #isUniquePart = new Map<string, boolean>();
   /** The first inputs, until their ids are needed. */
@@ -72,15 +72,15 @@ export class Flaws {
   #lacksOf({ key, value, headers, url }: Content, isPlanned: boolean): string[] {
     const fields = value?.startsWith('{') ? (value.match(/"\w+"(?=:)/g) ?? []) : [];
     const text = [key, value, url, ...Object.values(headers)].join(' ');
-    const absent = new Set([
+    const traits = new Set([
       ...fields.map((name) => `lack the field ${name}`),
       ...(key === null ? [] : ['lack a key']),
       ...(value === null ? [] : ['lack a value']),
       ...(/undefined|NaN/.test(text) ? [] : ['contain "undefined" or "NaN"']),
     ]);
     if (isPlanned)
-      this.#unusualLacks = (this.#unusualLacks ?? [...absent]).filter((one) => absent.has(one));
-    return this.#unusualLacks?.filter((one) => !absent.has(one)) ?? [];
+      this.#usualTraits = (this.#usualTraits ?? [...traits]).filter((one) => traits.has(one));
+    return this.#usualTraits?.filter((one) => !traits.has(one)) ?? [];
   }
 
   #breaksId(content: Content): boolean {

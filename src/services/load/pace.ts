@@ -2,7 +2,7 @@
 
 import { microsPerSecond } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
-import { Exhausted, type MakeInput, type Supply } from './supply.ts';
+import { Exhausted, type Input, type Supply } from './supply.ts';
 
 const gibibyte = 1_073_741_824;
 const mostBytes = 2 * gibibyte;
@@ -29,6 +29,8 @@ export class LoadState {
   isQuiet: () => boolean = () => false;
   /** Set by the runner: whether an endless load sends nothing now. */
   isHeld: () => boolean = () => false;
+  /** Entries that have started, and will send more inputs. */
+  sending = 0;
   /** Inputs that wait for their outcome. */
   pending = 0;
   /** Entries whose `setUp` still runs. */
@@ -50,6 +52,10 @@ export class LoadState {
 
   /** By `<partition> <offset>`, the entry and the number of each record, which no fault changes. */
   readonly numbers = new Map<string, string>();
+
+  get hasEnded(): boolean {
+    return this.isFinished || this.sending + this.settingUp + this.pending === 0;
+  }
 
   sent(index: number): number {
     return this.#sizes.get(index)?.inputs ?? 0;
@@ -108,11 +114,14 @@ function sizeOf(order: Burst, { state, index, perSecond, total, isQueued }: Pace
   return Math.min(order.inputs, perSecond * mostBacklogSeconds, fitting, available);
 }
 
+/** `nowMs` is the wall clock for the scenario's function. */
+type MakeAt = (n: number, nowMs: number) => Input;
+
 /** Sends input `n`, and returns its key. After the planned inputs, an error only ends this load. */
-export function sendInput(given: Pace, make: MakeInput, n: number): unknown {
+export function sendInput(given: Pace, n: number, take: () => Input): unknown {
   const { state, index, total, problemOf } = given;
   try {
-    const input = state.supplies.get(index)?.take(n, make) ?? make(n);
+    const input = take();
     input.send();
     return input.key;
   } catch (error) {
@@ -125,7 +134,7 @@ export function sendInput(given: Pace, make: MakeInput, n: number): unknown {
 }
 
 /** Sends the inputs 0, 1, 2 and so on, at seeded intervals. */
-export function pace(host: Host, given: Pace, make: MakeInput): void {
+export function pace(host: Host, given: Pace, makeAt: MakeAt): void {
   const { state, index, perSecond, total } = given;
   const random = host.random.stream(`pace/${index}`);
   let next = 0;
@@ -136,9 +145,20 @@ export function pace(host: Host, given: Pace, make: MakeInput): void {
   let due = 0;
   const isOver = (): boolean =>
     state.isFinished || state.problem !== null || next === total || state.exhausted.has(index);
-  const sendNext = (): unknown => {
-    if (Number.isFinite(total)) state.unsent.set(index, total - next - 1);
-    return sendInput(given, make, next++);
+  /** Inputs that stand for a longer time, but are made at once, are a millisecond apart. */
+  let leastMs = 0;
+  const make = (n: number, isEarly: boolean): Input => {
+    const nowMs = Math.max(host.clock.wallMs(), leastMs);
+    if (isEarly) leastMs = nowMs + 1;
+    return makeAt(n, nowMs);
+  };
+  const sendNext = (isBacklog = false): unknown => {
+    const [n, supply] = [next++, state.supplies.get(index)];
+    if (Number.isFinite(total)) state.unsent.set(index, total - next);
+    const own = (at: number): Input => make(at, isBacklog || at > n);
+    const key = sendInput(given, n, () => supply?.take(n, own) ?? own(n));
+    if (isOver()) state.sending--;
+    return key;
   };
   const step = (): void => {
     if (isOver()) return;
@@ -156,7 +176,7 @@ export function pace(host: Host, given: Pace, make: MakeInput): void {
     const most = sizeOf(order, given);
     const keys = new Set<string>();
     for (let left = Math.min(most, mostInBurst); left > 0 && !isOver(); left--) {
-      const key = String(sendNext());
+      const key = String(sendNext(order.inputs !== undefined));
       ahead++;
       order.sent++;
       if (order.sameKey && keys.has(key)) return;
@@ -164,5 +184,6 @@ export function pace(host: Host, given: Pace, make: MakeInput): void {
     }
   };
   state.bursts.push((order) => void host.timers.after(0, () => burst(order)));
+  if (!isOver()) state.sending++;
   step();
 }

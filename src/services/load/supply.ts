@@ -1,7 +1,7 @@
 /**
  * Ends a load whose list runs out or starts over, because a long wait needs more inputs than the
  * scenario plans. A load may also make a bad input on purpose. To tell the two apart, it makes the
- * following inputs early: the flaw of a list that has ended never stops.
+ * following inputs early, and looks whether the flaw keeps occurring.
  */
 
 import { type Content, type Flaws, mostKept } from './flaws.ts';
@@ -14,7 +14,7 @@ export interface Input {
 }
 
 /** Throws if the scenario's function does. */
-export type MakeInput = (n: number) => Input;
+type MakeInput = (n: number) => Input;
 
 /** The load's list has ended. The message says what shows that. */
 export class Exhausted extends Error {}
@@ -55,14 +55,17 @@ export class Supply {
   }
 
   /**
-   * Whether a flaw that first occurs in input `n` still occurs between 1.5 n and 2 n. A list that
-   * has supplied two inputs by `n` is used again in that range, however small its share is. An
-   * intended flaw that comes at a fixed interval is not due again before 2 n.
+   * Whether a flaw that first occurs in input `n` occurs again in each half of the inputs before
+   * `2 * n`. A list of two or more entries that lasted until `n` is read at least that often. An
+   * intended flaw that comes at a fixed interval is not due again before `2 * n`.
    */
   #lasts(flaw: string, n: number, make: MakeInput): boolean {
     this.#makeUntil(n + Math.min(n - 1, mostKept), make);
-    const later = [...this.#ahead.values()];
-    return later.slice(Math.floor(later.length / 2)).some(({ flaws }) => flaws.includes(flaw));
+    const [, ...later] = [...this.#ahead.values()].map(({ flaws }) => flaws.includes(flaw));
+    const middle = Math.ceil(later.length / 2);
+    // A half is empty if the scenario's function throws right after input `n`.
+    const halves = [later.slice(0, middle), later.slice(middle)];
+    return halves.every((half) => half.length === 0 || half.includes(true));
   }
 
   #makeUntil(last: number, make: MakeInput): void {
