@@ -7,7 +7,6 @@ import { describe, expect, it } from 'vitest';
 import { aggregate, flow, handled, trial } from '../../src/index.ts';
 import { redis } from '../../src/redis.ts';
 import { checkedNote } from '../../src/report/checked-note.ts';
-import { withoutLine } from '../../src/report/left-out-fault.ts';
 import { Baseline } from '../../src/services/faults/baseline.ts';
 import { base, id, order, paid, topics } from '../kafka-services/kit.ts';
 import { writePackage } from '../node-runtime/stage.ts';
@@ -92,50 +91,6 @@ describe('final-error', () => {
     expect(await run({ billing }, { ...short, expect: paid() })).toMatchObject({
       verdict: 'pass',
       warned: ['still-retrying'],
-    });
-  });
-
-  describe('that takes five minutes', () => {
-    /** The service retries every error, except that `code` runs at an authorization error. */
-    const onError = (code, without = ['delays']) => {
-      const each = `for (;;) try { await ${send}; break; } catch (error) {
-        if (error.code === 29) { ${code} }
-        await new Promise((resolve) => setTimeout(resolve, 1000));
-      }`;
-      const more = { ...mix, faults: { service: { without } }, seed: 6, expect: paid() };
-      return run({ billing: service(each, librdkafka) }, more);
-    };
-    const fatalTurns = ({ faults }) =>
-      faults.filter(({ struck }) => struck[0]?.effect['sigterm-during-fatal-errors']);
-
-    it('is followed by fatal errors, so that a service which ignores those fails', async () => {
-      const outcome = await onError('break;');
-      expect(outcome).toMatchObject(lost);
-      expect(outcome.warned).not.toContain('late-error');
-      expect(withoutLine(outcome)).toContain("without: ['pairs']");
-    });
-
-    it.each([
-      ['retries', ''],
-      ['exits', 'process.exit(1);'],
-      ['stops for good', 'await new Promise(() => {});'],
-    ])('passes a service that %s at a fatal error', async (_, code) => {
-      const outcome = await onError(code);
-      expect([outcome.verdict, fatalTurns(outcome).length]).toEqual(['pass', 1]);
-    });
-
-    it('gives a warning instead if pairs are left out', async () => {
-      const outcome = await onError('break;', ['delays', 'pairs']);
-      expect([outcome.verdict, outcome.warned.includes('late-error')]).toEqual(['pass', true]);
-    });
-
-    it('is not followed by fatal errors if the library gives up sooner', async () => {
-      const billing = service(
-        `await ${send};`,
-        'const producer = kafka.producer(); await producer.connect();',
-      );
-      const outcome = await run({ billing }, { ...mix, seed: 6, expect: paid() });
-      expect([outcome.verdict, fatalTurns(outcome)]).toEqual(['pass', []]);
     });
   });
 

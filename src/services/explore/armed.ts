@@ -20,10 +20,6 @@ export class ArmedFault {
   actedOn: string | null = null;
   actedUs: Micros = -1;
   isOver = false;
-  /** Its error reached the service so late that the input could already be delivered again. */
-  isLate = false;
-  /** If it is late, its effect also gets errors that reach the service at once. */
-  hasFollowUp = false;
 
   constructor(action: EffectAction, operation: string, forMs: number | undefined) {
     this.action = action;

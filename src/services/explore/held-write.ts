@@ -28,8 +28,6 @@ export class HeldWrite {
   readonly second: keyof typeof afterMs;
   readonly afterMs: number;
   readonly isDelayed: boolean;
-  /** No library retries its errors. */
-  readonly isFatal: boolean;
   /** When another request of its operation last got past it. */
   overtakenUs: Micros = -1;
   readonly #content: string;
@@ -40,10 +38,9 @@ export class HeldWrite {
     const [second, , first] = armed.action.split('-');
     this.armed = armed;
     this.second = second as HeldWrite['second'];
-    this.isDelayed = first === 'delay';
-    this.isFatal = first === 'fatal';
     this.afterMs =
-      second === 'sigterm' && !this.isDelayed ? errorsAfterSigtermMs : afterMs[this.second];
+      armed.action === 'sigterm-during-errors' ? errorsAfterSigtermMs : afterMs[this.second];
+    this.isDelayed = first === 'delay';
     this.#content = request ? contentOf(request) : '';
   }
 

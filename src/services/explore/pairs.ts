@@ -21,8 +21,7 @@ export function beginPair(
   const { points, machine, watched, hasPromised, now } = parts;
   const [{ armed, forMs, begin }, sinceUs] = [due, now()];
   const mostMs = forMs + (write.isDelayed ? overtakesWithinMs : 0);
-  const errors = write.isFatal ? 'fatal-error' : 'repeated-error';
-  begin(write.isDelayed ? 'late-request' : errors, machine, mostMs + write.afterMs);
+  begin(write.isDelayed ? 'late-request' : 'repeated-error', machine, mostMs + write.afterMs);
   const hasHadTurn = (): boolean =>
     now() - sinceUs >= msToMicros(mostMs) ||
     now() - Math.max(sinceUs, write.overtakenUs) >= msToMicros(forMs);

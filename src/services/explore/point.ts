@@ -194,9 +194,6 @@ export const effectActions = {
   'sigterm-during-errors': withFiles(
     pair('The process gets SIGTERM while the write keeps failing.'),
   ),
-  'sigterm-during-fatal-errors': pair(
-    'The process gets SIGTERM while the write keeps failing with an error that no library retries.',
-  ),
   'rebalance-during-delay': pair('The group rebalances while the write is held.'),
   'rebalance-during-errors': withFiles(pair('The group rebalances while the write keeps failing.')),
   'crash-twice': {

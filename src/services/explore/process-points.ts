@@ -179,9 +179,9 @@ export class ProcessPoints {
     }
   }
 
-  #hold({ armed, isDelayed, isFatal }: HeldWrite, exchange: Exchange, reject: Reject): void {
+  #hold({ armed, isDelayed }: HeldWrite, exchange: Exchange, reject: Reject): void {
     if (isDelayed) armed.atEnd.push(exchange.stall());
-    else reject(armed, exchange.request.fail?.(!isFatal, armed.variant, true));
+    else reject(armed, exchange.request.fail?.(true, armed.variant, true));
   }
 
   #beginPair(due: Due, request: RequestFrame | null): HeldWrite {
@@ -208,8 +208,7 @@ export class ProcessPoints {
     points.endWhen(armed, () => write.isGivenUp(now()) || isTooLong());
     armed.atEnd.push(() => {
       if (!write.isGivenUp(now())) this.#warnOfRetries(write);
-      else armed.isLate = now() - fromUs > evictedAfterUs;
-      if (armed.isLate && !armed.hasFollowUp) this.#warnOfLateError(armed);
+      else if (now() - fromUs > evictedAfterUs) this.#warnOfLateError(armed);
     });
   }
 

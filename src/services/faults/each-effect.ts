@@ -14,7 +14,7 @@ import type { FaultPoints } from '../explore/fault-points.ts';
 import { type EffectAction, effectActions, holdsWrite, isHang } from '../explore/point.ts';
 import { type KnownEffect, knownEffectSchema, mostKnownEffects } from './baseline.ts';
 import { effectFaultFields, isDueAt, repeatsAt, type Seen } from './effect-faults.ts';
-import { afterLateError, needsWork, partsOf } from './table.ts';
+import { needsWork, partsOf } from './table.ts';
 
 export const eachEffectFields = {
   /** An action that is listed again injects the next of its errors. */
@@ -187,7 +187,6 @@ export class EachEffect {
     armed.variant =
       Math.floor(fault.choice / 1_000) +
       fault.actions.slice(0, nth).filter((one) => one === action).length;
-    armed.hasFollowUp = fault.actions.includes(afterLateError) && isDueAt(afterLateError, seen);
     this.#begin(armed, seen, nth, isStarting);
     return armed;
   }
@@ -291,8 +290,6 @@ export class EachEffect {
     const { actions, operation = seen.operation } = this.fault;
     if (operation !== seen.operation) return -1;
     return actions.findIndex((action, nth) => {
-      if (action === afterLateError && actions.includes('final-error') && !this.#wasLate(seen))
-        return false;
       const own = this.tries.filter((one) => one.seen === seen && one.nth === nth);
       return (
         (this.isOver || isHang(action) === this.#isAtHangs) &&
@@ -301,10 +298,6 @@ export class EachEffect {
         own.every(({ armed }) => armed.actedOn === null)
       );
     });
-  }
-
-  #wasLate(seen: Seen): boolean {
-    return this.tries.some((one) => one.seen === seen && one.armed.isLate);
   }
 
   #pending(): Seen[] {

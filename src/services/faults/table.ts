@@ -30,7 +30,6 @@ const parts = {
   'crash-during-errors': ['pairs', 'crashes', 'errors'],
   'sigterm-during-delay': ['pairs', 'deploys', 'delays'],
   'sigterm-during-errors': ['pairs', 'deploys', 'errors'],
-  'sigterm-during-fatal-errors': ['pairs', 'deploys', 'errors'],
   'rebalance-during-delay': ['pairs', 'deploys', 'scaling', 'delays'],
   'rebalance-during-errors': ['pairs', 'deploys', 'scaling', 'errors'],
   'crash-twice': ['pairs', 'crashes'],
@@ -43,15 +42,9 @@ export type TableAction = keyof typeof parts;
 export const partsOf = (action: EffectAction): PartName[] =>
   [parts[action as TableAction] ?? []].flat();
 
-/** An effect gets it only if `final-error` came too late to test how the service handles errors. */
-export const afterLateError = 'sigterm-during-fatal-errors';
-
-export const isAllowed = (action: TableAction, without: readonly string[]): boolean =>
-  !partsOf(action).some((part) => isLeftOut(part, without));
-
 export const tableActions = (without: readonly string[] = []): TableAction[] =>
   (Object.keys(parts) as TableAction[]).filter(
-    (action) => action !== afterLateError && isAllowed(action, without),
+    (action) => !partsOf(action).some((part) => isLeftOut(part, without)),
   );
 
 /** To stop a process at a read is to stop it before its next write. A read has no outcome. */
@@ -100,7 +93,7 @@ export const rounds: readonly Round[] = [
   },
   { actions: ['repeated-error', 'cut', 'failed-retries'], once: true },
   { parts: ['broker-outages', 'bursts'] },
-  { actions: ['late-request', 'delay', 'final-error', afterLateError], once: true },
+  { actions: ['late-request', 'delay', 'final-error'], once: true },
   // The pause is first, because the redelivery after it would repair what another action has lost.
   { actions: ['pause', 'rebalance-during-errors', 'rebalance-during-delay'], once: true },
   {

@@ -6,14 +6,7 @@ import { hasPlacement } from '../../kafka-suite/config/placement.ts';
 import { clusterSchema } from '../../kafka-suite/config/scenario.ts';
 import { isHang } from '../../services/explore/point.ts';
 import type { MixedFault } from '../../services/faults/disturbance.ts';
-import {
-  isAllowed,
-  needsWork,
-  type Round,
-  rounds,
-  type TableAction,
-  tableActions,
-} from '../../services/faults/table.ts';
+import { needsWork, type Round, rounds, tableActions } from '../../services/faults/table.ts';
 import { ownMachinesOf } from '../../services/machines/schema.ts';
 import { type Fault, faultSchema } from '../faults/registry.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
@@ -52,9 +45,7 @@ export function roundOf(
 ): Round {
   if (!isCovered(scenario)) return { parts: [] };
   const without = leftOutOf(scenario);
-  const fits = (action: TableAction): boolean =>
-    isAllowed(action, without) && !(isBrief && needsWork(action));
-  const allowed = tableActions().filter(fits);
+  const allowed = tableActions(without).filter((action) => !(isBrief && needsWork(action)));
   const drawn = (): Round =>
     random.int(2) === 0 || allowed.length === 0
       ? { parts: [] }
@@ -64,7 +55,7 @@ export function roundOf(
         };
   const round = (/^[1-9]\d?$/.test(seed) && rounds[Number(seed) - 1]) || drawn();
   if ('parts' in round) return round;
-  const actions = round.actions.filter(fits);
+  const actions = round.actions.filter((action) => allowed.includes(action));
   return actions.length === 0
     ? { parts: [] }
     : { actions, once: round.once && !without.includes('deploys') };
