@@ -54,7 +54,9 @@ interface Blow {
 }
 
 function blowsOf({ plan, result, chaosAtMs, brokeAtMs }: Failing): Blow[] {
+  // A fault that takes turns has a report for each, but is one fault of the plan.
   return result.faults
+    .filter(({ id }, at, all) => all.findIndex((one) => one.id === id) === at)
     .filter(({ at, struck }) => struck.length > 0 && at - chaosAtMs <= brokeAtMs)
     .map(({ id, at, struck: [first] }) => {
       const { when, ...fault } = plan.faults[id]!;
