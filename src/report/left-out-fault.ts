@@ -33,7 +33,7 @@ function suspectsOf(result: TrialResult): readonly FaultReport[] {
   if (named.length > 0) return named.slice(-1);
   // Name no fault for a key that is spread over partitions, unless a control shows the need.
   if (failure.about.cause === 'different-partitions' && !result.needsFault) return [];
-  return lastOf(all.filter(({ at }) => at <= failure.at));
+  return lastOf(all.filter(({ at, beganAt = at }) => beganAt <= failure.at));
 }
 
 /** Empty if no default fault can be the cause. */

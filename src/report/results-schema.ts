@@ -21,6 +21,10 @@ const fault = z
     at: z
       .number()
       .describe('virtual milliseconds since the start of the trial; -1 if the fault never fired'),
+    beganAt: z
+      .number()
+      .optional()
+      .describe('for a pair, the time of its first fault; `at` is that of its second'),
     target: z.string(),
     struck: z.array(z.looseObject({ machine: z.string(), effect: z.record(z.string(), count) })),
     withheld: z.string().nullable().describe('why the fault was skipped'),

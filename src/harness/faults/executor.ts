@@ -7,7 +7,7 @@
 import { microsToMs, msToMicros } from '../../base/time.ts';
 import type { World } from '../../sim/world.ts';
 import type { BaseFault } from './fields.ts';
-import type { ActiveFault, Effect, Kind } from './kind.ts';
+import type { ActiveFault, Effect, Kind, Turn } from './kind.ts';
 import type { Placement } from './placement.ts';
 import type { FaultRules, TriggerSubjects } from './rules.ts';
 import { Timetable } from './timetable.ts';
@@ -21,6 +21,8 @@ export interface BaseFaultReport {
   readonly kind: string;
   /** Virtual milliseconds since the trial began; −1 if it was still waiting when chaos ended. */
   readonly at: number;
+  /** For a pair, `at` is the time of its second fault, and this is that of its first. */
+  readonly beganAt?: number;
   /** As planned: a machine or a role. */
   readonly target: string;
   /** The affected machines, with counters of the effect on each. Empty if it was skipped. */
@@ -35,6 +37,14 @@ export interface BaseFaultReport {
   /** The `messages` of a custom kind. */
   readonly words?: Kind['words'];
 }
+
+const timesOf = ({
+  atUs,
+  beganUs = atUs,
+}: Pick<Turn, 'atUs' | 'beganUs'>): Pick<BaseFaultReport, 'at' | 'beganAt'> => ({
+  at: microsToMs(atUs),
+  ...(beganUs < atUs && { beganAt: microsToMs(beganUs) }),
+});
 
 interface Strike {
   readonly id: number;
@@ -162,7 +172,7 @@ export class FaultExecutor {
         id,
         kind: fault.kind,
         at: atMs,
-        ...(acted && { at: microsToMs(acted.atUs), operation: acted.operation }),
+        ...(acted && { ...timesOf(acted), operation: acted.operation }),
         target: fault.target,
         ...(fault.mixPart && { mixPart: fault.mixPart }),
         struck: effects,
@@ -172,10 +182,10 @@ export class FaultExecutor {
       };
       const turns = struck[0]?.active.turns?.() ?? [];
       if (turns.length === 0) return report;
-      return turns.map(({ atUs, machine, effect, operation, mixPart }) => ({
+      return turns.map(({ machine, effect, operation, mixPart, ...times }) => ({
         ...report,
         ...(mixPart && { mixPart }),
-        at: microsToMs(atUs),
+        ...timesOf(times),
         ...(operation !== undefined && { operation }),
         struck: [{ machine, effect }],
         tookEffect: true,

@@ -19,13 +19,15 @@ export interface ActiveFault {
   end(): void;
   effect(): Effect;
   /** For a fault that waits after its injection: when it acted, and at what. */
-  acted?(): { readonly atUs: number; readonly operation: string } | null;
+  acted?(): { readonly atUs: number; readonly beganUs?: number; readonly operation: string } | null;
   /** For a fault that acts several times. Each turn gets a report of its own. */
   turns?(): readonly Turn[];
 }
 
 export interface Turn {
   readonly atUs: number;
+  /** For a pair, whose `atUs` is that of its second fault. */
+  readonly beganUs?: number;
   readonly machine: string;
   readonly effect: Effect;
   readonly operation?: string;

@@ -19,6 +19,8 @@ export class ArmedFault {
   /** The machine on which it has acted. */
   actedOn: string | null = null;
   actedUs: Micros = -1;
+  /** Differs from `actedUs` once the second fault of a pair has come. */
+  beganUs: Micros = -1;
   isOver = false;
 
   constructor(action: EffectAction, operation: string, forMs: number | undefined) {

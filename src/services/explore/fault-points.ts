@@ -137,7 +137,7 @@ export class FaultPoints {
     if (armed.actedOn !== null) return;
     armed.actedOn = what.machines[0]!;
     for (const reached of this.#reached.values()) reached.hits = 0;
-    armed.actedUs = world.now;
+    armed.actedUs = armed.beganUs = world.now;
     const announceEnd = armed.announcers.get(armed.actedOn)?.(forMs, armed.action);
     if (announceEnd) armed.atEnd.push(announceEnd);
     world.note('fault at point', `${armed.action} at ${armed.operation} on ${armed.actedOn}`);

@@ -103,11 +103,12 @@ export class EachEffect {
       seen.isKnownWork = one.isWork === true;
     }
     const turns = (): Turn[] =>
-      this.tries.flatMap(({ armed: { actedOn, actedUs, action, operation }, seen }) =>
+      this.tries.flatMap(({ armed: { actedOn, actedUs, beganUs, action, operation }, seen }) =>
         actedOn === null
           ? []
           : {
               atUs: actedUs,
+              beganUs,
               machine: actedOn,
               effect: { [action]: 1 },
               ...(seen && { operation }),

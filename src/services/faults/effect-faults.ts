@@ -172,7 +172,10 @@ export class EffectFaults {
     const armed = this.armed.at(-1)!;
     return {
       ...armed.on(machine, announce),
-      acted: () => (armed.actedOn ? { atUs: armed.actedUs, operation: armed.operation } : null),
+      acted: () =>
+        armed.actedOn
+          ? { atUs: armed.actedUs, beganUs: armed.beganUs, operation: armed.operation }
+          : null,
     };
   }
 

@@ -6,7 +6,6 @@
 import { microsToMs } from '../../../base/time.ts';
 import type { Failing, Pass } from '../../../harness/search/shrink/attempts.ts';
 import type { ServiceStep } from '../../../kafka-services/steps.ts';
-import { holdsWrite } from '../../../services/explore/point.ts';
 import { lengthsMs } from '../../../services/faults/each-effect.ts';
 import { type Fault, faultSchema } from '../../faults/registry.ts';
 import type { FaultReport, TrialResult } from '../../run/result.ts';
@@ -46,17 +45,13 @@ export function namedFaults(
   steps: readonly ServiceStep[],
 ): TrialResult['faults'] {
   const hits = steps.filter(({ did }) => did === 'fault' || did === 'killed' || did === 'sigterm');
-  const named = hits.flatMap((step) => {
-    const atMs = microsToMs(step.atUs);
-    const own = faults.filter(({ struck }) => struck.some((one) => one.machine === step.machine));
-    const exact = own.filter(({ at }) => Math.abs(atMs - at) <= 1);
-    if (exact.length > 0 || step.did !== 'fault' || step.operation === undefined) return exact;
-    // A pair is reported at the time of its second fault.
-    const [next] = own.filter(({ at }) => at > atMs).sort((a, b) => a.at - b.at);
-    const isHeld = Object.keys(next?.struck[0]?.effect ?? {}).some(holdsWrite);
-    return next && isHeld && step.operation.startsWith(next.operation!) ? [next] : [];
-  });
-  return faults.filter((one) => named.includes(one));
+  return faults.filter(({ at, beganAt = at, struck }) =>
+    hits.some(
+      ({ atUs, machine }) =>
+        [at, beganAt].some((ms) => Math.abs(microsToMs(atUs) - ms) <= 1) &&
+        struck.some((one) => one.machine === machine),
+    ),
+  );
 }
 
 /** Names the effect and the action that an `at-effect` fault chose in its trial. */
