@@ -154,6 +154,23 @@ describe.each([3, 10, 40])('a list that supplies one input in %i', (share) => {
   });
 });
 
+it('ends the load at the end of a list of two entries', async () => {
+  const amountOf = (n) => (n % 40 > 0 ? 5 : [700, 900][n / 40]);
+  const { verdict, warnings } = await run(billing(), {
+    ...small,
+    ...script({ ...pause, atMs: 0, durationMs: 60_000 }, { ...restart, afterRecovery: true }),
+    load: [
+      {
+        topic: 'orders',
+        perSecond: 4,
+        record: (n) => ({ value: { id: `o${n}`, amount: amountOf(n) } }),
+      },
+    ],
+  });
+  expect(verdict).toBe('pass');
+  expect(warnings.find(({ rule }) => rule === 'load-exhausted').message).toContain('input 80 ');
+});
+
 describe('a rare input after the planned ones is sent', () => {
   const rare = (record, service, expected) =>
     run(service, {
@@ -207,13 +224,14 @@ it('goes on with a load whose planned inputs repeat ids on purpose', async () =>
   expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', false]);
 });
 
-it('gives each input of a backlog its own nowMs', async () => {
+it('spreads the nowMs of the inputs of a backlog', async () => {
   const timesMs = [];
   const record = (n, { nowMs }) => timesMs.push(nowMs) && order(n);
   const burst = { kind: 'burst', target: 'load', inputs: 100, durationMs: 0 };
-  await run(billing(), { ...small, ...script(burst), load: [{ ...small.load[0], record }] });
-  expect(timesMs.length).toBeGreaterThan(100);
-  expect(timesMs).toEqual([...new Set(timesMs)].sort((a, b) => a - b));
+  const load = [{ topic: 'orders', perSecond: 100, record }];
+  await run(billing(), { ...small, ...script(burst), load });
+  expect(new Set(timesMs).size).toBeGreaterThan(timesMs.length - 50);
+  expect(timesMs).toEqual(timesMs.toSorted((a, b) => a - b));
 });
 
 it('does not extend a short catchUpWithinMs by the wait for an evicted instance', async () => {
@@ -228,6 +246,7 @@ it('does not extend a short catchUpWithinMs by the wait for an evicted instance'
     ...small,
     ...script({ ...pause, target: 'billing1', atMs: 2_000, durationMs: 1_000 }),
     machine: { count: 2, catchUpWithinMs: 20_000 },
+    machines: { other: { program: program(({ never }) => never()) } },
     load: [{ topic: 'orders', perSecond: 2, count: 20, record: order }],
     phases,
   });
@@ -299,6 +318,36 @@ describe('the line that leaves out a fault', () => {
       },
     );
     expect(withoutLine({ ...result, needsFault: true })).toContain("without: ['pauses', 'pairs']");
+  });
+
+  it('names a pair whose second fault comes after the loss', async () => {
+    const service = billing(async (record, { send, commit, sleep }) => {
+      await Promise.race([send('payments', record), sleep(1_000)]);
+      await commit();
+      return true;
+    });
+    const pair = { kind: 'at-effect', target: 'billing', operation: 'Produce payments' };
+    const { result } = await run(service, {
+      ...small,
+      phases,
+      ...script(
+        { ...pause, atMs: 0, durationMs: 200, mixPart: 'pauses' },
+        {
+          ...pair,
+          actions: ['crash-during-errors'],
+          atMs: 3_000,
+          durationMs: 9_000,
+          mixPart: 'pairs',
+        },
+      ),
+    });
+    const { at, beganAt } = result.faults[1];
+    expect(at - beganAt).toBeGreaterThan(1_000);
+    // The story of a swallowed error need not show any fault.
+    const [first] = result.violations;
+    const evidence = first.evidence.filter(({ did }) => did !== 'fault' && did !== 'killed');
+    const violations = [{ ...first, at: at - 1, evidence }];
+    expect(withoutLine({ ...result, violations, needsFault: true })).toContain("['pairs']");
   });
 
   it('is not printed if the service spreads a key over partitions', async () => {

@@ -80,6 +80,11 @@ export class Recovery {
     return this.#wait === null ? 0 : this.#subjects.context.now() - this.#wait.beganUs;
   }
 
+  /** Whether the time for a recovery from the last fault has not passed yet. */
+  get hasTimeLeft(): boolean {
+    return this.#subjects.context.now() < this.#endUs + this.withinUs;
+  }
+
   get holdsLoad(): boolean {
     return this.waitedUs > backlogUs && this.#wait!.lapses.some(({ isBlocked }) => isBlocked);
   }

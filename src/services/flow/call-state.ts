@@ -22,12 +22,12 @@ export function skipsFirstCalls(first: readonly Answer[]): boolean {
     return false;
   const skipped = span.indexOf(true);
   if (!changesAtOnce(first.slice(0, skipped))) return false;
-  // A callback that keeps its last record must have the same one as before.
+  // A callback that remembers its last record must see the last one last again.
   for (const { askAgain } of first.slice(skipped)) askAgain();
   return true;
 }
 
-/** Repeats all the calls, in order. */
+/** Repeats all the calls in order, and returns whether an answer has changed. */
 export const changesAtOnce = (answers: readonly Answer[]): boolean =>
   answers.filter(({ answer, askAgain }) => askAgain() !== answer).length > 0;
 

@@ -145,11 +145,11 @@ export function pace(host: Host, given: Pace, makeAt: MakeAt): void {
   let due = 0;
   const isOver = (): boolean =>
     state.isFinished || state.problem !== null || next === total || state.exhausted.has(index);
-  /** Inputs that stand for a longer time, but are made at once, are a millisecond apart. */
+  /** The least `nowMs` of the next input. It keeps inputs apart that are made ahead of time. */
   let leastMs = 0;
   const make = (n: number, isEarly: boolean): Input => {
     const nowMs = Math.max(host.clock.wallMs(), leastMs);
-    if (isEarly) leastMs = nowMs + 1;
+    if (isEarly || (nowMs === leastMs && perSecond < 1_000)) leastMs = nowMs + 1;
     return makeAt(n, nowMs);
   };
   const sendNext = (isBacklog = false): unknown => {

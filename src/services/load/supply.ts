@@ -55,12 +55,12 @@ export class Supply {
   }
 
   /**
-   * Whether a flaw that first occurs in input `n` occurs again in each half of the inputs before
-   * `2 * n`. A list of two or more entries that lasted until `n` is read at least that often. An
-   * intended flaw that comes at a fixed interval is not due again before `2 * n`.
+   * Whether a flaw that first occurs in input `n` occurs again in each half of the next `n` inputs.
+   * A list of two or more entries that lasted until `n` is read at least that often. An intended
+   * flaw that comes at a fixed interval is due only once in that range.
    */
   #lasts(flaw: string, n: number, make: MakeInput): boolean {
-    this.#makeUntil(n + Math.min(n - 1, mostKept), make);
+    this.#makeUntil(n + Math.min(n, mostKept), make);
     const [, ...later] = [...this.#ahead.values()].map(({ flaws }) => flaws.includes(flaw));
     const middle = Math.ceil(later.length / 2);
     // A half is empty if the scenario's function throws right after input `n`.
