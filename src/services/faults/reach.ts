@@ -23,17 +23,18 @@ export function faultsReaching(
 ): Disturbance[] {
   const { processes, dependencies } = context;
   const { all } = processes;
-  const ids = new Map(all.map((one) => [one, new Set(context.messaging.sharedIds(one))]));
+  const ids = new Map(all.map((one) => [one, context.messaging.sharedIds(one)]));
   const callersOf = (machine: string): string[] =>
     all.flatMap((one) => (one.peers.has(machine) ? [one.machine] : []));
   const reached = new Set(machines);
   for (const machine of reached) {
     if (dependencies.has(machine)) for (const client of callersOf(machine)) reached.add(client);
-    for (const own of processes.on(machine)) {
-      for (const peer of own.peers) reached.add(peer);
-      for (const [other, shared] of ids)
-        if ([...ids.get(own)!].some((id) => shared.has(id))) reached.add(other.machine);
-    }
+    const own = processes.on(machine);
+    for (const { peers } of own) for (const peer of peers) reached.add(peer);
+    // A crash loop has thousands of processes, so they are not compared in pairs.
+    const ownIds = new Set(own.flatMap((one) => ids.get(one)!));
+    for (const [other, shared] of ids)
+      if (shared.some((id) => ownIds.has(id))) reached.add(other.machine);
   }
   const usesCluster = [...reached].some(context.messaging.isServer);
   const callers = machines.flatMap(callersOf);
