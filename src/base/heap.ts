@@ -59,6 +59,11 @@ export class TimeHeap<T> {
     return first;
   }
 
+  /** Visits the entries in no particular order. */
+  forEach(visit: (entry: T) => void): void {
+    for (let i = 0; i < this.#size; i++) visit(this.#entries[this.#slots[i] as number] as T);
+  }
+
   /** Drops all entries for which `keep` says false; linear. */
   filter(keep: (entry: T) => boolean): void {
     const dropped: number[] = [];

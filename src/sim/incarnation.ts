@@ -134,6 +134,9 @@ export class SimProcess implements EventOwner {
 
   end(): void {
     this.gate = gateEnded;
+    // Its remaining events keep this object, and the handlers refer to all of the program's memory.
+    this.onRejection = null;
+    delete this.onRejectionHandled;
     this.#deferred = [];
     this.#nextDeferred = 0;
     this.#afterStall = [];

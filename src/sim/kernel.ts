@@ -160,6 +160,12 @@ export class Kernel implements Pumped {
     return event;
   }
 
+  /** Visits the scheduled events in no particular order, including cancelled ones. */
+  forEachQueued(visit: (event: KernelEvent) => void): void {
+    this.#near.forEach(visit);
+    this.#far.forEach(visit);
+  }
+
   /** Reuses an event that has left the heap. */
   again(time: Micros, event: KernelEvent, kind: EventKind): void {
     event.kind = kind;

@@ -9,6 +9,7 @@ import type { SimNetwork } from './network.ts';
 import type { SimNode } from './node.ts';
 import type { WorldPoints } from './points.ts';
 import { SimRandom } from './random.ts';
+import { releaseTimers } from './timers.ts';
 import type { ProcessFact } from './trace.ts';
 
 /**
@@ -254,6 +255,7 @@ export class Machine {
   #end(): void {
     if (this.#owner === null) return;
     this.#owner.end();
+    releaseTimers(this.#owner);
     this.#owner = null;
     this.#running = null;
     this.#lastEnd = this.#isStopping ? 'killed-stopping' : 'killed';

@@ -57,6 +57,17 @@ export class SimTimers implements Timers {
   }
 }
 
+/**
+ * Drops the callbacks of an ended process's timers, which would keep all of its memory until they
+ * are due. The events stay, with the callback's name for the trace, so no digest changes.
+ */
+export function releaseTimers(ended: SimProcess): void {
+  ended.kernel.forEachQueued((event) => {
+    if (event.owner === ended.id && event.kind === timerKind)
+      event.payload = { name: (event.payload as () => void).name };
+  });
+}
+
 const noTimer: Timer = { cancel() {} };
 
 function runTimer(event: KernelEvent): void {

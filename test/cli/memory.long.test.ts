@@ -34,3 +34,29 @@ it.skipIf('Bun' in globalThis)('names the service that leaks, not one that alloc
     stdout: expect.stringMatching(/ran out of memory: cache held \d+ MiB/),
   });
 });
+
+it('frees the memory of a killed process whose timer is not due yet', async () => {
+  vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=400');
+  vi.stubEnv('DENO_V8_FLAGS', '--max-old-space-size=400');
+  folder.write(
+    'large.mjs',
+    `const table = new Array(2_000_000).fill(0.5);
+    setInterval(() => console.log(table.length), 3_600_000);`,
+  );
+  folder.write(
+    'restarts.ts',
+    `export default {
+      name: 'restarts',
+      description: 'A large service is killed 20 times.',
+      machines: { large: { entry: new URL('./large.mjs', import.meta.url), mayIdle: true } },
+      phases: { chaosMs: 40_000 },
+      faults: {
+        script: Array.from({ length: 20 }, (_, n) => (
+          { kind: 'crash', target: 'large', atMs: n * 2_000, durationMs: 1_000 }
+        )),
+      },
+    };`,
+  );
+  const ended = await folder.ordeal('run', 'restarts.ts', '-j', '1');
+  expect(ended.code, ended.stdout + ended.stderr).toBe(0);
+});
