@@ -49,6 +49,7 @@ function gapsOf(runs: readonly TrialResult[]): string[] {
     ...named('handled could not check', 'service-not-checked', 'subject'),
     ...named('after the faults, no request succeeded at', 'not-recovered', 'detail'),
     ...named('faults ended early, while waiting for', 'faults-left-out', 'detail'),
+    ...named('inputs ended early in', 'load-exhausted', 'subject'),
     ...named('a recovery could not be judged for', 'recovery-not-checked', 'subject'),
     ...named('id or filter changed its answers in', 'callback-changed', 'subject'),
     ...named('readers may get a key out of order in', 'key-changed', 'subject'),

@@ -56,8 +56,9 @@ export class Supply {
 
   /**
    * Whether a flaw that first occurs in input `n` occurs again in each half of the next `n` inputs.
-   * A list of two or more entries that lasted until `n` is read at least that often. An intended
-   * flaw that comes at a fixed interval is due only once in that range.
+   * A list of two or more entries that lasted until `n` is read at least once in `n / 2` inputs.
+   * An intended flaw in every `n`th input occurs only once in that range. A more frequent one
+   * looks exactly like the end of a list.
    */
   #lasts(flaw: string, n: number, make: MakeInput): boolean {
     this.#makeUntil(n + Math.min(n, mostKept), make);
