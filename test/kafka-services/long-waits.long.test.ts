@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { flow } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
+import { checkedNote } from '../../src/report/checked-note.ts';
 import { withoutLine } from '../../src/report/left-out-fault.ts';
 import { base, billing, id, order, paid, passes, program, run, script } from './kit.ts';
 import { pause, restart, small, watchPause } from './recovery-kit.ts';
@@ -156,7 +157,7 @@ describe.each([3, 10, 40])('a list that supplies one input in %i', (share) => {
 
 it('ends the load at the end of a list of two entries', async () => {
   const amountOf = (n) => (n % 40 > 0 ? 5 : [700, 900][n / 40]);
-  const { verdict, warnings } = await run(billing(), {
+  const { verdict, warnings, result } = await run(billing(), {
     ...small,
     ...script({ ...pause, atMs: 0, durationMs: 60_000 }, { ...restart, afterRecovery: true }),
     load: [
@@ -169,6 +170,7 @@ it('ends the load at the end of a list of two entries', async () => {
   });
   expect(verdict).toBe('pass');
   expect(warnings.find(({ rule }) => rule === 'load-exhausted').message).toContain('input 80 ');
+  expect(checkedNote([result])).toContain('inputs ended early in load.0');
 });
 
 describe('a rare input after the planned ones is sent', () => {
@@ -234,23 +236,61 @@ it('spreads the nowMs of the inputs of a backlog', async () => {
   expect(timesMs).toEqual(timesMs.toSorted((a, b) => a - b));
 });
 
-it('does not extend a short catchUpWithinMs by the wait for an evicted instance', async () => {
-  const service = program((api) =>
-    api.consume({ maxPollIntervalMs: 10_000 }, async (record, commit) => {
-      await commit();
-      if (record.n === 19) await api.sleep(200_000);
-      await api.send('payments', record);
-    }),
-  );
-  const { about } = await run(service, {
-    ...small,
-    ...script({ ...pause, target: 'billing1', atMs: 2_000, durationMs: 1_000 }),
-    machine: { count: 2, catchUpWithinMs: 20_000 },
-    machines: { other: { program: program(({ never }) => never()) } },
-    load: [{ topic: 'orders', perSecond: 2, count: 20, record: order }],
-    phases,
+describe('an output that comes late from an evicted instance', () => {
+  const late = (isLate, lateMs, more) =>
+    run(
+      program((api) =>
+        api.consume({ maxPollIntervalMs: 10_000 }, async (record, commit) => {
+          await commit();
+          // Short sleeps, because the trial would wait for one long timer.
+          if (isLate(record)) for (let ms = 0; ms < lateMs; ms += 1_000) await api.sleep(1_000);
+          await api.send('payments', record);
+        }),
+      ),
+      {
+        ...small,
+        ...script({ ...pause, target: 'billing1', atMs: 2_000, durationMs: 1_000 }),
+        machine: { count: 2, catchUpWithinMs: 20_000 },
+        load: [{ topic: 'orders', perSecond: 2, count: 20, record: order }],
+        phases,
+        ...more,
+      },
+    );
+  const isLast = ({ n }) => n === 19;
+
+  it('fails a short catchUpWithinMs, also beside a service with the default', async () => {
+    const machines = { other: { program: program(({ never }) => never()) } };
+    expect((await late(isLast, 200_000, { machines })).about.id).toBe('o19');
   });
-  expect(about.id).toBe('o19');
+
+  describe('15 minutes after the last fault', () => {
+    const machine = { count: 2, catchUpWithinMs: 90_000 };
+    const ofLast = (more) =>
+      late(({ n }) => n === 908, 42_000, {
+        load: [{ topic: 'orders', perSecond: 1, count: 909, record: order }],
+        phases: { ...phases, chaosMs: 910_000 },
+        ...more,
+      });
+
+    it('passes the default catchUpWithinMs', async () => {
+      expect((await ofLast({ machine })).verdict).toBe('pass');
+    });
+
+    it('passes the default catchUpWithinMs while the load goes on', async () => {
+      const load = [{ topic: 'orders', perSecond: 1, record: order }];
+      expect((await ofLast({ machine, load })).verdict).toBe('pass');
+    });
+
+    it('fails a short catchUpWithinMs', async () => {
+      expect((await ofLast()).about.id).toBe('o908');
+    });
+  });
+
+  it('passes the default catchUpWithinMs with a warning', async () => {
+    const machine = { count: 2, catchUpWithinMs: 90_000 };
+    const { verdict, warned } = await late(isLast, 200_000, { machine });
+    expect([verdict, warned.includes('slow-recovery')]).toEqual(['pass', true]);
+  });
 });
 
 it('sends a scripted backlog that is larger than the planned inputs', async () => {

@@ -22,9 +22,14 @@ export function patienceOf({ context, recovery }: KafkaServices, service: string
   return context.findings.isRelaxed(serviceMakesProgress, service) ? 0 : recovery.withinUs;
 }
 
-/** Whether a wait for an instance would give a missing output more time than it is allowed. */
-export const wouldExtendLimit = ({ context, flows, recovery }: KafkaServices): boolean =>
-  recovery.hasTimeLeft && flows.some((flow) => context.isolated(flow, () => flow.isWaiting()));
+/** Whether a wait for an instance would give a missing output more time than a hard limit does. */
+export function wouldExtendLimit(services: KafkaServices): boolean {
+  const { context, flows } = services;
+  return (
+    Object.keys(context.machines).some((one) => patienceOf(services, one) === 0) &&
+    flows.some((flow) => context.isolated(flow, () => flow.isWaiting()))
+  );
+}
 
 export const hasOpenHang = ({ disturbances, now }: ServiceContext): boolean =>
   disturbances(now(), now()).some(({ kind }) => isHang(kind));

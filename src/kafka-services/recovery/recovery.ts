@@ -32,6 +32,11 @@ interface Wait {
   /** When the last fault ended. */
   readonly endUs: Micros;
   readonly beganUs: Micros;
+  /**
+   * The time limit counts from here. A wait that begins long after the fault gets the whole time,
+   * because the services may have worked until just before it.
+   */
+  readonly fromUs: Micros;
   /** The services must get past the inputs up to this time. Null until one has come. */
   cutoffUs: Micros | null;
   nextLookUs: Micros;
@@ -80,11 +85,6 @@ export class Recovery {
     return this.#wait === null ? 0 : this.#subjects.context.now() - this.#wait.beganUs;
   }
 
-  /** Whether the time for a recovery from the last fault has not passed yet. */
-  get hasTimeLeft(): boolean {
-    return this.#subjects.context.now() < this.#endUs + this.withinUs;
-  }
-
   get holdsLoad(): boolean {
     return this.waitedUs > backlogUs && this.#wait!.lapses.some(({ isBlocked }) => isBlocked);
   }
@@ -115,7 +115,10 @@ export class Recovery {
   /** Whether the load must go on after the last fault. Records can also catch up without it. */
   isPendingAtEnd(): boolean {
     const isNew = this.#endUs > this.#recoveredUs;
-    return !this.hasRunOut && this.#waits(inFlightUs, this.isPlanned && isNew);
+    if (this.hasRunOut || !this.#waits(inFlightUs, this.isPlanned && isNew)) return false;
+    if (this.isPlanned || !this.#subjects.load.hasEnded) return true;
+    // The wait for an instance follows the catch-up, so that it does not extend `catchUpWithinMs`.
+    return this.#wait!.lapses.some(({ kind }) => kind !== 'instance');
   }
 
   /** Whether to wait for an instance that dropped out while the others caught up. */
@@ -150,6 +153,7 @@ export class Recovery {
       this.#wait = {
         endUs,
         beganUs: nowUs,
+        fromUs: nowUs - endUs > msToMicros(usualCatchUpMs) ? nowUs : endUs,
         cutoffUs: null,
         nextLookUs: 0,
         onlyFilteredUs: null,
@@ -161,7 +165,7 @@ export class Recovery {
       : Math.max(endUs, nowUs - graceUs);
     if (wait.cutoffUs === null || nowUs < wait.nextLookUs) return true;
     const last = this.#faults.at(-1)!;
-    const deadlineUs = this.#endOf(last) + this.withinUs;
+    const deadlineUs = Math.max(this.#endOf(last), wait.fromUs) + this.withinUs;
     // Finding the lapses reads every record, so its interval grows with the wait.
     wait.nextLookUs = Math.min(deadlineUs, nowUs + this.waitedUs / 10);
     // A service may seldom commit or write, so a wait for those does not show that it was slow.
@@ -181,11 +185,11 @@ export class Recovery {
     if (wait.lapses.length > 0 && nowUs < Math.max(deadlineUs, wait.beganUs + backlogUs))
       return true;
     this.hasRunOut = wait.lapses.length > 0;
-    if (this.hasRunOut) this.check.ranOut(wait.lapses, last, nowUs - endUs);
+    if (this.hasRunOut) this.check.ranOut(wait.lapses, last, nowUs - wait.fromUs);
     else this.#recovered(wait, withRecords);
     if (!this.hasRunOut && slowest && nowUs - wait.beganUs > backlogUs) {
       const what = `${slowest.name} to work again after a fault`;
-      noteSlowness(context, slowest.service, what, nowUs - endUs);
+      noteSlowness(context, slowest.service, what, nowUs - wait.fromUs);
     }
     return this.hasRunOut;
   }
