@@ -24,7 +24,7 @@ const fault = z
     beganAt: z
       .number()
       .optional()
-      .describe('for a pair, the time of its first fault; `at` is that of its second'),
+      .describe('for a pair that ends a process, the time of its first fault; `at` is the second'),
     target: z.string(),
     struck: z.array(z.looseObject({ machine: z.string(), effect: z.record(z.string(), count) })),
     withheld: z.string().nullable().describe('why the fault was skipped'),

@@ -21,7 +21,7 @@ export interface BaseFaultReport {
   readonly kind: string;
   /** Virtual milliseconds since the trial began; −1 if it was still waiting when chaos ended. */
   readonly at: number;
-  /** For a pair, `at` is the time of its second fault, and this is that of its first. */
+  /** For a pair that ends a process, the time of its first fault. `at` is that of its second. */
   readonly beganAt?: number;
   /** As planned: a machine or a role. */
   readonly target: string;

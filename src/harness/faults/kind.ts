@@ -26,7 +26,7 @@ export interface ActiveFault {
 
 export interface Turn {
   readonly atUs: number;
-  /** For a pair, whose `atUs` is that of its second fault. */
+  /** For a pair that ends a process, whose `atUs` is the time of its second fault. */
   readonly beganUs?: number;
   readonly machine: string;
   readonly effect: Effect;

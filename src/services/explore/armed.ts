@@ -19,7 +19,7 @@ export class ArmedFault {
   /** The machine on which it has acted. */
   actedOn: string | null = null;
   actedUs: Micros = -1;
-  /** Differs from `actedUs` once the second fault of a pair has come. */
+  /** Differs from `actedUs` once the second fault of a pair has killed or stopped the process. */
   beganUs: Micros = -1;
   isOver = false;
 

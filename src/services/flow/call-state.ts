@@ -22,7 +22,7 @@ export function skipsFirstCalls(first: readonly Answer[]): boolean {
     return false;
   const skipped = span.indexOf(true);
   if (!changesAtOnce(first.slice(0, skipped))) return false;
-  // A callback that remembers its last record must see the last one last again.
+  // Repeat the remaining calls, so a callback that remembers its previous record keeps its state.
   for (const { askAgain } of first.slice(skipped)) askAgain();
   return true;
 }
