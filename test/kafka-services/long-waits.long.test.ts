@@ -258,9 +258,10 @@ describe('an output that comes late from an evicted instance', () => {
     );
   const isLast = ({ n }) => n === 19;
 
-  it('fails a short catchUpWithinMs, also beside a service with the default', async () => {
+  it('fails with a short catchUpWithinMs, also beside a service with the default', async () => {
     const machines = { other: { program: program(({ never }) => never()) } };
-    expect((await late(isLast, 200_000, { machines })).about.id).toBe('o19');
+    const { about, warned } = await late(isLast, 200_000, { machines });
+    expect([about.id, warned]).toEqual(['o19', ['recovery-not-checked']]);
   });
 
   describe('15 minutes after the last fault', () => {
@@ -272,24 +273,63 @@ describe('an output that comes late from an evicted instance', () => {
         ...more,
       });
 
-    it('passes the default catchUpWithinMs', async () => {
+    it('passes with the default catchUpWithinMs', async () => {
       expect((await ofLast({ machine })).verdict).toBe('pass');
     });
 
-    it('passes the default catchUpWithinMs while the load goes on', async () => {
+    it('passes with the default catchUpWithinMs while the load goes on', async () => {
       const load = [{ topic: 'orders', perSecond: 1, record: order }];
       expect((await ofLast({ machine, load })).verdict).toBe('pass');
     });
 
-    it('fails a short catchUpWithinMs', async () => {
+    it('fails with a short catchUpWithinMs', async () => {
       expect((await ofLast()).about.id).toBe('o908');
     });
   });
 
-  it('passes the default catchUpWithinMs with a warning', async () => {
+  it('is only a warning with the default catchUpWithinMs, beside any service', async () => {
     const machine = { count: 2, catchUpWithinMs: 90_000 };
-    const { verdict, warned } = await late(isLast, 200_000, { machine });
+    const other = { program: program(({ never }) => never()), catchUpWithinMs: 20_000 };
+    const machines = { other: { ...other, mayIdle: true } };
+    const { verdict, warned } = await late(isLast, 200_000, { machine, machines });
     expect([verdict, warned.includes('slow-recovery')]).toEqual(['pass', true]);
+  });
+});
+
+describe('an instance that is missing when the load has ended', () => {
+  /** After the pause, `afterPause` runs between the commit and the send of each record. */
+  const paused = (afterPause, more) =>
+    run(
+      program((api) => {
+        const wasPaused = watchPause(api);
+        return api.consume({ maxPollIntervalMs: 10_000 }, async (record, commit) => {
+          await commit();
+          if (!wasPaused() || (await afterPause(api, record))) await api.send('payments', record);
+        });
+      }),
+      {
+        ...small,
+        ...script({ ...pause, target: 'billing2', atMs: 2_000, durationMs: 3_000 }),
+        load: [{ topic: 'orders', perSecond: 2, count: 20, record: order }],
+        phases: { ...phases, chaosMs: 28_000 },
+        ...more,
+      },
+    );
+
+  it('fails if it stays away, although the flow may lose records', async () => {
+    const { found } = await paused(({ never }) => never(), {
+      machine: { count: 2 },
+      mayBreak: ['flow-at-least-once'],
+    });
+    expect(found).toContain('service-recovers instance');
+  });
+
+  it('is not called slow if it returns while the trial waits for an output', async () => {
+    const { about, warned } = await paused(
+      ({ sleep }, { n }) => n !== 19 || sleep(25_000).then(() => false),
+      { machine: { count: 2, catchUpWithinMs: 90_000 } },
+    );
+    expect([about.id, warned]).toEqual(['o19', []]);
   });
 });
 

@@ -9,6 +9,7 @@ import { usualCatchUpMs } from '../../services/machines/schema.ts';
 import { StoredRecords } from '../../services/recovery/stored.ts';
 import { serviceMakesProgress } from '../checks/properties.ts';
 import type { KafkaServices } from '../services.ts';
+import type { Lapse } from './lapses.ts';
 
 const pollsWithinUs = secondsToMicros(65);
 
@@ -22,13 +23,26 @@ export function patienceOf({ context, recovery }: KafkaServices, service: string
   return context.findings.isRelaxed(serviceMakesProgress, service) ? 0 : recovery.withinUs;
 }
 
-/** Whether a wait for an instance would give a missing output more time than a hard limit does. */
-export function wouldExtendLimit(services: KafkaServices): boolean {
-  const { context, flows } = services;
-  return (
-    Object.keys(context.machines).some((one) => patienceOf(services, one) === 0) &&
-    flows.some((flow) => context.isolated(flow, () => flow.isWaiting()))
-  );
+/**
+ * Whether to wait for missing instances after the catch-up. The wait is left out, with a gap, if it
+ * would give a required output more time than the hard limit of their service.
+ */
+export function mayAwaitInstances(services: KafkaServices): boolean {
+  const { context, flows, recovery } = services;
+  const { findings, isolated } = context;
+  const isPastLimit = ({ service }: Lapse): boolean =>
+    patienceOf(services, service) === 0 &&
+    flows.some(
+      (flow) =>
+        !findings.isRelaxed(flow.properties[0]!, service) && isolated(flow, () => flow.isWaiting()),
+    );
+  const missing = recovery.missingInstances;
+  if (missing.length === 0 || !missing.every(isPastLimit)) return true;
+  for (const { name } of missing) {
+    const message = `${name} was missing when catchUpWithinMs ran out`;
+    findings.warnings.add('recovery-not-checked', name, message);
+  }
+  return false;
 }
 
 export const hasOpenHang = ({ disturbances, now }: ServiceContext): boolean =>

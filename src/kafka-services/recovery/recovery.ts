@@ -117,14 +117,24 @@ export class Recovery {
     const isNew = this.#endUs > this.#recoveredUs;
     if (this.hasRunOut || !this.#waits(inFlightUs, this.isPlanned && isNew)) return false;
     if (this.isPlanned || !this.#subjects.load.hasEnded) return true;
-    // The wait for an instance follows the catch-up, so that it does not extend `catchUpWithinMs`.
-    return this.#wait!.lapses.some(({ kind }) => kind !== 'instance');
+    if (this.#wait!.lapses.some(({ kind }) => kind !== 'instance')) return true;
+    // Instances are waited for after the catch-up, so as not to extend `catchUpWithinMs`.
+    this.#wait = null;
+    return false;
+  }
+
+  /** The instances that have not taken up their role since the last fault. */
+  get missingInstances(): Lapse[] {
+    const endUs = this.#endUs;
+    return this.hasRunOut || this.withinUs === 0 || endUs < 0
+      ? []
+      : this.#lapses.ofInstances(endUs).filter((one) => !this.#isRelaxed(one));
   }
 
   /** Whether to wait for an instance that dropped out while the others caught up. */
   lacksInstance(): boolean {
     if (this.hasRunOut) return false;
-    const isMissing = this.#wait !== null || this.#lapses.ofInstances(0).length > 0;
+    const isMissing = this.#wait !== null || this.missingInstances.length > 0;
     return isMissing && this.#waits(inFlightUs, false);
   }
 
@@ -185,7 +195,7 @@ export class Recovery {
     if (wait.lapses.length > 0 && nowUs < Math.max(deadlineUs, wait.beganUs + backlogUs))
       return true;
     this.hasRunOut = wait.lapses.length > 0;
-    if (this.hasRunOut) this.check.ranOut(wait.lapses, last, nowUs - wait.fromUs);
+    if (this.hasRunOut) this.check.ranOut(wait.lapses, last, nowUs - endUs);
     else this.#recovered(wait, withRecords);
     if (!this.hasRunOut && slowest && nowUs - wait.beganUs > backlogUs) {
       const what = `${slowest.name} to work again after a fault`;
@@ -233,7 +243,7 @@ export class Recovery {
   }
 
   #look({ endUs, cutoffUs }: Wait, withRecords: boolean, isScripted: boolean): Lapse[] {
-    const { findings, isolated } = this.#subjects.context;
+    const { isolated } = this.#subjects.context;
     const find = (): Lapse[] => {
       atRisk(serviceRecovers);
       return [
@@ -242,10 +252,11 @@ export class Recovery {
         ...this.#lapses.ofInstances(endUs),
       ];
     };
-    return (isolated(this.check, find) ?? []).filter(
-      ({ service }) =>
-        !findings.isRelaxed(serviceRecovers, service) &&
-        !findings.isRelaxed(serviceMakesProgress, service),
-    );
+    return (isolated(this.check, find) ?? []).filter((one) => !this.#isRelaxed(one));
+  }
+
+  #isRelaxed({ service }: Lapse): boolean {
+    const { findings } = this.#subjects.context;
+    return [serviceRecovers, serviceMakesProgress].some((one) => findings.isRelaxed(one, service));
   }
 }

@@ -122,7 +122,7 @@ export const warningRules = {
   'load-exhausted': {
     kind: 'warning',
     class: 'not-checked',
-    remedy: 'Return a new input for every n, or set count. Send an intended bad input earlier',
+    remedy: 'Return a new input for every n, or set count. Send intended bad inputs within chaosMs',
   },
   'not-recovered': {
     kind: 'warning',

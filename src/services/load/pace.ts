@@ -149,8 +149,7 @@ export function pace(host: Host, given: Pace, makeAt: MakeAt): void {
   let leastMs = 0;
   const make = (n: number, isEarly: boolean): Input => {
     const nowMs = Math.max(host.clock.wallMs(), leastMs);
-    // The inputs after the early ones stay apart too, until the clock has passed `leastMs`.
-    // At 1,000 inputs a second or more, it never would.
+    // Later inputs stay 1 ms apart until the clock catches up, which it cannot at 1,000 a second.
     if (isEarly || (nowMs === leastMs && perSecond < 1_000)) leastMs = nowMs + 1;
     return makeAt(n, nowMs);
   };

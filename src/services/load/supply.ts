@@ -56,9 +56,9 @@ export class Supply {
 
   /**
    * Whether a flaw that first occurs in input `n` occurs again in each half of the next `n` inputs.
-   * A list of two or more entries that lasted until `n` is read at least once in `n / 2` inputs.
-   * An intended flaw in every `n`th input occurs only once in that range. A more frequent one
-   * looks exactly like the end of a list.
+   * If the first `n` inputs used up a list of two or more entries, each half reads that list too.
+   * An intended flaw in every `n`th input occurs in only one half. A more frequent one looks
+   * exactly like the end of a list.
    */
   #lasts(flaw: string, n: number, make: MakeInput): boolean {
     this.#makeUntil(n + Math.min(n, mostKept), make);

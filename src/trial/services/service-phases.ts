@@ -10,7 +10,7 @@ import { CatchUp } from '../../kafka-services/catch-up.ts';
 import { SpoiledRecords } from '../../kafka-services/load/spoiled.ts';
 import { topicCodecsOf } from '../../kafka-services/load/topic-schemas.ts';
 import type { ObservedTransaction } from '../../kafka-services/observe/transactions.ts';
-import { wouldExtendLimit } from '../../kafka-services/recovery/patience.ts';
+import { mayAwaitInstances } from '../../kafka-services/recovery/patience.ts';
 import { recoversWithinUs } from '../../kafka-services/recovery/recovery.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import { brokersOf, type Orders } from '../../kafka-suite/run/clients.ts';
@@ -151,7 +151,7 @@ export async function finishServices(
   if (isHealthy) {
     await catchUp(experiment, services, shortWait);
     services.checkPace(loadEndUs);
-    if (!wouldExtendLimit(services))
+    if (mayAwaitInstances(services))
       await pollWhile(experiment, () => services.recovery.lacksInstance());
     noteUnusedConfigs(experiment, context);
   }
