@@ -2,7 +2,8 @@
 # Lints all C, and runs the supervisor's tests under the address and undefined-behaviour sanitizers.
 set -eu
 cd "$(dirname "$0")/../.."
-clang-tidy --quiet $(git ls-files '*.c') -- -D_GNU_SOURCE
+# One process for each file. Given several, clang-tidy 14 sometimes takes an ordinary call for va_copy.
+git ls-files '*.c' | xargs -I '{}' clang-tidy --quiet '{}' -- -D_GNU_SOURCE
 export ORDEAL_SUPERVISOR=$PWD/node_modules/.cache/ordeal/sanitized NEEDS_SUPERVISOR=1
 sh native/build.sh "$ORDEAL_SUPERVISOR" -Werror -g -fsanitize=address,undefined -fno-sanitize-recover=all
 npm run test:long -- test/processes/supervisor
