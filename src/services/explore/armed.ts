@@ -20,7 +20,7 @@ export class ArmedFault {
   actedOn: string | null = null;
   actedUs: Micros = -1;
   /** Differs from `actedUs` once the second fault of a pair has killed or stopped the process. */
-  beganUs: Micros = -1;
+  beganUs?: Micros;
   isOver = false;
 
   constructor(action: EffectAction, operation: string, forMs: number | undefined) {

@@ -108,7 +108,7 @@ export class EachEffect {
           ? []
           : {
               atUs: actedUs,
-              beganUs,
+              beganUs: beganUs!,
               machine: actedOn,
               effect: { [action]: 1 },
               ...(seen && { operation }),

@@ -174,7 +174,7 @@ export class EffectFaults {
       ...armed.on(machine, announce),
       acted: () =>
         armed.actedOn
-          ? { atUs: armed.actedUs, beganUs: armed.beganUs, operation: armed.operation }
+          ? { atUs: armed.actedUs, beganUs: armed.beganUs!, operation: armed.operation }
           : null,
     };
   }
