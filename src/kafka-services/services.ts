@@ -278,7 +278,7 @@ export class KafkaServices extends Services<KafkaContext> {
       findings.warnings.add(
         'load-exhausted',
         `load.${index}`,
-        `${problem}, so that load ended early`,
+        `${problem}, so that load ended early. Send an intended bad input within chaosMs`,
       );
     for (const [index, unsent] of this.load.unsent) {
       const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;

@@ -142,7 +142,7 @@ describe.each([3, 10, 40])('a list that supplies one input in %i', (share) => {
     const outcome = await withLoad(record, service, paid());
     expect(outcome).toMatchObject(passes);
     expect(exhaustion(outcome).message).toContain(
-      `input ${firstAfterList} and later ones lack the field "amount"`,
+      `input ${firstAfterList} and others lack the field "amount"`,
     );
   });
 
@@ -151,7 +151,7 @@ describe.each([3, 10, 40])('a list that supplies one input in %i', (share) => {
     const record = (n) => ({ value: { id: last(n) ? `vip${n % lap}` : `o${n}`, n } });
     const outcome = await withLoad(record, billing(), paid({ delivery: 'at-most-once' }));
     expect(outcome).toMatchObject(passes);
-    expect(exhaustion(outcome).message).toContain(`input ${firstAfterList} and later ones repeat`);
+    expect(exhaustion(outcome).message).toContain(`input ${firstAfterList} and others repeat`);
   });
 });
 
@@ -169,7 +169,9 @@ it('ends the load at the end of a list of two entries', async () => {
     ],
   });
   expect(verdict).toBe('pass');
-  expect(warnings.find(({ rule }) => rule === 'load-exhausted').message).toContain('input 80 ');
+  expect(warnings.find(({ rule }) => rule === 'load-exhausted').message).toMatch(
+    /^input 80 and others .* within chaosMs$/,
+  );
   expect(checkedNote([result])).toContain('inputs ended early in load.0');
 });
 

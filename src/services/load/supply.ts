@@ -47,7 +47,7 @@ export class Supply {
     if (made === undefined) throw this.#failure!.error;
     for (const flaw of made.flaws) {
       if (this.#intended.has(flaw)) continue;
-      if (this.#lasts(flaw, n, make)) throw new Exhausted(`input ${n} and later ones ${flaw}`);
+      if (this.#lasts(flaw, n, make)) throw new Exhausted(`input ${n} and others ${flaw}`);
       this.#intended.add(flaw);
     }
     this.#ahead.delete(n);
