@@ -56,7 +56,8 @@ export interface DraftFlow {
   readonly isShared: boolean;
   /** Null if the input is a request. */
   readonly consumer: { readonly service: string; readonly topic: string } | null;
-  deadLetter?: string;
+  /** A guess is only a name in the service's code or variables. */
+  deadLetter?: { readonly topic: string; readonly isGuess: boolean };
 }
 
 export interface DraftTopic {

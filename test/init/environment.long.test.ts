@@ -262,8 +262,14 @@ describe('migrations', () => {
     expect(servers[0]!.migrations).toEqual([{ path: 'sql/init.sql', database: 'u' }]);
   });
 
-  it('leaves out SQL that the service applies itself', () => {
-    const files = { 'index.js': "require('pg'); readFileSync('schema.sql')", 'schema.sql': table };
+  it.each([
+    "readFileSync('schema.sql')",
+    "require('postgrator')",
+    "require('node-pg-migrate')",
+    'umzug.up()',
+    'migrator.migrateToLatest()',
+  ])('leaves out SQL that the service applies itself with %s', (code) => {
+    const files = { 'index.js': `require('pg'); ${code}`, 'schema.sql': table };
     expect(read(files).servers[0]!.migrations).toEqual([]);
   });
 

@@ -54,6 +54,37 @@ describe('Java', () => {
     );
   });
 
+  const migrationsWith = (changed) =>
+    read({ ...files, ...changed })
+      .servers.find(({ kind }) => kind === 'postgres')
+      .migrations.filter(({ path }) => path.endsWith('db/migration'));
+
+  it.each([
+    ['<artifactId>flyway-database-postgresql</artifactId>', 0],
+    ['implementation("org.flywaydb:flyway-mysql")', 0],
+    ['implementation(libs.flyway.postgresql)', 0],
+    ['<artifactId>quarkus-flyway</artifactId>', 0],
+    ['<artifactId>spring-boot-starter-liquibase</artifactId>', 0],
+    ['init:\n  schema-locations: classpath:db/migration/*\n  mode: ALWAYS', 0],
+    ['getResource("/db/migration")', 0],
+    ['<artifactId>flyway-maven-plugin</artifactId>', 1],
+    ['<plugin><artifactId>flyway-database-postgresql</artifactId></plugin>', 1],
+    ['\nclasspath("org.flywaydb:flyway-mysql")', 1],
+  ])('with %s, loads %i folders of migrations', (text, count) => {
+    const pom = `spring-kafka org.postgresql ${text}`;
+    expect(migrationsWith({ 'orders/pom.xml': pom })).toHaveLength(count);
+  });
+
+  it('leaves out the migrations of a module that the service depends on', () => {
+    const loaded = migrationsWith({
+      'billing/pom.xml': 'spring-kafka org.postgresql <artifactId>store</artifactId>',
+      'store/pom.xml': 'flyway-core',
+      'store/src/main/java/Store.java': 'class Store {}',
+      'store/src/main/resources/db/migration/V1__init.sql': 'create table stock (id int)',
+    });
+    expect(loaded).toEqual([]);
+  });
+
   it("names Gradle's wrapper", () => {
     const { services } = read({
       gradlew: '',

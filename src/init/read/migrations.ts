@@ -16,10 +16,21 @@ import { type Reading, sqlLink, type Wired } from './wiring.ts';
 const migratesItself = anyOf(
   /drizzle-orm\/[\w-]+\/migrator/,
   /\b(synchronize|migrationsRun):\s*true|\.runMigrations\(/,
-  /\.migrate\.latest\(/,
-  /flyway-core|starter-flyway|liquibase-core|init(ialization-|\.|:\s+)mode[=:] *always/,
-  /"github.com\/(golang-migrate|pressly\/goose)/,
+  /\.migrate\.latest\(|\.migrateToLatest\(|\b(umzug|migrator|getMigrator\(\))\.up\(/,
+  /['"](postgrator|node-pg-migrate|db-migrate)['"]/,
+  /(flyway|liquibase)-core|[>:](flyway|liquibase)-(?!\w+-plugin)/,
+  /(starter|boot|quarkus|micronaut)-(flyway|liquibase)/,
+  /[iI]mplementation\W+libs\.[\w.]*(flyway|liquibase)/,
+  /\bimport (org\.flywaydb|liquibase)\./,
+  /init(ialization-|\.|:\s+([\w-]+:.*\n\s*){0,8})mode *[=:] *["']?(always|ALWAYS)/,
+  /"github.com\/(golang-migrate|pressly\/goose|rubenv\/sql-migrate|amacneil\/dbmate|jackc\/tern)/,
+  /"github.com\/uptrace\/bun\/migrate|"ariga.io\/atlas[\w/-]*\/atlasexec/,
+  /\.apply_migrations\(|\bcommand\.upgrade\(/,
 );
+/** A plugin of Maven or Gradle, with its dependencies, runs in the build and not in the service. */
+const buildPlugins = /<plugin>[\s\S]*?<\/plugin>|^\s*classpath\b.*/gm;
+/** How Go, Python and Java read a file. */
+const readsFile = /\bRead(File|Dir)\(|go:embed|\bopen\(|read_text\(|(get|ClassPath)Resource/;
 const migrationFolder = anyOf(
   /^.*\/(migrations?|drizzle|flyway)(?=\/([^/]+|[^/]+\/(migration|up)\.sql)$)/,
   /^.*(?=\/(V[\d._]+_|\d+)[_-][^/]*$)/,
@@ -144,8 +155,15 @@ function sqlIn(repository: Repository, folder: string): string[] {
 function applies({ code, entry, cwd }: Program, path: string): boolean {
   if (entry.includes('/node_modules/')) return isInside(path, cwd);
   const isNamed = ["'", '"', '`', '/'].some((end) => code.text.includes(basename(path) + end));
+  // A Java service may get its migrations from another module.
+  const module = /^.*\/src\/main(?=\/)/.exec(path)?.[0];
+  const isOwn =
+    isInside(path, cwd) || (!!module && code.files.some((one) => isInside(one, module)));
+  const reads = (line: string): boolean => line.includes(basename(path)) && readsFile.test(line);
   return (
-    (isInside(path, cwd) && migratesItself.test(code.text)) ||
+    (isOwn &&
+      (migratesItself.test(code.text.replace(buildPlugins, '')) ||
+        code.text.split('\n').some(reads))) ||
     (isNamed && /readFile|readdir|[mM]igrate\(/.test(code.text))
   );
 }

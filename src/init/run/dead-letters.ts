@@ -1,9 +1,19 @@
-/** Finds a consumer's dead-letter topic by its name, because no valid sample leads there. */
+/**
+ * Finds a consumer's dead-letter topic, to which no valid sample leads. A name in its code suggests
+ * that it has one, and a malformed record shows which topic that is.
+ */
+import { KafkaClient } from '../../kafka/client/client.ts';
+import { encodeRecord } from '../../kafka-services/load/load.ts';
+import type { Draft, DraftFlow } from '../draft.ts';
 import type { Session } from './session.ts';
+import { awaitStartUp, createTopics } from './start-up.ts';
 
 const literal = /(?<=[}'"`])[\w.-]{0,100}(dlq|dlt|dead[-_.]?letters?\b)[\w.-]{0,100}(?=['"`])/gi;
 /** The name of a variable or an injection token. */
 const identifier = /^[A-Z]+(_[A-Z]+)+$/;
+
+/** Long enough for a few retries. */
+const watchSeconds = 15;
 
 /** Without it, an input that a service has set aside during a fault would count as lost. */
 export function addDeadLetters(session: Session): void {
@@ -15,8 +25,51 @@ export function addDeadLetters(session: Session): void {
       service && JSON.stringify([known, Object.values(service.env)]) + session.sourceOf(service);
     const name = text && deadLetterTopicOf(text, flow.consumer!.topic, known);
     if (!name || flow.to.includes(`'${name}'`)) continue;
-    flow.deadLetter = name;
-    if (!topics.some((one) => one.name === name)) topics.push({ name, partitions: null });
+    flow.deadLetter = { topic: name, isGuess: true };
+  }
+}
+
+/**
+ * Replaces each guess with the topic to which the service moves a malformed record, if it does.
+ * Such a record may stop a service, so `session` is a new one, with a copy of the draft.
+ */
+export async function observeDeadLetters(draft: Draft, session: Session): Promise<void> {
+  const { cluster, history } = session.experiment;
+  const flows = draft.flows.filter(({ deadLetter }) => deadLetter);
+  const malformed = ({ consumer }: DraftFlow): string => `malformed ${consumer!.topic} record`;
+  await session.start();
+  await awaitStartUp(session);
+  await session.run((host) => {
+    const client = new KafkaClient({ host, clientId: 'init', bootstrap: cluster.bootstrap });
+    const producer = client.producer({});
+    const sent = flows.map((flow) =>
+      producer.sendAsync({
+        topic: flow.consumer!.topic,
+        ...encodeRecord({ key: '100', value: malformed(flow) }),
+      }),
+    );
+    return Promise.all(sent).finally(() => client.close());
+  });
+  for (let left = watchSeconds; left > 0; left--) {
+    await session.wait(1);
+    await createTopics(session);
+  }
+  for (const flow of flows) {
+    // Takes the last topic that got the malformed record, because retry topics come first.
+    // A topic to which the service also writes its normal output does not count.
+    const topic = history.observed
+      .of('produce')
+      .findLast(
+        ({ machine, topic, records }) =>
+          machine === flow.consumer!.service &&
+          topic !== flow.consumer!.topic &&
+          (topic === flow.deadLetter!.topic || !draft.writes.includes(topic)) &&
+          records.some(({ value }) => value?.includes(malformed(flow))),
+      )?.topic;
+    if (topic === undefined) continue;
+    flow.deadLetter = { topic, isGuess: false };
+    if (!draft.topics.some(({ name }) => name === topic))
+      draft.topics.push({ name: topic, partitions: null });
   }
 }
 

@@ -15,6 +15,7 @@ import { proposeInputs } from '../inputs/inputs.ts';
 import { readSamples } from '../samples/samples.ts';
 import { conclude } from './conclude.ts';
 import { learnAddresses } from './connections.ts';
+import { observeDeadLetters } from './dead-letters.ts';
 import { Session, serverMachine } from './session.ts';
 import { awaitStartUp, wordsOf } from './start-up.ts';
 import { supplyMissing } from './symptoms.ts';
@@ -82,11 +83,29 @@ export async function discover(draft: Draft, watch: Watch, report: Report): Prom
       Object.assign(draft, { loads: [], failedLoads: [], flows: [], setUp: [], reasons: {} });
     } else if (isDone) {
       conclude(session);
+      if (draft.flows.some(({ deadLetter }) => deadLetter)) {
+        report(redacted(draft, redact));
+        await tryDeadLetters(draft, watch);
+      }
       break;
     }
     report(redacted(draft, redact));
   }
   return redacted(draft, redact);
+}
+
+async function tryDeadLetters(draft: Draft, watch: Watch): Promise<void> {
+  say('Sending a malformed record, to find the dead-letter topic…');
+  const session = new Session(structuredClone(draft), watch);
+  learnAddresses(session);
+  const run = (): Promise<void> => observeDeadLetters(draft, session);
+  try {
+    await (session.experiment.commands ? run() : guarded(run));
+  } catch {
+    // The guess stays, and the scenario marks it.
+  } finally {
+    await session.dispose();
+  }
 }
 
 /** Problems quote what the services logged. */

@@ -58,13 +58,19 @@ export function scenarioText(name: string, draft: Draft, calmMs?: number): strin
   ];
   const settings = { 'auto.create.topics.enable': true, 'default.replication.factor': 3 };
   const topics = draft.topics.map((topic) => ({ ...topic, partitions: topic.partitions ?? 3 }));
-  const unseen = (
-    draft.reads.length + draft.writes.length + loads.length > 0 ? [] : namedTopics(draft.project)
-  )
-    .filter((topic) => !topics.some((one) => one.name === topic))
-    .map(
-      (topic) => `${written({ name: topic })}, ${todo('Only the configuration names this topic.')}`,
-    );
+  const unseen = (names: readonly string[], why: string): string[] =>
+    [...new Set(names)]
+      .filter((topic) => !topics.some((one) => one.name === topic))
+      .map((topic) => `${written({ name: topic })}, ${todo(why)}`);
+  const isIdle = draft.reads.length + draft.writes.length + loads.length === 0;
+  const topicLines = [
+    ...topics.map((topic) => `${written(topic)},`),
+    ...unseen(isIdle ? namedTopics(draft.project) : [], 'Only the configuration names this topic.'),
+    ...unseen(
+      flows.flatMap(({ deadLetter }) => deadLetter?.topic ?? []),
+      'This name is a guess.',
+    ),
+  ];
   const machines = [
     ...servers.flatMap((server) => serverLines(server, file)),
     ...(draft.project.unknownServers ?? []).flatMap(unknownServerLines),
@@ -84,7 +90,7 @@ export function scenarioText(name: string, draft: Draft, calmMs?: number): strin
       description: `The services of ${name} keep working while machines and networks fail.`,
       cluster: draft.createsTopics ? { settings } : undefined,
     }),
-    ...block('topics: [', [...topics.map((topic) => `${written(topic)},`), ...unseen], '],'),
+    ...block('topics: [', topicLines, '],'),
     ...block(
       'schemas: [',
       draft.schemas.map((one) => `${written({ ...one, file: file(one.file) })},`),
@@ -230,10 +236,18 @@ function flowLines(flow: DraftFlow): string[] {
   const { from, to, id, isOrdered, isShared, deadLetter } = flow;
   // A dead letter may wrap its input in any way, so each of its words may be the id.
   const words = new Slot('(record) => record.value.match(/[\\w@.-]+/g)');
-  const options = {
-    order: isOrdered ? 'per-key' : undefined,
-    deadLetter: deadLetter && { topic: deadLetter, id: words },
-    sharedOutput: isShared || deadLetter !== undefined || undefined,
-  };
-  return block('flow({', [`from: ${from},`, `to: ${to},`, `id: ${id},`, ...fields(options)], '}),');
+  const lines = [
+    `from: ${from},`,
+    `to: ${to},`,
+    `id: ${id},`,
+    ...fields({ order: isOrdered ? 'per-key' : undefined }),
+    ...(deadLetter?.isGuess
+      ? [todo('This topic is a guess: a malformed record did not go there. Check deadLetter.')]
+      : []),
+    ...fields({
+      deadLetter: deadLetter && { topic: deadLetter.topic, id: words },
+      sharedOutput: isShared || deadLetter !== undefined || undefined,
+    }),
+  ];
+  return block('flow({', lines, '}),');
 }

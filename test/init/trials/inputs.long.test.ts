@@ -40,6 +40,25 @@ it('proposes anyOf for two outcomes, and the dead-letter topic that the code nam
   expect([code, output]).toEqual([0, expect.stringContaining('dead-lettered')]);
 });
 
+it('marks a dead-letter topic that no record was seen to go to', async () => {
+  const each = "await send(message.value === null ? 'carts.dlq' : 'bills', message.value);";
+  const { written } = await init(consumer(each));
+  expect(written).toContain("{ name: 'carts.dlq' }, // TODO");
+  expect(written).toMatch(/TODO: This topic is a guess.*\s+deadLetter: { topic: 'carts.dlq'/);
+});
+
+it('writes the dead-letter topic that a malformed record goes to, and not a metric', async () => {
+  const each = `try { JSON.parse(message.value); } catch {
+      console.log('dlq_records_total');
+      return send(['set', 'aside'].join('-'), message.value);
+    }
+    await send('bills', message.value);`;
+  const { written, code, output } = await init(consumer(each));
+  expect(written).toContain("deadLetter: { topic: 'set-aside'");
+  expect(written).not.toMatch(/dlq_records_total|is a guess/);
+  expect(code, output).toBe(0);
+});
+
 it('follows the records that a service makes up, and only forwards', async () => {
   const each = "await send('bills', 'Paid: ' + message.value);";
   const { stdout, code, output } = await init(`${consumer(each)}

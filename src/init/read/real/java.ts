@@ -79,7 +79,12 @@ function programIn(repository: Repository, cwd: string, manifests: string[]): Re
       name: basename(cwd),
       command: [...java, '-jar', relative(cwd, jar ?? expected)],
       build: { command, folder, isDone: jar !== undefined },
-      files: unique([...above, ...sources, ...modules.flatMap(sourcesIn)]),
+      files: unique([
+        ...above,
+        ...sources,
+        ...modules.flatMap(sourcesIn),
+        ...manifests.filter((one) => modules.includes(dirname(one))),
+      ]),
     },
   ];
 }
