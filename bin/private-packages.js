@@ -2,13 +2,21 @@
 // As dependencies, their peers, engines and install scripts would constrain the user's project.
 import { cpSync, existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 const names = ['avsc', 'brotli-wasm', 'bullmq', 'ioredis', 'js-redis-server', 'pg', 'protobufjs'];
 const unused = /(\.map|\.d\.[cm]?ts|\.tsbuildinfo|[/\\](node_modules|pkg\.(web|bundler)))$/;
 
 export function copyPrivatePackages(root) {
   for (const name of names) copyPackage(name, root, join(root, 'dist'));
+  // Of this large package, Ordeal only reads the files of google/type.
+  const protos = dirname(
+    createRequire(join(root, 'package.json')).resolve('google-proto-files/package.json'),
+  );
+  for (const part of ['package.json', 'LICENSE', 'google/type'])
+    cpSync(join(protos, part), join(root, 'dist/node_modules/google-proto-files', part), {
+      recursive: true,
+    });
 }
 
 /** Each package gets its dependencies in its own node_modules. Licenses are copied too. */

@@ -53,6 +53,8 @@ function gapsOf(runs: readonly TrialResult[]): string[] {
     ...named('a recovery could not be judged for', 'recovery-not-checked', 'subject'),
     ...named('id or filter changed its answers in', 'callback-changed', 'subject'),
     ...named('readers may get a key out of order in', 'key-changed', 'subject'),
+    ...named('outputs did not fit the schema of', 'schema-mismatch', 'detail'),
+    ...named('the load could not send', 'field-not-sent', 'detail'),
     ...named('no flow covers', 'outside-flows', 'subject'),
     ...named('flows may not cover', 'writer-unknown', 'subject'),
     ...named('no fault could reach', 'no-fault-point', 'detail'),

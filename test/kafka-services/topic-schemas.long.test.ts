@@ -1,7 +1,9 @@
-import { symlinkSync } from 'node:fs';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { explain, trial } from '../../src/index.ts';
+import { checkedNote } from '../../src/report/checked-note.ts';
+import { schemaRegistry } from '../../src/schema-registry.ts';
 import { client, consumer } from '../init/trials/project.ts';
 import { writePackage } from '../node-runtime/stage.ts';
 import { base, billing, paid } from './kit.ts';
@@ -60,6 +62,47 @@ it.each([
   });
   expect(result.gaps.map(({ name }) => name)).toEqual(gaps);
   expect(result.verdict).toBe(gaps.length === 0 ? 'pass' : 'inconclusive');
+  expect(checkedNote([result]).includes('outputs did not fit the schema of payments')).toBe(
+    gaps.length > 0,
+  );
+});
+
+it.each([
+  ['fits', [0, 0, 0, 0, 1, 2, 97], []],
+  ['does not fit', [0, 0, 0, 0, 1, 126], ['schema-mismatch']],
+  ['names no registered schema', [0, 0, 0, 0, 2, 126], []],
+])('checks an output with a header that %s', async (_, bytes, rules) => {
+  const source = consumer(
+    `await send('payments', Buffer.from([${bytes}]), message.key);`,
+    'orders',
+  );
+  const entry = `${folder}/writes-${bytes.join('-')}.mjs`;
+  writeFileSync(entry, client + source);
+  const schemas = [{ subject: 'payments-value', schema: { ...payment, name: 'Payment' } }];
+  const { result } = await trial({
+    ...base,
+    addresses: { cluster: ['localhost:9092'] },
+    machines: { billing: { entry }, registry: schemaRegistry({ schemas }) },
+    load: [{ topic: 'orders', count: 5, record: (n) => ({ key: `o${n}`, value: '' }) }],
+    expect: paid({ id: ({ key }) => key }),
+    complete: true,
+  });
+  expect(result.gaps.map(({ name }) => name)).toEqual(rules);
+});
+
+it('names a field of the load that its Avro schema lacks', async () => {
+  const { result } = await trial({
+    ...base,
+    schemas: [payments, { ...payments, topic: 'orders' }],
+    machines: { billing: { program: billing() } },
+    load: [{ topic: 'orders', count: 5, record: (n) => ({ value: { id: `o${n}`, nte: 1 } }) }],
+    expect: paid(),
+  });
+  expect(result.verdict).toBe('pass');
+  expect(result.warnings).toContainEqual(
+    expect.objectContaining({ rule: 'field-not-sent', class: 'not-checked', count: 5 }),
+  );
+  expect(checkedNote([result])).toContain('the load could not send a_payment.nte');
 });
 
 it.each([

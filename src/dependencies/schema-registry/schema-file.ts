@@ -1,9 +1,11 @@
-/** Reads a `.proto` or `.avsc` file, for records that have no registry's header. */
+/** Reads a `.proto` or `.avsc` file, for records whose schema is in no registry. */
 
 import { absolutePath, isFile, readDataFile } from '../../node-runtime/loader/package-files.ts';
 import { decodeText } from '../../node-runtime/loader/text-encoding.ts';
 import { foldersAbove } from '../../node-runtime/runtimes/markers.ts';
 import type { PlainCodec } from '../../services/load/record-codec.ts';
+import { headerBytes, schemaIdOf } from './confluent-header.ts';
+import type { ParsedSchema } from './formats/format.ts';
 
 const mostBytes = 4 << 20;
 const textOf = (path: string): string => decodeText(readDataFile(path, mostBytes));
@@ -25,7 +27,23 @@ export async function codecOfFile(
   const json = JSON.parse(textOf(path));
   const named = json?.name?.includes('-') && { ...json, name: json.name.replaceAll('-', '_') };
   const schema = (await avroFormat())(named ? JSON.stringify(named) : textOf(path), new Map());
-  return { encode: (value) => schema.encode(value, undefined), decode: schema.decode };
+  return {
+    encode: (value, onDropped) => schema.encode(value, undefined, onDropped),
+    decode: (bytes) => schema.decode(bytes.subarray(avroHeaderBytes(schema, bytes))),
+    hasHeader: (bytes) => avroHeaderBytes(schema, bytes) > 0,
+  };
+}
+
+/** Avro's single-object header is C3 01 and a fingerprint. Data can begin like either header. */
+function avroHeaderBytes(schema: ParsedSchema, bytes: Uint8Array): number {
+  const isSingleObject = bytes.length >= 10 && bytes[0] === 0xc3 && bytes[1] === 1;
+  if (!isSingleObject && schemaIdOf(bytes) === 0) return 0;
+  try {
+    schema.decode(bytes);
+    return 0;
+  } catch {
+    return isSingleObject ? 10 : headerBytes;
+  }
 }
 
 /** An import is relative to the nearest folder above its file in which it exists. */

@@ -1,13 +1,12 @@
-/** The Confluent wire format: a zero byte, the schema id as a big-endian int32, and the data. */
+/** The Confluent wire format: a header with the schema id, and the data. */
 import type { RecordCodec } from '../../services/load/record-codec.ts';
+import { headerBytes, schemaIdOf } from './confluent-header.ts';
 import type { Registry } from './registry.ts';
 import { findVersion, latest, versionsOf } from './subjects.ts';
 
-const headerBytes = 5;
-
 export function wireCodec(current: () => Registry): RecordCodec {
   return {
-    encode({ subject, version, message }, value) {
+    encode({ subject, version, message }, value, onDropped) {
       const registry = current();
       const found = findVersion(versionsOf(registry.state, subject), version ?? latest);
       if (found === undefined) {
@@ -17,17 +16,16 @@ export function wireCodec(current: () => Registry): RecordCodec {
       const schema = registry.schema(found.id);
       if (message !== undefined && schema.type !== 'PROTOBUF')
         throw new Error(`${subject} is not a Protobuf schema: remove message`);
-      const data = registry.parsed(schema).encode(value, message);
+      const data = registry.parsed(schema).encode(value, message, onDropped);
       const bytes = new Uint8Array(headerBytes + data.length);
       new DataView(bytes.buffer).setInt32(1, found.id);
       bytes.set(data, headerBytes);
       return bytes;
     },
+    isRegistered: (bytes) => current().state.schemas[schemaIdOf(bytes) - 1] !== undefined,
     decode(bytes) {
-      if (bytes.length < headerBytes || bytes[0] !== 0) return null;
       const registry = current();
-      const id = new DataView(bytes.buffer, bytes.byteOffset).getInt32(1);
-      const schema = registry.state.schemas[id - 1];
+      const schema = registry.state.schemas[schemaIdOf(bytes) - 1];
       if (schema === undefined) return null;
       try {
         return registry.parsed(schema).decode(bytes.subarray(headerBytes));

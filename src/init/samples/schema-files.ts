@@ -37,10 +37,10 @@ export function decoded(record: CapturedRecord, codec: PlainCodec): CapturedReco
   const { value } = record;
   if (value === null) return record;
   const isText = typeof value === 'string';
-  const json =
-    isText && value.startsWith('{')
-      ? value
-      : codec.decode(isText ? Buffer.from(value) : Buffer.from(value.latin1, 'latin1'));
+  const bytes = isText ? Buffer.from(value) : Buffer.from(value.latin1, 'latin1');
+  if (codec.hasHeader(bytes))
+    throw new Error('the sample begins with a header, which a load writes only without --schema');
+  const json = isText && value.startsWith('{') ? value : codec.decode(bytes);
   codec.encode(JSON.parse(json));
   return { ...record, value: new Secrets().hideIn(json) };
 }

@@ -46,6 +46,8 @@ export interface TryResult {
     readonly to: string;
     readonly key: string | null;
     readonly value: string | null;
+    /** The fields that the schema lacks. */
+    readonly notSent?: readonly string[];
     readonly response: { readonly status: number; readonly body: string } | null;
   } | null;
   readonly effects: readonly TriedEffect[];

@@ -40,8 +40,15 @@ const serviceLines = ({ name, started, error, lacks }: TriedService): string[] =
   ...(lacks ? [`  ${lacks}`] : []),
 ];
 
-const inputLines = ({ to, key, value, response }: NonNullable<TryResult['input']>): string[] => [
+const inputLines = ({
+  to,
+  key,
+  value,
+  notSent,
+  response,
+}: NonNullable<TryResult['input']>): string[] => [
   `${to}  ${key === null ? '' : `key ${short(key)}  `}${short(value ?? 'a tombstone')}`,
+  ...(notSent ? [`not sent, because the schema lacks it: ${notSent.join(', ')}`] : []),
   ...(response ? [`response: ${response.status} ${short(response.body)}`] : []),
 ];
 

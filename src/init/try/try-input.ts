@@ -52,6 +52,9 @@ export async function tryInput(request: TryRequest, watch: Watch): Promise<TryRe
   });
   const { key = null, value = null, response } = input?.record ?? {};
   const later = request.sample === undefined ? laterInputsOf(load) : '';
+  const notSent = context.findings.warnings.all.flatMap(({ rule, detail }) =>
+    rule === 'field-not-sent' ? detail : [],
+  );
   const redact = redactFor(given);
   // Redacting the requests first finds their tokens, which a log line may repeat.
   for (const kind of ['http', 'request'] as const) redact(context.history.observed.of(kind));
@@ -64,6 +67,7 @@ export async function tryInput(request: TryRequest, watch: Watch): Promise<TryRe
       to: targetOf(load),
       key,
       value,
+      ...(notSent.length > 0 && { notSent }),
       response: response ? { status: response.status, body: response.body } : null,
     },
     effects: effectsOf(context, caused, input?.atUs ?? 0),

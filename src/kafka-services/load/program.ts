@@ -5,6 +5,7 @@ import type { Host } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import type { Producer } from '../../kafka/client/produce/producer.ts';
+import type { Warnings } from '../../services/checks/warnings.ts';
 import type { Content } from '../../services/load/flaws.ts';
 import { type LoadState, pace, sendInput } from '../../services/load/pace.ts';
 import type { Input } from '../../services/load/supply.ts';
@@ -28,6 +29,7 @@ export interface LoadRole {
   readonly mayGrow: boolean;
   readonly state: LoadState;
   readonly codecs: Codecs;
+  readonly warnings: Warnings;
   readonly spoiling: Spoiling;
   /** Whether producers pause, as they do under `phases.healsIdle`. */
   isPaused(): boolean;
@@ -54,7 +56,7 @@ export function writeRecords(host: Host, role: LoadRole, preloads: boolean): Kaf
 function write(host: Host, producer: Producer, role: LoadRole, index: number): void {
   const { state } = role;
   const { topic, perSecond, record, file, count, keys, valueSchema, preload } = role.loads[index]!;
-  const withSchema = schemasOf(role.loads[index]!, role.codecs);
+  const withSchema = schemasOf(role.loads[index]!, role.codecs, role.warnings);
   const hasSchema = valueSchema !== undefined || role.codecs.topicCodecs.has(`${topic} value`);
   const lines = file === undefined ? null : recordsOfFile(file);
   const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);

@@ -1,7 +1,8 @@
 /** Applies the `keySchema` and `valueSchema` of a load, or the scenario's `schemas`. */
 
+import type { Warnings } from '../../services/checks/warnings.ts';
 import type { RecordCodec } from '../../services/load/record-codec.ts';
-import type { Load, WithSchema } from './load.ts';
+import { type Load, loadMachine, type WithSchema } from './load.ts';
 import type { Part, TopicCodecs } from './topic-schemas.ts';
 
 export interface Codecs {
@@ -23,15 +24,29 @@ export const decoderOf =
     }
   };
 
+/** Limits the warnings, because a load can make up new field names for every record. */
+const mostDroppedFields = 10;
+
 /** Null stays a tombstone. Bytes stay as they are, so that a load can contain malformed records. */
-export function schemasOf(load: Load, { codec, topicCodecs }: Codecs): WithSchema {
+export function schemasOf(
+  load: Load,
+  { codec, topicCodecs }: Codecs,
+  warnings: Warnings,
+): WithSchema {
+  const dropped = new Set<string>();
+  const onDropped = (field: string, reason: string): void => {
+    if (dropped.size < mostDroppedFields) dropped.add(field);
+    const message = `${field} does not reach the readers of ${load.topic}, because ${reason}`;
+    if (dropped.has(field)) warnings.add('field-not-sent', loadMachine, message, 1, field);
+  };
   return (part, given) => {
     const choice = load[`${part}Schema`];
     if (given === null || given instanceof Uint8Array) return undefined;
-    if (choice === undefined) return topicCodecs.get(`${load.topic} ${part}`)?.encode(given);
+    if (choice === undefined)
+      return topicCodecs.get(`${load.topic} ${part}`)?.encode(given, onDropped);
     try {
       // A scenario that names a schema is valid only with a registry.
-      return codec!.encode(choice, given);
+      return codec!.encode(choice, given, onDropped);
     } catch (error) {
       throw new Error(`${part}Schema: ${(error as Error).message}`);
     }

@@ -150,7 +150,12 @@ export const warningRules = {
   'schema-mismatch': {
     kind: 'warning',
     class: 'not-checked',
-    remedy: "Correct the service's encoding, or the entry of schemas",
+    remedy: "Correct the service's encoding, or the schema",
+  },
+  'field-not-sent': {
+    kind: 'warning',
+    class: 'not-checked',
+    remedy: "Correct the field's name in the load, or remove the field",
   },
   'apache-not-used': {
     kind: 'warning',

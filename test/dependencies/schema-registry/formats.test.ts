@@ -114,7 +114,7 @@ it.each([
   [{ subject: 'avro', version: 2 }, {}, 'version 2 of avro is not registered'],
   [{ subject: 'avro', message: 'A' }, {}, 'remove message'],
   [{ subject: 'order', message: 'A' }, {}, 'one of [shop.Order, shop.Order.Line, shop.Refund]'],
-  [{ subject: 'order' }, { order_id: 'a' }, 'Order.order_id is not a field: use orderId'],
+  [{ subject: 'order' }, { orderID: 'a' }, 'Order.orderID is not a field: use orderId'],
   [{ subject: 'order' }, { total: { cents: 1.5 } }, 'Order.total.cents must be int64'],
   [{ subject: 'order' }, { status: 'LOST' }, 'Order.status must be Status'],
 ])('%j rejects %j', async (choice, value, message) => {

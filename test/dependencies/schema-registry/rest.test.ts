@@ -87,7 +87,8 @@ it('treats the text and the descriptor of a Protobuf file as one schema', async 
 });
 
 const register = 'POST /subjects/s/versions';
-const withDate = 'import "google/type/date.proto"; message A { optional google.type.Date d = 1; }';
+const withDecimal =
+  'import "confluent/type/decimal.proto"; message A { optional confluent.type.Decimal d = 1; }';
 
 it.each([
   ['GET /subjects/none/versions/latest', 404, 40401],
@@ -112,7 +113,7 @@ it.each([
   ['PUT /config', 422, 42203, { compatibility: 'SIDEWAYS' }],
   ['DELETE /subjects/money.proto', 422, 42206],
   [register, 501, 501, { ...bodyOf(v1), ruleSet: {} }],
-  [register, 501, 501, bodyOf(withDate, 'PROTOBUF')],
+  [register, 501, 501, bodyOf(withDecimal, 'PROTOBUF')],
   [register, 501, 501, bodyOf('edition = "2023";', 'PROTOBUF')],
   [register, 501, 501, bodyOf('message A { optional group G = 1 {} }', 'PROTOBUF')],
   ['PUT /config', 501, 501, { normalize: true }],

@@ -6,6 +6,7 @@ import type Avsc from 'avsc';
 import type { Type, types } from 'avsc';
 import { Digits, parseExact, stringifyExact } from '../../../services/load/exact-json.ts';
 import { isObject, type JsonObject } from '../../../services/load/json-text.ts';
+import { ownValue } from './load-values.ts';
 
 const builtIn =
   /^(null|boolean|int|long|float|double|bytes|string|record|error|enum|array|map|fixed)$/;
@@ -25,9 +26,6 @@ export const kindOf = ({ typeName }: Type): string =>
 
 export const parseSchema = (text: string): unknown =>
   parseExact(text, (digits) => /^-?\d{16,}$/.test(digits));
-
-export const ownValue = (value: JsonObject, name: string): unknown =>
-  name in Object.prototype && !Object.hasOwn(value, name) ? undefined : value[name];
 
 /** Undefined if the value is not an integer of that size. */
 export function integerOf(value: unknown, bits: number): bigint | undefined {

@@ -15,7 +15,8 @@ export async function avroFormat(): Promise<Format> {
       text: compact(text),
       identity: () => sortedJson(withFullNames(parseSchema(text), '')),
       problemsReading: (writer) => avroProblems(type, writer.model),
-      encode: (value) => Uint8Array.from(encodeAvro(type, value)),
+      encode: (value, _, onDropped) =>
+        Uint8Array.from(encodeAvro(type, value, { form: 'any', onDropped })),
       decode: (bytes) => decodeAvro(type, Buffer.from(bytes)),
     };
   };

@@ -1,3 +1,5 @@
+import type { OnDropped } from '../../../services/load/record-codec.ts';
+
 /** What the registry needs from each schema language. */
 export interface ParsedSchema<Model = unknown> {
   readonly model: Model;
@@ -10,7 +12,7 @@ export interface ParsedSchema<Model = unknown> {
   /** Why this schema cannot read data of `writer`, which is in the same language. */
   problemsReading(writer: ParsedSchema<Model>): string[];
   /** The bytes after the schema id. Throws if the value does not fit. */
-  encode(value: unknown, message: string | undefined): Uint8Array;
+  encode(value: unknown, message: string | undefined, onDropped?: OnDropped): Uint8Array;
   /** JSON text. Throws if the bytes do not fit. */
   decode(bytes: Uint8Array): string;
 }

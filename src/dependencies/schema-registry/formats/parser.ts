@@ -4,12 +4,12 @@ import type { SchemaType, Source } from '../state.ts';
 import { avroFormat } from './avro.ts';
 import type { Format, ParsedSchema } from './format.ts';
 import { jsonFormat } from './json.ts';
-import { protobufFormat } from './protobuf.ts';
 
 /** `registered` has schema `id` at `id - 1`. Throws a RegistryError. */
 export type Parse = (source: Source, registered: readonly Source[]) => ParsedSchema;
 
 export async function loadParser(): Promise<Parse> {
+  const { protobufFormat } = await import('./protobuf.ts');
   const formats: Record<SchemaType, Format> = {
     AVRO: await avroFormat(),
     JSON: jsonFormat,

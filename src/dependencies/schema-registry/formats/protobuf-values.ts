@@ -3,11 +3,11 @@
  * varints, or one zero for the first message. @kafkajs/confluent-schema-registry writes no path.
  */
 
-import type Protobuf from 'protobufjs';
-import { Digits } from '../../../services/load/exact-json.ts';
-import { isObject } from '../../../services/load/json-text.ts';
-import type { PlainCodec } from '../../../services/load/record-codec.ts';
+import Protobuf from 'protobufjs';
+import type { OnDropped, PlainCodec } from '../../../services/load/record-codec.ts';
+import { headerBytes, schemaIdOf } from '../confluent-header.ts';
 import { isMessage, messagesIn } from './protobuf-descriptor.ts';
+import { messageOf } from './protobuf-json.ts';
 
 type Messages = readonly Protobuf.Type[];
 
@@ -28,43 +28,63 @@ export function plainCodec(messages: Messages, name: string | undefined): PlainC
   const type = name === undefined && messages.length === 1 ? messages[0] : all.get(name ?? '');
   if (type === undefined) throw new Error(`message must be one of [${[...all.keys()].join(', ')}]`);
   return {
-    encode(value) {
-      checkMessage(type, value, type.name);
-      return Uint8Array.from(type.encode(type.fromObject(withoutDigits(value) as object)).finish());
-    },
-    decode: (bytes) => jsonOf(type, type.decode(bytes)),
+    encode: (value, onDropped) =>
+      Uint8Array.from(type.encode(messageOf(type, value, onDropped)).finish()),
+    // No field has the tag zero, so data never begins like the header.
+    hasHeader: (bytes) => schemaIdOf(bytes) > 0,
+    decode: (bytes) =>
+      schemaIdOf(bytes) > 0
+        ? decodeMessage(messages, bytes.subarray(headerBytes), type)
+        : jsonOf(type, Protobuf.Reader.create(bytes)),
   };
 }
 
 export function encodeMessage(
-  library: typeof Protobuf,
   messages: Messages,
   value: unknown,
   name: string | undefined,
+  onDropped?: OnDropped,
 ): Uint8Array {
   const all = locate(messages);
   const names = all.map(({ type }) => type.fullName.slice(1));
   const found = all[name === undefined ? 0 : names.indexOf(name)];
   if (found === undefined) throw new Error(`message must be one of [${names.join(', ')}]`);
   const { type, path } = found;
-  checkMessage(type, value, type.name);
-  const writer = library.Writer.create();
+  const writer = Protobuf.Writer.create();
   for (const number of found === all[0] ? [0] : [path.length, ...path]) writer.sint32(number);
-  return type.encode(type.fromObject(withoutDigits(value) as object), writer).finish();
+  return type.encode(messageOf(type, value, onDropped), writer).finish();
 }
 
+/** With `expected`, it throws if the path names another message. */
 export function decodeMessage(
-  library: typeof Protobuf,
   messages: Messages,
   bytes: Uint8Array,
+  expected?: Protobuf.Type,
 ): string {
-  const reader = library.Reader.create(bytes);
+  const reader = Protobuf.Reader.create(bytes);
   const named = bytes.length === 0 ? undefined : readPath(reader, messages);
-  const type = named ?? messages[0]!;
-  return jsonOf(type, type.decode(named === undefined ? bytes : reader));
+  if (named === undefined) reader.pos = 0;
+  else if (expected && named !== expected)
+    throw new Error(`the header names ${named.name}, not ${expected.name}`);
+  return jsonOf(named ?? expected ?? messages[0]!, reader);
 }
 
-function jsonOf(type: Protobuf.Type, decoded: Protobuf.Message): string {
+/** The decoder takes a field with the wrong wire type for an unknown field. */
+function checkWireTypes(type: Protobuf.Type, message: Record<string, unknown>): void {
+  for (const bytes of (message.$unknowns ?? []) as Uint8Array[]) {
+    const field = type.fieldsById[Protobuf.Reader.create(bytes).uint32() >>> 3];
+    if (field !== undefined) throw new Error(`${type.name}.${field.name} is not ${field.type}`);
+  }
+  for (const { name, resolvedType, repeated, map } of type.fieldsArray)
+    if (isMessage(resolvedType) && message[name])
+      for (const one of repeated || map ? Object.values(message[name]) : [message[name]])
+        checkWireTypes(resolvedType, one);
+}
+
+function jsonOf(type: Protobuf.Type, reader: Protobuf.Reader): string {
+  reader.discardUnknown = false;
+  const decoded = type.decode(reader);
+  checkWireTypes(type, decoded);
   return JSON.stringify(
     type.toObject(decoded, {
       longs: String,
@@ -86,48 +106,4 @@ function readPath(reader: Protobuf.Reader, messages: Messages): Protobuf.Type | 
     if (type === undefined) break;
   }
   return type;
-}
-
-/** `fromObject` reads each kind of number exactly from text. */
-function withoutDigits(value: unknown): unknown {
-  if (value instanceof Digits) return value.text;
-  if (Array.isArray(value)) return value.map(withoutDigits);
-  if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withoutDigits(one)]));
-}
-
-/** `fromObject` would drop an unknown field, and turn a value of the wrong type into zero. */
-function checkMessage(type: Protobuf.Type, value: unknown, path: string): void {
-  if (!isObject(value) || value instanceof Date || value instanceof Digits)
-    throw new Error(`${path} must be an object with the fields of ${type.name}`);
-  const missing = type.fieldsArray.find(({ required, name }) => required && !(name in value));
-  if (missing !== undefined) throw new Error(`${path}.${missing.name} is required`);
-  for (const [name, given] of Object.entries(value)) {
-    const at = `${path}.${name}`;
-    const field = type.fieldsArray.find((one) => one.name === name);
-    if (field === undefined)
-      throw new Error(`${at} is not a field: use ${Object.keys(type.fields).join(', ')}`);
-    if (given === null || given === undefined) continue;
-    for (const one of field.map || field.repeated ? Object.values(given) : [given]) {
-      if (isMessage(field.resolvedType)) checkMessage(field.resolvedType, one, at);
-      else if (!fits(field, one))
-        throw new Error(`${at} must be ${field.type}, not ${String(one)}`);
-    }
-  }
-}
-
-function fits({ type, resolvedType }: Protobuf.Field, value: unknown): boolean {
-  if (resolvedType)
-    return (
-      Number.isInteger(value) ||
-      Object.hasOwn((resolvedType as Protobuf.Enum).values, String(value))
-    );
-  if (type === 'string') return typeof value === 'string';
-  if (type === 'bytes') return typeof value === 'string' || value instanceof Uint8Array;
-  if (type === 'bool') return typeof value === 'boolean';
-  if (type === 'float' || type === 'double')
-    return typeof value === 'number' || value instanceof Digits;
-  if (typeof value === 'bigint' || !/^-?\d+$/.test(String(value))) return false;
-  const [bits, integer] = [Number(type.slice(-2)), BigInt(String(value))];
-  return integer === (/^[uf]/.test(type) ? BigInt.asUintN : BigInt.asIntN)(bits, integer);
 }
