@@ -42,6 +42,7 @@ export type { HttpCall, HttpResponse, StubResponse } from './services/flow/calls
 export type { EndSource, Entry } from './services/flow/end.ts';
 export type { Flow, FlowDestination, FlowEnd, FlowRecord } from './services/flow/flow.ts';
 export { flow } from './services/flow/flow.ts';
+export type { RowContext } from './services/load/rows.ts';
 export type { OpenOperation, ProcessTrial } from './services/machines/process-trial.ts';
 export type { OwnProgram } from './services/machines/schema.ts';
 export { type DependencyTrialOverrides, mockDependencyTrial } from './services/mock-trial.ts';

@@ -25,7 +25,6 @@ export {
   methodSchema,
 } from './http/message.ts';
 export { checkRequests, recordAttempt, startEndpoint } from './http/observe.ts';
-export { httpProtocol } from './http/protocol.ts';
 export { lanesOfRoutes } from './http/route-lanes.ts';
 export { type HttpRoute, routesOfServer } from './http/routes.ts';
 export { warmRestart } from './redis/warm-restart.ts';

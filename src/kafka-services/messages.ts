@@ -1,14 +1,14 @@
 /** The observed history of Kafka, in the terms in which stories follow a message. */
 
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
-import type { Messaging, Position, Receipt, SentMessage } from '../services/messaging.ts';
+import type { Messaging, Position, Receipt } from '../services/messaging.ts';
 import { addRecord } from '../services/story/record.ts';
 import type { Story } from '../services/story/story.ts';
 import type { KafkaContext } from './context.ts';
 import type { ProduceEvent } from './observe/observed.ts';
-import { commitOf, RecordTrail, tellCommit, tellProduce } from './record-trail.ts';
+import { messagesIn, plainMessage } from './produced-message.ts';
+import { commitOf, RecordTrail, tellCommit } from './record-trail.ts';
 import type { KafkaFacts } from './steps.ts';
-import { flowRecordOf } from './topic-end.ts';
 
 type Messages = Pick<
   Messaging,
@@ -18,10 +18,17 @@ type Messages = Pick<
   | 'topicsReadBy'
   | 'commitOf'
   | 'tellMissed'
+  | 'wasReadFor'
   | 'tellResumed'
   | 'tellSettings'
   | 'tellIdempotence'
 >;
+
+const hasOffset = (write: ProduceEvent, partition: string, offset: number): boolean =>
+  write.partition === partition &&
+  write.offset >= 0 &&
+  write.offset <= offset &&
+  offset < write.offset + write.count;
 
 export function messagesOf(context: KafkaContext): Messages {
   const { processes, spans } = context.observer;
@@ -41,43 +48,20 @@ export function messagesOf(context: KafkaContext): Messages {
     return story.add<KafkaFacts>({ machine, atUs }, { did: 'setting', ...facts });
   }
 
-  function messagesIn(write: ProduceEvent): SentMessage[] {
-    const fate = context.logs()(write.partition).fateOf(write);
-    return write.records.map((content, nth) => {
-      const offset = write.offset < 0 ? -1 : write.offset + nth;
-      return {
-        origin: write,
-        sequence: write.partition,
-        offset,
-        record: flowRecordOf(write, content, offset),
-        server: `b${write.broker}`,
-        isConfirmable: write.acks !== 0,
-        isAcknowledged: write.outcome === 'acknowledged',
-        fate,
-        untilUs: Math.max(write.atUs, write.respondedUs),
-        tell: (story, label) => tellProduce(story, write, label, offset, fate),
-      };
-    });
-  }
-
   return {
     sent: () =>
       observed
         .of('produce')
         .filter((write) => processes.of(write))
-        .flatMap(messagesIn),
+        .flatMap((write) => messagesIn(context, write).map(plainMessage)),
 
     messageAt({ sequence, offset }) {
-      const has = (one: ProduceEvent): boolean =>
-        one.partition === sequence &&
-        one.offset >= 0 &&
-        one.offset <= offset &&
-        offset < one.offset + one.count;
       const all = observed
         .of('produce')
-        .filter(has)
-        .map((write) => messagesIn(write)[offset - write.offset]);
-      return all.find((one) => one?.fate === 'committed') ?? all[0];
+        .filter((one) => hasOffset(one, sequence, offset))
+        .map((write) => messagesIn(context, write)[offset - write.offset]);
+      const found = all.find((one) => one?.fate === 'committed') ?? all[0];
+      return found && plainMessage(found);
     },
 
     receipts: (message) =>
@@ -113,6 +97,22 @@ export function messagesOf(context: KafkaContext): Messages {
     commitOf(message, service) {
       const { commit } = trailOf(message, service);
       return commit && commitOf(context, commit);
+    },
+
+    wasReadFor({ sequence, offset }, service) {
+      const writtenUs =
+        observed.of('produce').find((one) => hasOffset(one, sequence, offset))?.atUs ?? 0;
+      const own = spans.all.get(sequence)?.filter(({ client }) => client.service === service) ?? [];
+      // A member of a group can own a partition that it never fetches.
+      if (own.length === 0)
+        return observed
+          .of('assignment')
+          .some(
+            (one) => processes.of(one)?.service === service && one.partitions.includes(sequence),
+          );
+      return own.some(
+        ({ client, from }) => from <= offset && (client.end?.atUs ?? Infinity) > writtenUs,
+      );
     },
 
     tellResumed: (story, message, service) => void trailOf(message, service).tellResumed(story),
@@ -173,6 +173,17 @@ export function messagesOf(context: KafkaContext): Messages {
           }),
         );
         return 'reset-to-latest';
+      }
+      if (span?.isAtEnd) {
+        const own = spans.all
+          .get(message.sequence)!
+          .filter((one) => one.client.service === service);
+        const { client: last } = own[own.indexOf(span) - 1] ?? {};
+        if (last?.end && last.end.atUs <= span.atUs) story.end(last);
+        const value = `${message.sequence}, offset ${span.from}`;
+        const start = tellSetting(story, span.client.machine, span.atUs, { setting: 'end', value });
+        story.blame(story.clients(span.client, 'consumer'), start);
+        return 'started-at-end';
       }
       const committed = trail.commit && tellCommit(story, trail.commit);
       if (trail.commit) addRecord(context, story, trail.commit);

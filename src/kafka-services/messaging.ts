@@ -2,11 +2,14 @@
 
 import type { NodeSettings } from '../kafka/config.ts';
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
+import { MessageRow } from '../services/effects/table/rows.ts';
+import { addRow } from '../services/effects/table/table.ts';
 import type { Messaging } from '../services/messaging.ts';
 import { formerMessaging } from '../services/story/flows/former.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
 import { messagesOf } from './messages.ts';
+import { messagesIn } from './produced-message.ts';
 import { isStored, tellEviction, tellUnfinished } from './record-trail.ts';
 import { rejectionOf, waitsOf } from './waits.ts';
 
@@ -17,6 +20,10 @@ export function kafkaMessaging(
 ): Messaging {
   const { processes, transactions, unknownTopics } = context.observer;
   const spoiled = new SpoiledRecords(context);
+  context.observer.recorder.onProduce = (write) => {
+    if (processes.of(write) === undefined) return;
+    for (const message of messagesIn(context, write)) addRow(context, new MessageRow(message));
+  };
   return {
     isServer: (machine) => brokers.includes(machine),
     sharedIds: (of) => [

@@ -129,14 +129,14 @@ export class KafkaServices extends Services<KafkaContext> {
 
   /**
    * Whether services fetch every partition of the load's topics, and no group is rebalancing. For
-   * requests, the servers must listen, and the consumers behind them must fetch.
+   * requests, the servers must listen. For requests and rows, the consumers behind them must fetch.
    */
   get areListening(): boolean {
     const { observer, loads, router, now } = this.context;
     const running = observer.processes.all.filter(({ end }) => end === null);
     const urls = loads.flatMap(({ http }) => http ?? []);
     const needed = loads.flatMap(({ topic }) => topic || []);
-    if (urls.length > 0) {
+    if (needed.length < loads.length) {
       if (running.some(({ startedUs }) => now() - startedUs < settlesWithinUs)) return false;
       if (!urls.every((url) => router.isReady(addressOfUrl(url), loadMachine))) return false;
       const inputs = this.#expected

@@ -55,6 +55,7 @@ export type KafkaFacts =
         | 'acks'
         | 'idempotence'
         | 'reset'
+        | 'end'
         | 'share-reset'
         | 'group'
         | 'transactional-id';

@@ -24,7 +24,7 @@ export interface ServiceContext extends Scene {
   readonly declared: ReadonlyMap<string, Dependency>;
   /** Those that have been started, by machine name. */
   readonly dependencies: Map<string, RunningDependency>;
-  /** Where each entry of `load` goes. `topic` is empty for requests. */
+  /** Where each entry of `load` goes. `topic` is empty for requests and rows. */
   readonly loads: readonly { readonly topic: string; readonly http?: string | undefined }[];
   readonly router: Router;
   readonly messaging: Messaging;

@@ -17,8 +17,10 @@ import type { DeclaredEnd } from './flow/ends.ts';
 import type { FlowEnd } from './flow/flow.ts';
 import type { WatchedQuery } from './flow/watched-query.ts';
 import type { RecordCodec } from './load/record-codec.ts';
+import type { RowClient } from './load/row-client.ts';
 import type { ServerProgram, ServerRunner } from './lock-step/real-server.ts';
 import type { Responses } from './lock-step/recording.ts';
+import type { ServerLogin } from './servers/login.ts';
 import type { ServerAccess, ServerReader } from './servers/reader.ts';
 
 /** What a scenario declares. It is shared between trials, so it holds no state of a trial. */
@@ -58,14 +60,19 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   readonly server?: ServerProgram;
   /** The operations of a service that never succeeded. Called once per kind. */
   failingOperations?(context: ServiceContext, service: string): FailingOperation[];
-  /** The variables that services get. `host` is the machine's name. */
-  env(host: string): Readonly<Record<string, string>>;
+  /**
+   * The variables that services get. `host` is the machine's name. `login` is that of a real
+   * server, if it has a password.
+   */
+  env(host: string, login?: ServerLogin): Readonly<Record<string, string>>;
   /** More variables for real processes, such as Spring's. */
-  commandEnv?(host: string): Readonly<Record<string, string>>;
+  commandEnv?(host: string, login?: ServerLogin): Readonly<Record<string, string>>;
   /** Set by Ordeal for a `command` with `server`. */
   readonly isCommand?: boolean;
   /** Called in place of `create` if it is the `protocol` of a real server. */
   attach?(trial: DependencyTrial<Context>, access: ServerAccess): Promise<ServerReader>;
+  /** Lets the load insert rows into a database that `watches`. Called outside simulated time. */
+  rowClient?(): Promise<RowClient>;
   /** Called once per trial, outside simulated time. It may load packages. */
   create(trial: DependencyTrial<Context>): Promise<RunningDependency>;
 }
@@ -130,6 +137,8 @@ export interface RunningDependency {
   end?(declared: DeclaredEnd): EndSource;
   /** For `init`: the flow end that suits its writes to this key, if `{ dependency }` does not. */
   endFor?(key: string): FlowEnd | undefined;
+  /** Set by a server that gives each name a database of its own: the names that were used. */
+  readonly databasesInUse?: Iterable<string>;
   /** A service has derived a key from a password, as a SCRAM client does. */
   onKeyDerived?(salt: Uint8Array, key: Uint8Array): void;
   /** What its real server has responded. Null if that was too much to keep. */

@@ -36,6 +36,8 @@ export interface Messaging extends FormerMessaging {
   commitOf(message: Position, service: string): Commit | undefined;
   /** Adds how a service came to read on without the message, and returns why. */
   tellMissed(story: Story, message: Position, service: string): Missed;
+  /** Whether, after the message was written, the service read its partition at or before it. */
+  wasReadFor?(message: Position, service: string): boolean;
   /** Adds where the next process of the service began, after the message. */
   tellResumed(story: Story, message: Position, service: string): void;
   /** Adds the settings of a service that can lose what it writes to these topics. */
@@ -99,6 +101,7 @@ export type Missed =
   | 'unread'
   | 'skipped'
   | 'reset-to-latest'
+  | 'started-at-end'
   | 'shared-group'
   | 'share-reset'
   | 'delivery-limit';

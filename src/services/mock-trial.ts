@@ -96,6 +96,7 @@ const noMessages: Required<Messaging> = {
   topicsReadBy: () => [],
   commitOf: () => undefined,
   tellMissed: () => 'unread',
+  wasReadFor: () => false,
   tellResumed() {},
   tellSettings() {},
   tellIdempotence() {},

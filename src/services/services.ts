@@ -10,6 +10,7 @@ import { reportNotStopped } from './checks/stops.ts';
 import { ReadEnd } from './commands/read-end.ts';
 import type { CommandRunner } from './commands/runner.ts';
 import type { ReportedFact, ServiceContext } from './context.ts';
+import { addWrite } from './effects/table/table.ts';
 import type { EndSource, Entry } from './flow/end.ts';
 import { keyOfFields, oncePer } from './flow/end.ts';
 import type { DeclaredEnd } from './flow/ends.ts';
@@ -50,6 +51,7 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   constructor(context: Context) {
     this.context = context;
     this.runs = new RunsCheck(context);
+    context.effects.writes.onWrite = (store, write) => addWrite(context, store, write);
   }
 
   /** The source of a `report`, `read`, `file` or `dependency` end. Throws InvalidInputError. */

@@ -55,6 +55,8 @@ export class SimDisk {
   realFiles: RealFiles | null = null;
   /** Called after a power loss, a failed sync and a wipe. */
   onLoss: (() => void) | null = null;
+  /** For a control: from this time on, everything is synced just before a power loss. */
+  syncsFromUs?: Micros | undefined;
   readonly #kernel: Kernel;
   readonly #stream: SimRandomStream;
   readonly #sectorBytes: number;
@@ -220,8 +222,10 @@ export class SimDisk {
   }
 
   #loseUnsynced(): void {
-    const before = this.#durableBefore(this.#kernel.now);
+    const isSynced = this.#kernel.now >= (this.syncsFromUs ?? Infinity);
+    const before = isSynced ? Infinity : this.#durableBefore(this.#kernel.now);
     const { tree, effects } = this;
+    if (isSynced) tree.settleBefore(Infinity);
     const stream = this.#stream;
     effects.powerLosses++;
     this.#stalledSyncs = [];

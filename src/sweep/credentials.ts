@@ -23,6 +23,7 @@ export function redactFor(scenario: AnyScenario): Redact {
   const names = [name, ...Object.keys(machines), ...topics.map((one) => one.name), process.cwd()];
   const redactor = new Redactor([...names, ...users.map(([user]) => user)].join('\n'));
   for (const [, password] of users) redactor.learn(password);
+  redactor.data(Object.values(machines).map(({ server }) => server?.login));
   for (const { env, args, command = [] } of Object.values(machines))
     redactor.data([env, [...command, ...args].join(' ').replace(/(--[\w-]+) (?!-)/g, '$1=')]);
   redactor.data(load.map(({ headers, http }) => [headers, http]));

@@ -23,6 +23,7 @@ function write(source, { load = carts, machines = '', checks = [] } = {}) {
     `import { flow, handled } from 'ordeal';
     import { postgres } from 'ordeal/postgres';
     import { redis } from 'ordeal/redis';
+    import { schemaRegistry } from 'ordeal/schema-registry';
     export default { name: '${name}', description: 'A service takes orders.',
       topics: [{ name: 'carts' }, { name: 'orders' }, { name: 'dead' }],
       machines: { ${machines} api: { entry: new URL('./${name}.mjs', import.meta.url), catchUpWithinMs: 5000 } },
@@ -130,6 +131,15 @@ it.each([
 ])('gives the reason %s without any check', async (reason, each) => {
   const file = write(pool + consumer(each), { machines: withServers.machines });
   expect(await tried(file)).toMatchObject({ reason });
+});
+
+it('names a field of the input that its Avro schema lacks', async () => {
+  const schema = JSON.stringify({ type: 'record', name: 'Cart', fields: [] });
+  const file = write(forwards, {
+    machines: `registry: schemaRegistry({ schemas: [{ subject: 'carts', schema: ${schema} }] }),`,
+    load: carts.replace('record:', "valueSchema: { subject: 'carts' }, record:"),
+  });
+  expect((await tried(file)).input.notSent).toEqual(['Cart.id']);
 });
 
 it('suggests no id that recurs in the load', async () => {

@@ -58,6 +58,13 @@ describe('addresses', () => {
     [{ load: [{ http: 'http://shop' }] }, 'load.0.http: no service is at shop'],
     [{ load: [{ http: 'http://app', topic: 'orders' }] }, 'give either topic or http'],
     [{ load: [{ ...base.load[0], retries: 1 }] }, 'load.0.retries: it applies to a load with http'],
+    [{ load: [{ ...base.load[0], database: 'db' }] }, 'a load with table or collection: remove it'],
+    [
+      { load: [{ table: 'outbox', preload: true }] },
+      'load.0.preload: it applies to a load with topic',
+    ],
+    [{ load: [{ table: 'outbox' }] }, 'load.0.row: add a function'],
+    [{ load: [{ collection: 'outbox' }] }, 'load.0.collection: it needs a database: add mongodb()'],
   ])('rejects %j', (more, message) => {
     expect(() => scenario({ ...base, machines: { app: steps([]) }, ...more })).toThrow(message);
   });

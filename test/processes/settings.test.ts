@@ -3,6 +3,7 @@ import { flow, scenario, trial } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { Pacer } from '../../src/processes/pacer.ts';
 import { batched } from '../../src/processes/process-group.ts';
+import { redis } from '../../src/redis.ts';
 import { Wiring } from '../../src/services/commands/wiring.ts';
 import { EffectFaults } from '../../src/services/faults/effect-faults.ts';
 import { Kernel } from '../../src/sim/kernel.ts';
@@ -10,6 +11,7 @@ import { hasRoom } from '../../src/sweep/workers/host-load.ts';
 import { id, script } from '../kafka-services/kit.ts';
 import { billing } from './kit.ts';
 
+const onRedis = (login) => ({ server: { port: 1, protocol: redis(), login } });
 const read = () => [];
 
 it.each([
@@ -24,6 +26,8 @@ it.each([
   [/billing is a real process/, {}, script({ kind: 'bit-rot', target: 'billing' })],
   [/server.protocol: expected postgres\(\)/, { server: { port: 1, protocol: 'postgres' } }],
   [/server.login: it needs the protocol/, { server: { port: 1, login: {} } }],
+  [/login.database: redis\(\) does not/, onRedis({ database: '1' })],
+  [/login.authSource: it needs mongodb/, onRedis({ password: 'a', authSource: 'admin' })],
   [/mounts: .*missing does not exist/, { mounts: { '/a': 'missing' } }],
   [/mounts: "\/proc" cannot be replaced/, { mounts: { '/proc': '.' } }],
   [/realNetwork: .* remove mounts/, { realNetwork: true, mounts: { '/a': '.' } }],

@@ -25,6 +25,9 @@ export function httpEnd(context: ServiceContext, end: DeclaredEnd): EndSource {
       if (requests.length > 0) return requests.map(ofRequest);
       return calls.entries();
     },
+    get unread() {
+      return calls.unread;
+    },
     get problem() {
       return end.isInput ? null : (calls.problem ?? null);
     },

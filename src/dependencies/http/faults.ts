@@ -3,6 +3,7 @@
 import type { Host } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { statusTexts } from '../../node-runtime/modules/http/status-texts.ts';
+import { firstLineOf, requestIn } from '../../services/effects/http/message.ts';
 import type { HostSubscriber, Link } from '../../services/effects/intercept.ts';
 
 /** An active fault. */
@@ -89,8 +90,7 @@ function proxy(
   };
 }
 
-const startsRequest = (bytes: Uint8Array): boolean =>
-  /^[A-Z]+ \S+ HTTP\/1\.[01]\r\n/.test(Buffer.from(bytes.subarray(0, 16_384)).toString('latin1'));
+const startsRequest = (bytes: Uint8Array): boolean => requestIn(firstLineOf(bytes)) !== undefined;
 
 function responseOf(status: number): Uint8Array {
   const retry = status === 429 ? 'retry-after: 1\r\n' : '';

@@ -1,10 +1,14 @@
 /** The commands that a machine has received, for stories and for the check that they work. */
 
+import type { Micros } from '../../base/ids.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { FailingOperation } from '../../services/dependency.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
-import type { Call } from '../../services/effects/table/call.ts';
+import type { Access, Call } from '../../services/effects/table/call.ts';
+import { addCall } from '../../services/effects/table/table.ts';
 import { onlyReads } from '../../services/explore/point.ts';
+import type { StoryStep } from '../../services/story/steps.ts';
+import type { Story } from '../../services/story/story.ts';
 import type { StoreCommand } from '../sql/events.ts';
 import { tellCommand } from '../sql/sql-steps.ts';
 import { type Attempt, failingAmong } from '../sql/statements.ts';
@@ -69,29 +73,67 @@ function changeOf({ operation, isWrite, error, reply, transaction }: Command): C
   return { to, outcome: error !== null || verb === 'insert' ? 'rejected' : 'kept' };
 }
 
-export const mongodbCalls = (server: string, _: unknown, context: ServiceContext): Call[] =>
-  commandsOn(context, server).map((origin) => {
-    const { operation, text: request, reply, doneUs, isWrite, error } = origin;
+/** Adds a command to the table of effects, before it has a response. */
+export function recordCommand(context: ServiceContext, command: Command): void {
+  addCall(context, command.server, new CommandCall(command));
+}
+
+class CommandCall implements Call {
+  readonly origin: Command;
+  readonly operation: string;
+  readonly request: string;
+
+  constructor(command: Command) {
+    [this.origin, this.operation, this.request] = [command, command.operation, command.text];
+  }
+
+  get reply(): string | null {
+    return this.origin.reply;
+  }
+
+  get doneUs(): number {
+    return this.origin.doneUs;
+  }
+
+  get isWrite(): boolean {
+    return this.origin.isWrite;
+  }
+
+  get change(): Call['change'] {
+    return changeOf(this.origin);
+  }
+
+  get isFailed(): boolean {
+    return this.origin.error !== null || this.reply === null;
+  }
+
+  get isUncommitted(): boolean {
+    return this.origin.transaction?.some(isCommit) === false;
+  }
+
+  get rolledBackUs(): Micros | undefined {
+    return this.origin.transaction?.find(({ operation }) => /^abortTransaction/.test(operation))
+      ?.atUs;
+  }
+
+  get addsTo(): string | undefined {
+    return this.isWrite ? /^insert (.*)/.exec(this.operation)?.[1] : undefined;
+  }
+
+  get access(): Access {
+    const { transaction, doneUs } = this.origin;
     return {
-      origin,
-      operation,
-      request,
-      reply,
-      doneUs,
-      isWrite,
-      change: changeOf(origin),
-      isFailed: error !== null || reply === null,
-      isUncommitted: origin.transaction?.some(isCommit) === false,
-      addsTo: isWrite ? /^insert (.*)/.exec(operation)?.[1] : undefined,
-      access: {
-        place: operation.split(' ')[1] ?? '',
-        values: request.match(/(?<=:")[^"$]+(?=")|(?<="_id":)\d+/g) ?? [],
-        snapshotUs: origin.transaction?.[0]?.atUs ?? doneUs,
-        visibleUs: origin.transaction?.at(-1)?.doneUs ?? doneUs,
-      },
-      tell: (story) => tellCommand(story, origin),
+      place: this.operation.split(' ')[1] ?? '',
+      values: this.request.match(/(?<=:")[^"$]+(?=")|(?<="_id":)\d+/g) ?? [],
+      snapshotUs: transaction?.[0]?.atUs ?? doneUs,
+      visibleUs: transaction?.at(-1)?.doneUs ?? doneUs,
     };
-  });
+  }
+
+  tell(story: Story): StoryStep {
+    return tellCommand(story, this.origin);
+  }
+}
 
 export function failingCommands(context: ServiceContext, service: string): FailingOperation[] {
   const all = [...context.dependencies.keys()].flatMap((name) => commandsOn(context, name));

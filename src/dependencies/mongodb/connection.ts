@@ -1,15 +1,10 @@
 /** A connection to the real mongod. */
 
 import { ServerError } from '../../services/lock-step/real-server.ts';
-import { type Parse, ServerSocket } from '../../services/lock-step/socket.ts';
+import { ServerSocket } from '../../services/lock-step/socket.ts';
 import type { Document } from './bson.ts';
 import { isSystemDatabase, partsOf } from './commands.ts';
-import { decode, encodeRequest, errorOf, lengthOf, nameOf } from './wire.ts';
-
-export const parseResponse: Parse<Document> = (bytes) => {
-  const length = lengthOf(bytes);
-  return length === null ? null : { length, value: decode(bytes.subarray(0, length))?.body ?? {} };
-};
+import { encodeRequest, errorOf, nameOf, parseResponse } from './wire.ts';
 
 export class MongoConnection extends ServerSocket {
   /** The server's name for it. */

@@ -5,13 +5,13 @@ import { settle } from '../../services/lock-step/socket.ts';
 import { bytesOf, type Document, jsonOf } from './bson.ts';
 import { replyOf } from './calls.ts';
 import { outputOf, partsOf, streamOptionsOf } from './commands.ts';
-import { MongoConnection, parseResponse } from './connection.ts';
+import { MongoConnection } from './connection.ts';
 import { expiryCommands } from './expiry.ts';
 import { FieldOrder } from './field-order.ts';
 import { type Change, Oplog } from './oplog.ts';
 import { reads } from './protocol.ts';
 import { Translation } from './translation.ts';
-import { encodeRequest, errorOf, nameOf } from './wire.ts';
+import { encodeRequest, errorOf, nameOf, parseResponse } from './wire.ts';
 
 export interface Completion {
   readonly id: number;

@@ -1,10 +1,13 @@
 /** `mongodb()`: a real mongod in lock-step, as a machine of a scenario. */
 import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
+import { decodedBy } from '../../services/effects/decoding/adapters.ts';
+import { storedCalls } from '../../services/effects/table/table.ts';
 import type { ServerProgram } from '../../services/lock-step/real-server.ts';
+import { type ServerLogin, userInfo } from '../../services/servers/login.ts';
 import { wallEpochMs } from '../../sim/clock.ts';
-import { failingCommands, mongodbCalls } from './calls.ts';
+import { failingCommands } from './calls.ts';
+import { MongodbDecoder } from './decoder.ts';
 import { type MongodbOptions, port, settingsOf } from './options.ts';
-import { mongodbProtocol } from './protocol.ts';
 
 const standIn =
   'ran in lock-step, as a replica set of one member. A command runs alone until it waits for a ' +
@@ -17,6 +20,14 @@ const parameters = [
   'transactionLifetimeLimitSeconds=86400',
   'diagnosticDataCollectionEnabled=false',
 ];
+
+function urlOf(host: string, login: ServerLogin = {}, ...options: string[]): string {
+  const { user = 'root', password, database = 'app', authSource = 'admin' } = login;
+  const account = password === undefined ? '' : userInfo(user, password);
+  const query = account ? [...options, `authSource=${encodeURIComponent(authSource)}`] : options;
+  const url = `mongodb://${account}${host}:${port}/${encodeURIComponent(database)}`;
+  return query.length === 0 ? url : `${url}?${query.join('&')}`;
+}
 
 export function mongodb(options: MongodbOptions = {}): DependencyMachine {
   const settings = settingsOf(options);
@@ -49,7 +60,6 @@ export function mongodb(options: MongodbOptions = {}): DependencyMachine {
       ],
     }),
   };
-  const urlOf = (host: string): string => `mongodb://${host}:${port}/app`;
   const envOf = (url: string): Record<string, string> =>
     Object.fromEntries(
       ['MONGO_URL', 'MONGO_URI', 'MONGODB_URL', 'MONGODB_URI'].map((name) => [name, url]),
@@ -63,12 +73,12 @@ export function mongodb(options: MongodbOptions = {}): DependencyMachine {
     isDurable: true,
     watches: 'collection',
     reportsWrites: true,
-    protocol: mongodbProtocol,
-    calls: mongodbCalls,
+    ...decodedBy(() => new MongodbDecoder(), storedCalls),
     failingOperations: failingCommands,
-    env: (host) => envOf(urlOf(host)),
+    env: (host, login) => envOf(urlOf(host, login)),
     // A real process cannot resolve the name that the replica set advertises.
-    commandEnv: (host) => envOf(`${urlOf(host)}?directConnection=true`),
+    commandEnv: (host, login) => envOf(urlOf(host, login, 'directConnection=true')),
+    rowClient: async () => (await import('./row-client.ts')).mongodbRows,
     attach: async (trial, access) =>
       new (await import('./real/reader.ts')).MongoReader(trial, access, settingsAt(trial.startMs)),
     create: async (trial) =>

@@ -10,9 +10,9 @@ import { ServerError, type ServerProgram } from '../../services/lock-step/real-s
 import { Recording } from '../../services/lock-step/recording.ts';
 import { type Client, type Conversation, LockStepServer } from '../../services/lock-step/server.ts';
 import { bytesOf, type Document, documentOf, jsonOf } from './bson.ts';
-import { type Command, commandOf } from './calls.ts';
+import { type Command, commandOf, recordCommand } from './calls.ts';
 import { startTime } from './cluster-time.ts';
-import { checkSupported, statistics, streamOptionsOf } from './commands.ts';
+import { checkSupported, isSystemDatabase, statistics, streamOptionsOf } from './commands.ts';
 import { Documents } from './documents.ts';
 import { type Completion, MongoDriver, type Situation } from './driver.ts';
 import { errorFor } from './errors.ts';
@@ -41,6 +41,7 @@ const finalExpiryIntervalUs = secondsToMicros(5);
 
 export class MongoServer extends LockStepServer<MongoDriver> {
   readonly commands: Command[] = [];
+  readonly databasesInUse = new Set<string>();
   readonly #settings: MongoSettings;
   readonly #documents: Documents;
   readonly #greeter: Greeter;
@@ -181,7 +182,11 @@ export class MongoServer extends LockStepServer<MongoDriver> {
     }
     const [name, operation, session] = [nameOf(body), operationOf(body), jsonOf(body.lsid ?? null)];
     const command = commandOf(body, this.trial.originOf(client.peer), this.trial.name);
-    if (reads.test(name) || writes.test(name)) this.commands.push(command);
+    if (reads.test(name) || writes.test(name)) {
+      this.commands.push(command);
+      recordCommand(this.trial.context, command);
+    }
+    if (!isSystemDatabase(body.$db)) this.databasesInUse.add(body.$db);
     if (statistics.test(name) && !/^buildInfo$/i.test(name)) this.warnOfChance(name);
     if (reads.test(name) && this.#timeSeries.has(body[name]))
       this.warnOfChance('the order of fields in a time series');

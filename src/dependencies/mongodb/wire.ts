@@ -51,6 +51,11 @@ export function decode(bytes: Buffer): Message | null {
   }
 }
 
+export function parseResponse(bytes: Buffer): { length: number; value: Document } | null {
+  const length = lengthOf(bytes);
+  return length === null ? null : { length, value: decode(bytes.subarray(0, length))?.body ?? {} };
+}
+
 export function encodeRequest(body: Document, id = 0, expectsResponse = true): Buffer {
   const bytes = framed(bytesOf(body), 21, opMessage);
   bytes.writeInt32LE(id, 4);

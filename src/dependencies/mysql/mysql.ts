@@ -1,10 +1,12 @@
 /** `mysql()`: a real MySQL or MariaDB server in lock-step, as a machine of a scenario. */
 import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
+import { decodedBy } from '../../services/effects/decoding/adapters.ts';
+import { storedCalls } from '../../services/effects/table/table.ts';
 import type { ServerLaunch, ServerProgram } from '../../services/lock-step/real-server.ts';
-import { sqlCalls } from '../sql/sql-calls.ts';
+import { userInfo } from '../../services/servers/login.ts';
 import { failingStatements } from '../sql/statements.ts';
+import { MysqlDecoder } from './decoder.ts';
 import { defaultDatabase, type MysqlOptions, port, settingsOf } from './options.ts';
-import { mysqlProtocol } from './protocol.ts';
 
 const standIn =
   'ran in lock-step. A statement runs alone until it waits for a lock, and a crash keeps every commit.';
@@ -17,6 +19,9 @@ const serverSettings = [
   ...['innodb-buffer-pool-size=64M', 'innodb-stats-persistent=0', 'loose-skip-symbolic-links'],
   ...['character-set-server=utf8mb4', 'default-time-zone=+00:00', 'max-connections=500'],
 ];
+
+const pathOf = (host: string, database: string): string =>
+  `${host}:${port}/${encodeURIComponent(database)}`;
 
 function launch(path: string, version: string): ServerLaunch {
   const flags = (...more: string[]): string[] => [
@@ -62,22 +67,22 @@ export function mysql(options: MysqlOptions = {}): DependencyMachine {
     isDurable: true,
     watches: 'sql',
     delays: [300, 1_500].map((holdMs) => ({ kind: 'slow-commit', holdMs, durationMs: 4_000 })),
-    protocol: mysqlProtocol,
-    calls: sqlCalls,
+    ...decodedBy(() => new MysqlDecoder(), storedCalls),
     failingOperations: (context, service) => failingStatements(context, service, 'mysql'),
-    env: (host) => ({
-      DATABASE_URL: `mysql://root:root@${host}:${port}/${defaultDatabase}`,
+    env: (host, { user = 'root', password = 'root', database = defaultDatabase } = {}) => ({
+      DATABASE_URL: `mysql://${userInfo(user, password)}${pathOf(host, database)}`,
       MYSQL_HOST: host,
       MYSQL_PORT: String(port),
-      MYSQL_USER: 'root',
-      MYSQL_PASSWORD: 'root',
-      MYSQL_DATABASE: defaultDatabase,
+      MYSQL_USER: user,
+      MYSQL_PASSWORD: password,
+      MYSQL_DATABASE: database,
     }),
-    commandEnv: (host) => ({
-      SPRING_DATASOURCE_URL: `jdbc:mysql://${host}:${port}/${defaultDatabase}`,
-      SPRING_DATASOURCE_USERNAME: 'root',
-      SPRING_DATASOURCE_PASSWORD: 'root',
+    commandEnv: (host, { user = 'root', password = 'root', database = defaultDatabase } = {}) => ({
+      SPRING_DATASOURCE_URL: `jdbc:mysql://${pathOf(host, database)}`,
+      SPRING_DATASOURCE_USERNAME: user,
+      SPRING_DATASOURCE_PASSWORD: password,
     }),
+    rowClient: async () => (await import('./row-client.ts')).mysqlRows,
     attach: async (trial, access) =>
       (await import('./real/reader.ts')).mysqlReader(trial, access, settings),
     create: async (trial) =>

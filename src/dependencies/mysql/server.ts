@@ -13,6 +13,7 @@ import { type Completion, MysqlDriver } from './driver.ts';
 import { formerInit, formerInterrupt, formerLogin, formerStatement } from './former-requests.ts';
 import type { WaitKind } from './locks.ts';
 import { defaultDatabase, type MysqlSettings, port } from './options.ts';
+import { describe, type Statement, statementOf } from './prepared.ts';
 import {
   commitFailed,
   endsTransaction,
@@ -21,7 +22,7 @@ import {
   interrupted,
   withError,
 } from './protocol.ts';
-import { Session, type Statement } from './session.ts';
+import { Session } from './session.ts';
 import { verbOf } from './text.ts';
 import { endlessS, namesTimeout, ownTimeoutOf, withoutScale } from './timeouts.ts';
 import { Watches } from './watches.ts';
@@ -50,6 +51,10 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
     super(trial, new Recording(trial, program, (server) => new MysqlDriver(server)), port);
     this.#settings = settings;
     this.#watches = new Watches(trial, this.recording, settings.invariants);
+  }
+
+  get databasesInUse(): readonly string[] {
+    return this.#databases;
   }
 
   protected reset(): string {
@@ -171,7 +176,7 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
       throw new ServerError(
         `cursors, COM_CHANGE_USER, replication and requests of 16 MiB are not supported (command ${kind}, ORDEAL_UNSUPPORTED)`,
       );
-    const statement = session.statementOf(request);
+    const statement = statementOf(request, session.statements.of(request));
     const used =
       kind === command.use
         ? request.toString('utf8', 5)
@@ -232,7 +237,7 @@ export class MysqlServer extends LockStepServer<MysqlDriver> {
       let response: Buffer = Buffer.from(real.response, 'latin1');
       if (timeout?.isScaled) response = withoutScale(response);
       if (code !== undefined) response = withError(response, code);
-      if (given[4] === command.prepare) session.onPrepared(given, response);
+      if (given[4] === command.prepare) describe(session.statements.add(given), response);
       if (given[4] === command.reset)
         Object.assign(session, { hasWritten: false, isInTransaction: false });
       // A statement that cannot be prepared fails without being executed.

@@ -3,14 +3,12 @@
 import type { DependencyTrial } from '../../services/dependency.ts';
 import type { Client } from '../../services/lock-step/server.ts';
 import type { SqlEvent } from '../sql/events.ts';
+import { recordSql } from '../sql/sql-calls.ts';
 import type { Completion } from './driver.ts';
+import { PreparedStatements, type Statement } from './prepared.ts';
 import { endsTransaction } from './protocol.ts';
 import { verbOf } from './text.ts';
 import { defaultTimeouts, type OwnTimeout, type Timeouts } from './timeouts.ts';
-import { type Column, parametersOf } from './values.ts';
-import { command, preparedIn } from './wire.ts';
-
-export type Statement = Pick<SqlEvent, 'text' | 'parameters'>;
 
 const mostCharacters = 2_000;
 
@@ -35,6 +33,8 @@ export class Session<Peer extends Pick<Client, 'peer'> = Client> {
   readonly id: number;
   readonly client: Peer;
   database = '';
+  /** For the lock-step server, which must know a statement to run it. */
+  readonly statements = new PreparedStatements();
   timeouts: Timeouts = defaultTimeouts;
   /** It has written in a transaction that is still open. */
   hasWritten = false;
@@ -43,11 +43,6 @@ export class Session<Peer extends Pick<Client, 'peer'> = Client> {
   running: Running | null = null;
   readonly #trial: DependencyTrial;
   readonly #nextTransaction: () => number;
-  readonly #prepared: {
-    readonly text: string;
-    readonly count: number;
-    readonly types: Column[];
-  }[] = [];
   #snapshotUs: number | undefined;
 
   constructor(id: number, client: Peer, trial: DependencyTrial, nextTransaction: () => number) {
@@ -55,21 +50,6 @@ export class Session<Peer extends Pick<Client, 'peer'> = Client> {
     this.client = client;
     this.#trial = trial;
     this.#nextTransaction = nextTransaction;
-  }
-
-  /** Null for a request that runs no statement. */
-  statementOf(request: Buffer): Statement | null {
-    if (request[4] === command.query) return { text: request.toString('utf8', 5), parameters: [] };
-    const found =
-      request[4] === command.execute && request.length >= 14 && preparedIn(request, this.#prepared);
-    return found
-      ? { text: found.text, parameters: parametersOf(request, found.count, found.types) }
-      : null;
-  }
-
-  onPrepared(request: Buffer, response: Buffer): void {
-    const count = response[4] === 0 ? response.readUInt16LE(11) : 0;
-    this.#prepared.push({ text: request.toString('utf8', 5), count, types: [] });
   }
 
   /** Records a statement, and the end of its transaction if that had written. */
@@ -137,7 +117,7 @@ export class Session<Peer extends Pick<Client, 'peer'> = Client> {
       isAcknowledged: false,
       ...fields,
     };
-    context.effects.add(event);
+    recordSql(context, event);
     return event;
   }
 }

@@ -121,11 +121,16 @@ export function readLogin(request: Buffer): Login | null {
   };
 }
 
-/** For a user without a password. */
-export function loginPacket(user: string, { flags, collation, database }: Login): Buffer {
+/** `proof` is empty for a user without a password. */
+export function loginPacket(
+  user: string,
+  { flags, collation, database }: Login,
+  proof: Uint8Array = new Uint8Array(),
+): Buffer {
   const own = (flags & capabilities) | 0x8_8208;
   const head = [littleEndian(own, 4), littleEndian(1 << 24, 4), [collation], Buffer.alloc(23)];
-  return packet(1, ...head, `${user}\0\0${database}\0mysql_native_password\0`);
+  const account = [`${user}\0`, [proof.length], proof];
+  return packet(1, ...head, ...account, `${database}\0mysql_native_password\0`);
 }
 
 export const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;

@@ -7,6 +7,7 @@ import type { Host, Program } from '../../host/host.ts';
 import { isReal } from '../../services/commands/tls.ts';
 import type { DependencyTrial, RunningDependency } from '../../services/dependency.ts';
 import type { SqlEvent } from '../sql/events.ts';
+import { recordSql } from '../sql/sql-calls.ts';
 import { DatabaseChecks } from './checks/database-checks.ts';
 import { changesCatalog } from './checks/tables.ts';
 import { stackDepthExceeded } from './engine/connection.ts';
@@ -208,7 +209,7 @@ export class Database implements RunningDependency {
         connection,
         isAcknowledged: false,
       };
-      context.effects.add(event);
+      recordSql(context, event);
       if (event.step === 'commit') this.#checks.get(this.#keyOf(databaseName))!.committed(event);
       if (/^(INSERT|UPDATE|DELETE)/.test(event.result ?? '')) this.#noteSharing(databaseName);
       if (event.error?.startsWith(stackDepthExceeded))

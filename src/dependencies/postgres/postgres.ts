@@ -1,14 +1,19 @@
 /** `postgres()`: PostgreSQL as a machine of a scenario. */
 
 import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
+import { decodedBy } from '../../services/effects/decoding/adapters.ts';
+import { storedCalls } from '../../services/effects/table/table.ts';
+import { userInfo } from '../../services/servers/login.ts';
 import type { RealOptions, RealServerMachine } from '../../services/servers/real-option.ts';
-import { sqlCalls } from '../sql/sql-calls.ts';
 import { failingStatements } from '../sql/statements.ts';
 import { type PostgresOptions, settingsOf } from './options.ts';
 import { postgresProtocol } from './protocol.ts';
 import { realPostgres } from './real/command.ts';
 
 const port = 5432;
+
+const pathOf = (host: string, database: string): string =>
+  `${host}:${port}/${encodeURIComponent(database)}`;
 
 export function postgres(
   options: PostgresOptions & { readonly real: true | RealOptions },
@@ -32,19 +37,25 @@ export function postgres(
     isDurable: true,
     watches: 'sql',
     delays: [300, 1_500].map((holdMs) => ({ kind: 'slow-commit', holdMs, durationMs: 4_000 })),
-    protocol: postgresProtocol,
-    calls: sqlCalls,
+    ...decodedBy(postgresProtocol, storedCalls),
     failingOperations: (context, service) => failingStatements(context, service, 'postgres'),
-    env: (host) => ({
-      DATABASE_URL: `postgres://postgres:postgres@${host}:${port}/postgres`,
-      ...{ PGHOST: host, PGPORT: String(port) },
-      ...{ PGUSER: 'postgres', PGPASSWORD: 'postgres', PGDATABASE: 'postgres' },
+    env: (host, { user = 'postgres', password = 'postgres', database = 'postgres' } = {}) => ({
+      DATABASE_URL: `postgres://${userInfo(user, password)}${pathOf(host, database)}`,
+      PGHOST: host,
+      PGPORT: String(port),
+      PGUSER: user,
+      PGPASSWORD: password,
+      PGDATABASE: database,
     }),
-    commandEnv: (host) => ({
-      SPRING_DATASOURCE_URL: `jdbc:postgresql://${host}:${port}/postgres`,
-      SPRING_DATASOURCE_USERNAME: 'postgres',
-      SPRING_DATASOURCE_PASSWORD: 'postgres',
+    commandEnv: (
+      host,
+      { user = 'postgres', password = 'postgres', database = 'postgres' } = {},
+    ) => ({
+      SPRING_DATASOURCE_URL: `jdbc:postgresql://${pathOf(host, database)}`,
+      SPRING_DATASOURCE_USERNAME: user,
+      SPRING_DATASOURCE_PASSWORD: password,
     }),
+    rowClient: async () => (await import('./row-client.ts')).postgresRows,
     attach: async (trial, access) =>
       (await import('./real/reader.ts')).postgresReader(trial, access, settings),
     create: async (trial) => (await import('./database.ts')).Database.create(trial, settings, port),

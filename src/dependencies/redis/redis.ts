@@ -9,21 +9,26 @@ import type {
   DependencyTrial,
   RunningDependency,
 } from '../../services/dependency.ts';
+import { decodedBy } from '../../services/effects/decoding/adapters.ts';
 import { intercepted, type Stage } from '../../services/effects/intercept.ts';
 import type { Write } from '../../services/effects/writes.ts';
+import { type ServerLogin, userInfo } from '../../services/servers/login.ts';
 import {
   type RealOptions,
   type RealServerMachine,
   realOptionsOf,
 } from '../../services/servers/real-option.ts';
-import { redisCalls } from './calls.ts';
+import { RedisDecoder } from './decoder.ts';
 import { correctNumbers } from './numbers.ts';
-import { redisProtocol } from './protocol.ts';
 import { ClosablePort } from './warm-restart.ts';
 import { reportWrites } from './writes.ts';
 
 const server = 'js-redis-server';
 const port = 6379;
+
+function urlOf(host: string, { user = '', password }: ServerLogin = {}): string {
+  return `redis://${password === undefined ? '' : userInfo(user, password)}${host}:${port}`;
+}
 
 const dependency: Dependency = {
   kind: 'redis',
@@ -32,11 +37,10 @@ const dependency: Dependency = {
     `${server} ran in place of Redis. It has one node and keeps its data in memory, so a crash ` +
     'loses all of it. Bugs that need replication, failover or persistence cannot be found.',
   packages: [],
-  env: (host) => ({ REDIS_URL: `redis://${host}:${port}` }),
-  commandEnv: (host) => ({ SPRING_DATA_REDIS_URL: `redis://${host}:${port}` }),
+  env: (host, login) => ({ REDIS_URL: urlOf(host, login) }),
+  commandEnv: (host, login) => ({ SPRING_DATA_REDIS_URL: urlOf(host, login) }),
   faults: [{ kind: 'warm-restart', durationMs: 8_000 }],
-  protocol: redisProtocol,
-  calls: (name, connections) => connections.flatMap((one) => redisCalls(name, one)),
+  ...decodedBy(() => new RedisDecoder()),
   reportsWrites: true,
   create,
   attach: async (trial, access) =>
@@ -55,6 +59,7 @@ export function redis(
   const all = { bind: '127.0.0.1', appendonly: 'yes', appendfsync: 'always', ...settings };
   const flags = Object.entries(all).flatMap(([name, value]) => [`--${name}`, String(value)]);
   const isDurable = all.appendonly === 'yes';
+  const password = String(settings?.requirepass ?? '');
   return {
     command: [program, '--port', '{{port}}', '--dir', '{{scratch}}', ...flags],
     cwd: '/',
@@ -62,6 +67,7 @@ export function redis(
     server: {
       port,
       protocol: { dependency },
+      ...(password !== '' && { login: { password } }),
       isDurable,
       survivesPowerLoss: isDurable && all.appendfsync === 'always',
     },

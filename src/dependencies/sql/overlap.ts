@@ -1,6 +1,6 @@
 /** Finds the transactions that interfered with one, and adds them to a story side by side. */
 
-import { groupBy } from '../../base/collections.ts';
+import { appendTo } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import type { Access } from '../../services/effects/table/call.ts';
 import { hasWord, mentions } from '../../services/effects/table/words.ts';
@@ -8,6 +8,7 @@ import type { StoryStep } from '../../services/story/steps.ts';
 import type { Story } from '../../services/story/story.ts';
 import { effectOf } from './effect.ts';
 import type { SqlEvent } from './events.ts';
+import { Savepoints } from './savepoints.ts';
 import { isWrite, tellCommit, tellStatement } from './sql-steps.ts';
 
 export type Transaction = readonly SqlEvent[];
@@ -52,13 +53,20 @@ function mayShareRows(statement: SqlEvent, write: SqlEvent): boolean {
 }
 
 export class Transactions {
-  readonly #events: readonly SqlEvent[];
-  readonly #all: ReadonlyMap<number | undefined, Transaction>;
+  readonly savepoints = new Savepoints();
+  readonly #events: SqlEvent[] = [];
+  readonly #all = new Map<number | undefined, SqlEvent[]>();
 
   /** `events` are those of one machine. */
   constructor(events: readonly SqlEvent[]) {
-    this.#events = events;
-    this.#all = groupBy(events, ({ transaction }) => transaction);
+    for (const event of events) this.add(event);
+  }
+
+  /** The list that `of` has returned for its transaction grows too. */
+  add(event: SqlEvent): void {
+    this.#events.push(event);
+    appendTo(this.#all, event.transaction, event);
+    this.savepoints.onEvent(this.of(event));
   }
 
   of({ transaction }: SqlEvent): Transaction {

@@ -9,10 +9,12 @@ import type { EndSource, Entry, Item } from '../../services/flow/end.ts';
 import { keyOfFields } from '../../services/flow/end.ts';
 import type { DeclaredEnd } from '../../services/flow/ends.ts';
 import type { RowChange, WatchedQuery } from '../../services/flow/watched-query.ts';
+import { loadMachine } from '../../services/load/pace.ts';
 import type { StoryStep } from '../../services/story/steps.ts';
 import type { Story } from '../../services/story/story.ts';
+import { effectOf } from './effect.ts';
 import type { SqlFacts } from './events.ts';
-import { isSql, tellLostResponse, tellTransaction } from './sql-steps.ts';
+import { isSql, isStored, tellLostResponse, tellTransaction } from './sql-steps.ts';
 
 export class Rows implements EndSource {
   readonly causeOfLoss = 'row-without-output';
@@ -52,6 +54,15 @@ export class Rows implements EndSource {
 
   tell(story: Story, { origin }: Item, id: string): StoryStep {
     return tellTransaction(this.#context, story, origin, id);
+  }
+
+  insertedAt({ origin }: Item): { server: string; table: string } | undefined {
+    const { kind, name } = this.#end;
+    if (origin.machine !== loadMachine || !(isSql(origin) || isStored(origin))) return undefined;
+    const server = isSql(origin) ? origin.database : origin.server;
+    // A trigger may have written the row, so the query names its table.
+    const table = kind === 'sql' ? effectOf(name)?.operation.match(/[ .](\w+)$/)?.[1] : name;
+    return table === undefined ? undefined : { server, table };
   }
 
   isUnacknowledged({ origin }: Item): boolean {

@@ -1,7 +1,7 @@
 /** Finds the one input of a trial, the rows of the table that followed it, and their checks. */
 
 import { isFulfilled } from '../../dependencies/registry.ts';
-import { type Load, loadMachine } from '../../kafka-services/load/load.ts';
+import { type Load, loadMachine, rowsEndOf } from '../../kafka-services/load/load.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import { flowRecordOf } from '../../kafka-services/topic-end.ts';
 import { doneFor } from '../../services/effects/effects.ts';
@@ -21,6 +21,7 @@ export interface SentInput {
   readonly record: SomeRecord;
   /** A request that got no success. */
   readonly isRefused: boolean;
+  readonly isRow?: boolean;
 }
 
 export interface Caused {
@@ -50,8 +51,20 @@ export const mayBeId = (expression: string, value: string): boolean =>
   (/id('\])?$/i.test(expression) || (/\d/.test(value) && !/^[\d.-]{1,6}$/.test(value)));
 
 /** `load` is the last entry of the scenario's load. */
-export function sentInputOf({ context }: KafkaServices, load: Load): SentInput | null {
+export function sentInputOf(
+  { context, load: { rows } }: KafkaServices,
+  load: Load,
+): SentInput | null {
   const { observed } = context.history;
+  if (rowsEndOf(load)) {
+    if (rows[0] === undefined) return null;
+    return {
+      atUs: rows[0].sentUs,
+      record: { value: rows[0].value },
+      isRefused: false,
+      isRow: true,
+    };
+  }
   if (load.http === undefined) {
     const last = observed
       .of('produce')

@@ -7,14 +7,12 @@ import {
   recordsOfFile,
   recordsOfText,
 } from '../../kafka-services/load/file.ts';
-import { type Load, loadSchema } from '../../kafka-services/load/load.ts';
+import { type Load, loadSchema, rowsEndOf, targetOf } from '../../kafka-services/load/load.ts';
 import { stringifyExact } from '../../services/load/exact-json.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import type { Scenario } from '../../trial/scenario/scenario.ts';
 import { attempt } from '../read/repository.ts';
 import type { TryRequest } from './result.ts';
-
-export const targetOf = ({ http, topic }: Load): string => http ?? topic;
 
 /** Throws a UsageError. */
 export function oneInputOf(
@@ -44,6 +42,10 @@ export function oneInputOf(
   if (chosen.http !== undefined) {
     const body = line === null ? bytes : JSON.parse(line);
     return { ...one, request: (n, context) => ({ ...chosen.request?.(n, context), body }) };
+  }
+  if (rowsEndOf(chosen)) {
+    if (line === null) throw new UsageError('--sample: a row must be a JSON object: pass one');
+    return { ...one, [chosen.row ? 'row' : 'document']: () => JSON.parse(line) };
   }
   const hasFile = schemas.some(({ topic, part }) => topic === chosen.topic && part !== 'key');
   const record =

@@ -3,6 +3,7 @@
 import { relative } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import { withStories } from '../../explain/explained-trial.ts';
+import { targetOf } from '../../kafka-services/load/load.ts';
 import { violationInWords } from '../../report/text/words.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
 import type { ServiceContext } from '../../services/context.ts';
@@ -18,7 +19,7 @@ import type { Watch } from '../../sweep/trial/timed-trial.ts';
 import { isLog } from '../run/outputs.ts';
 import { type CalmTrial, calmTrial } from './calm-trial.ts';
 import { type Caused, causedBy, type SentInput, sentInputOf } from './caused.ts';
-import { laterInputsOf, oneInputOf, targetOf } from './one-input.ts';
+import { laterInputsOf, oneInputOf } from './one-input.ts';
 import type { TriedEffect, TriedService, TryRequest, TryResult } from './result.ts';
 import { suggestionsOf } from './suggestions.ts';
 
@@ -72,9 +73,10 @@ export async function tryInput(request: TryRequest, watch: Watch): Promise<TryRe
     },
     effects: effectsOf(context, caused, input?.atUs ?? 0),
     log,
-    suggestions: input
-      ? await suggestionsOf({ context, load, input, caused, flows, later, rerunWith: runWith })
-      : [],
+    suggestions:
+      input && !input.isRow
+        ? await suggestionsOf({ context, load, input, caused, flows, later, rerunWith: runWith })
+        : [],
   });
 }
 
@@ -111,7 +113,11 @@ function whyUnhandled(
   const { response } = input.record;
   if (input.isRefused)
     return response ? `the response has status ${response.status}` : 'it got no response';
-  if (!response && context.processes.all.every(({ deliveredUs }) => deliveredUs < input.atUs))
+  if (
+    !response &&
+    !input.isRow &&
+    context.processes.all.every(({ deliveredUs }) => deliveredUs < input.atUs)
+  )
     return 'no service received it';
   const crashed = context.processes.all.find(
     ({ hasFailed, end }) => hasFailed && end!.atUs >= input.atUs,

@@ -185,7 +185,12 @@ export class HandledCheck {
           1,
           missing.to!,
         );
-    const lost = differences.filter(({ excuse }) => excuse === null);
+    const unexcused = differences.filter(({ excuse }) => excuse === null);
+    const lost = unexcused.filter((one) => this.#unreadAt(one) === undefined);
+    for (const one of unexcused.filter((other) => this.#unreadAt(other)).slice(0, 1))
+      findings.inconclusive.push(
+        `${this.name}: ${one.input.label} may or may not have reached ${one.missing.to}: ${this.#unreadAt(one)}`,
+      );
     for (const first of lost.slice(0, 1)) {
       const { input, missing, interruption } = first;
       const cause =
@@ -201,6 +206,12 @@ export class HandledCheck {
       };
       findings.violation(inputHandled, about, () => ({ story: storyOf(this.#context, first) }));
     }
+  }
+
+  /** Why the server of a missing write may have got that write unseen. */
+  #unreadAt({ missing: { stored, call } }: Difference): string | undefined {
+    const { kind, name } = stored?.store ?? { kind: 'dependency', name: call?.server };
+    return this.#context.effects.writes.stores.get(`${kind} ${name}`)?.unread;
   }
 
   /** The inputs that have no write or lack one that another has, with its usual delay. */

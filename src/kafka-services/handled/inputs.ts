@@ -8,6 +8,7 @@ import { doneFor, type EventOrigin } from '../../services/effects/effects.ts';
 import { handlingsOf } from '../../services/effects/handlings.ts';
 import { type InputKeys, inputsOf } from '../../services/effects/table/inputs.ts';
 import { type EffectRow, isKept } from '../../services/effects/table/row.ts';
+import { asSecondary } from '../../services/effects/table/rows.ts';
 import { hasWord, idFinder, ownersOf } from '../../services/effects/table/words.ts';
 import type { Tellable } from '../../services/flow/end.ts';
 import type { Commit } from '../../services/messaging.ts';
@@ -176,8 +177,7 @@ export function addAttempts(
       const isForOther =
         !handlings.some(keys.byTag!) && handlings.some(({ input }) => input.kind === 'message');
       const matched = new Set(inputsOf(row, keys));
-      for (const input of matched)
-        input.attempts.push(isForOther ? { ...row, isSecondary: true } : row);
+      for (const input of matched) input.attempts.push(isForOther ? asSecondary(row) : row);
       // A pool that connects in a callback loses both the line and the tag.
       if (matched.size === 0 && isKept(row) && !row.origin.site) unmatched.push(row);
     }

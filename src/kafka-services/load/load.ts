@@ -1,4 +1,4 @@
-/** The `load` of a scenario: the user's own records or HTTP requests, sent at a steady rate. */
+/** The `load` of a scenario: the user's own records, HTTP requests or rows, sent at a steady rate. */
 
 import * as z from 'zod';
 import type { MakeRequest, SetUp } from '../../dependencies/registry.ts';
@@ -7,6 +7,7 @@ import { skewSchema } from '../../kafka-suite/config/workload.ts';
 import { urlSchema } from '../../services/flow/calls.ts';
 import { aFunction } from '../../services/flow/flow.ts';
 import { stringifyExact } from '../../services/load/exact-json.ts';
+import type { MakeRow } from '../../services/load/rows.ts';
 import type { FileAddress } from '../../services/machines/schema.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 
@@ -47,7 +48,7 @@ const schemaChoice = z.strictObject({
 });
 
 export const loadSchema = z.strictObject({
-  /** One of the scenario's `topics`. Give this or `http`. */
+  /** One of the scenario's `topics`. Give this, `http`, `table` or `collection`. */
   topic: z.string().max(249).default(''),
   /** The mean rate. The seed varies the time between two records. */
   perSecond: z.number().min(0.001).max(10_000).default(10),
@@ -73,7 +74,7 @@ export const loadSchema = z.strictObject({
   valueSchema: schemaChoice.optional(),
   /** Encodes each key with a registered schema, in the Confluent wire format. */
   keySchema: schemaChoice.optional(),
-  /** The most records or requests to send. By default, only a `file` ends before the trial. */
+  /** The most records, requests or rows to send. By default, only a `file` ends before the trial. */
   count: z.int().min(1).max(2_000_000).optional(),
   /** Writes all records of `count` or `file` at once, before any service starts. */
   preload: z.boolean().optional(),
@@ -93,18 +94,42 @@ export const loadSchema = z.strictObject({
   retries: z.int().min(0).max(100).optional(),
   /** How long the client waits for a response. Default: 30,000. */
   timeoutMs: z.int().min(1).max(55_000).optional(),
+  /** The SQL table that gets rows: `name` or `schema.name`, in the case that the database has. */
+  table: z.string().min(1).max(200).optional(),
+  /** Makes row number `n`: its values by column. An object or an array is inserted as JSON. */
+  row: aFunction<MakeRow>().optional(),
+  /** The MongoDB collection that gets documents. */
+  collection: z.string().min(1).max(200).optional(),
+  /** Makes document number `n`. */
+  document: aFunction<MakeRow>().optional(),
+  /** Where the table or collection is: `machine` or `machine/name`. Default: the only database. */
+  database: z.string().min(1).max(200).optional(),
 });
 
-/** The fields that apply to only one kind of load. */
+/** The fields that apply to only some kinds of load. */
 export const fieldsOnlyFor = {
   topic: ['record', 'file', 'keys', 'valueSchema', 'keySchema', 'preload'],
   http: ['request', 'method', 'path', 'headers', 'setUp', 'retries', 'timeoutMs'],
+  table: ['row', 'database'],
+  collection: ['document', 'database'],
 } as const;
 
 export type Load = z.output<typeof loadSchema>;
 
-/** The machine that writes the load. */
-export const loadMachine = 'load';
+/** The topic, the URL, the table or the collection. */
+export const targetOf = ({ http, table, collection, topic }: Load): string =>
+  http ?? table ?? collection ?? topic;
+
+/** For a load that inserts into a database, the kind of flow end that reads its inputs. */
+export function rowsEndOf({
+  table,
+  collection,
+}: Load): { kind: 'sql' | 'collection'; name: string } | undefined {
+  if (table !== undefined) return { kind: 'sql', name: table };
+  return collection === undefined ? undefined : { kind: 'collection', name: collection };
+}
+
+export { loadMachine } from '../../services/load/pace.ts';
 
 const fields = ['key', 'value', 'headers', 'partition'];
 

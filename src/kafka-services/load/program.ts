@@ -36,8 +36,8 @@ export interface LoadRole {
 }
 
 export function writeRecords(host: Host, role: LoadRole, preloads: boolean): KafkaClient | null {
-  const indexes = role.loads.flatMap(({ http, preload = false }, index) =>
-    http === undefined && preload === preloads ? index : [],
+  const indexes = role.loads.flatMap(({ topic, preload = false }, index) =>
+    topic !== '' && preload === preloads ? index : [],
   );
   if (indexes.length === 0) return null;
   const client = new KafkaClient({

@@ -26,6 +26,8 @@ export interface ReadSpan {
   to: Offset;
   /** Why its client moved to the end of the log; null if `from` has another origin. */
   readonly reset: 'no-commit' | 'out-of-range' | null;
+  /** The client asked for the end of the log and began there, not at a committed offset. */
+  readonly isAtEnd?: boolean;
   /** Offsets within the span at which the broker had no batch any more. */
   readonly holes: { readonly from: Offset; readonly to: Offset }[];
 }
@@ -42,6 +44,8 @@ interface Lookup {
 interface PartitionReader {
   readonly spans: ReadSpan[];
   lookup: Lookup | null;
+  /** The ends of the log and the committed offsets that it was told since its last fetch. */
+  readonly told: Record<'ends' | 'commits', Offset[]>;
 }
 
 const latestTimestamp = -1;
@@ -67,6 +71,7 @@ export class ReadSpans implements RequestHandlers {
             if (errorCode) continue;
             const partition = this.#recorder.partitionOf(topic, partitionIndex);
             const reader = this.#readerOf(service, partition);
+            reader.told.commits.push(committedOffset);
             if (committedOffset < 0) lookupOf(reader).groupsWithoutCommit.add(groupId);
             else reader.lookup?.groupsWithoutCommit.delete(groupId);
           }
@@ -79,9 +84,11 @@ export class ReadSpans implements RequestHandlers {
       for (const topic of response.topics) {
         const asked = body.topics.find(({ name }) => name === topic.name)?.partitions ?? [];
         for (const { partitionIndex: index, offset = -1 } of topic.partitions) {
-          const { lookup } = this.#readerOf(service, this.#recorder.partitionOf(topic, index));
-          if (lookup === null || offset < 0) continue;
+          const partition = this.#recorder.partitionOf(topic, index);
+          const { lookup, told } = this.#readerOf(service, partition);
           const timestamp = asked.find((one) => one.partitionIndex === index)?.timestamp;
+          if (timestamp === latestTimestamp) told.ends.push(offset);
+          if (lookup === null || offset < 0) continue;
           if (timestamp === latestTimestamp) lookup.ends.push(offset);
           else if (lookup.ends.length === 0) lookup.hasOtherDefault = true;
         }
@@ -95,11 +102,17 @@ export class ReadSpans implements RequestHandlers {
       .filter(([, { assigned, leftUs }]) => leftUs === null && assigned.includes(partition))
       .flatMap(([group, { isShared }]) => (isShared ? [] : group));
     const reset = resetOf(reader.lookup, groups, offset);
+    const [ends, commits] = [reader.told.ends.splice(0), reader.told.commits.splice(0)];
     reader.lookup = null;
     const last = reader.spans.at(-1);
     if (last !== undefined && reaches(last, offset) && `${last.groups}` === `${groups}`) return;
     const atUs = this.#recorder.now;
-    const span: ReadSpan = { client, groups, atUs, from: offset, to: offset, reset, holes: [] };
+    const start = {
+      from: offset,
+      reset,
+      isAtEnd: ends.includes(offset) && !commits.includes(offset),
+    };
+    const span: ReadSpan = { client, groups, atUs, ...start, to: offset, holes: [] };
     reader.spans.push(span);
     getOrCreate(this.all, partition, () => []).push(span);
   }
@@ -130,7 +143,11 @@ export class ReadSpans implements RequestHandlers {
 
   #readerOf(client: KafkaProcess, partition: string): PartitionReader {
     const readers = getOrCreate(this.#readers, client, () => new Map<string, PartitionReader>());
-    return getOrCreate(readers, partition, () => ({ spans: [], lookup: null }));
+    return getOrCreate(readers, partition, () => ({
+      spans: [],
+      lookup: null,
+      told: { ends: [], commits: [] },
+    }));
   }
 }
 

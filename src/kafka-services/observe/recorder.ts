@@ -40,6 +40,8 @@ export interface TopicReference {
 
 export class Recorder {
   readonly processes: ServiceProcesses<KafkaProcess>;
+  /** Appends the records of a batch to the table of effects. */
+  onProduce?: (write: ProduceEvent) => void;
   readonly #world: World;
   readonly #history: TrialHistory;
   readonly #topicNames = new Map<Uuid, string>();
@@ -64,6 +66,7 @@ export class Recorder {
 
   add(event: ObservedEvent): void {
     this.#history.observed.events.push(event);
+    if (event.is === 'produce') this.onProduce?.(event);
     if (event.is === 'admin')
       this.#history.operations.requestedByService(event.machine, event.change, event.atUs);
     // A request that gets a response is traced with its outcome.

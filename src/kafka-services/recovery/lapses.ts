@@ -10,6 +10,7 @@ import { lanesOfRoutes } from '../../dependencies/registry.ts';
 import { isKept } from '../../services/effects/table/row.ts';
 import { tableOf } from '../../services/effects/table/table.ts';
 import { FlowCheck } from '../../services/flow/check.ts';
+import type { LoadState } from '../../services/load/pace.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { Destinations } from '../../services/recovery/destinations.ts';
 import { driedUpUs, isCatchingUp, type Lane, unservedIn } from '../../services/recovery/lane.ts';
@@ -34,6 +35,7 @@ export interface Lapse {
 
 export interface Subjects {
   readonly context: KafkaContext;
+  readonly load: LoadState;
   readonly readers: readonly Reader[];
   readonly flows: readonly object[];
   readonly handled: readonly object[];
@@ -146,12 +148,14 @@ export class Lapses {
 
   /** Only `handled` and `read` ends need this: other checks know which outputs are missing. */
   #ofDestinations(cutoffUs: Micros, isScripted: boolean): Lapse[] {
-    const { handled, readEnds, context } = this.#subjects;
+    const { handled, readEnds, context, load } = this.#subjects;
     if (handled.length + readEnds.length === 0) return [];
-    const inputsUs = context.history.observed.events.flatMap((one) => {
+    const sentUs = context.history.observed.events.flatMap((one) => {
       if (one.is === 'request') return one.atUs > cutoffUs ? one.atUs : one.sentUs;
       return one.is === 'produce' && one.machine === loadMachine ? one.atUs : [];
     });
+    const rowsUs = load.rows.map(({ atUs }) => atUs);
+    const inputsUs = rowsUs.length === 0 ? sentUs : sentUs.concat(rowsUs).sort((a, b) => a - b);
     return this.destinations
       .silentSince(cutoffUs, inputsUs, isScripted)
       .map(({ name, service, writes }) => ({

@@ -10,7 +10,6 @@ import { microsToMs, msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import { isHang } from '../../services/explore/point.ts';
 import type { Disturbance } from '../../services/faults/disturbance.ts';
-import type { LoadState } from '../../services/load/pace.ts';
 import { usualCatchUpMs } from '../../services/machines/schema.ts';
 import { serviceMakesProgress, serviceRecovers } from '../checks/properties.ts';
 import { loadMachine } from '../load/load.ts';
@@ -67,14 +66,14 @@ export class Recovery {
   /** How long the services may take. With 0, nothing waits for them. */
   withinUs: Micros = 0;
   hasRunOut = false;
-  readonly #subjects: Subjects & { readonly load: LoadState };
+  readonly #subjects: Subjects;
   readonly #lapses: Lapses;
   #wait: Wait | null = null;
   /** The end of the last fault from which the services have recovered. */
   #recoveredUs: Micros = -1;
   #hasAskedFilters = false;
 
-  constructor(subjects: Subjects & { readonly load: LoadState }) {
+  constructor(subjects: Subjects) {
     this.#subjects = subjects;
     this.#lapses = new Lapses(subjects);
     this.check = new RecoveryCheck(subjects.context, this.#lapses);
@@ -228,7 +227,8 @@ export class Recovery {
   /** Null while the first input after the fault is still to come. */
   #cutoffAfter(endUs: Micros, leastUs: Micros): Micros | null {
     const { history, now } = this.#subjects.context;
-    const input = history.observed.events.find((one) =>
+    const { load } = this.#subjects;
+    const sent = history.observed.events.find((one) =>
       one.is === 'request'
         ? one.sentUs > endUs
         : one.is === 'produce' &&
@@ -236,8 +236,9 @@ export class Recovery {
           one.atUs > endUs &&
           one.outcome === 'acknowledged',
     );
+    const input = sent ?? load.rows.find(({ sentUs }) => sentUs > endUs);
     // The load can need longer than a service to find the brokers again.
-    const withinUs = this.#subjects.load.pending > 0 ? backlogUs : nextInputUs;
+    const withinUs = load.pending > 0 ? backlogUs : nextInputUs;
     if (input === undefined && now() - endUs < withinUs) return null;
     return Math.max(input?.atUs ?? endUs, leastUs);
   }

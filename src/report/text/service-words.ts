@@ -21,10 +21,18 @@ export function stepInWords(step: ServiceStep): string {
 }
 
 export function relationOf(step: ServiceStep): string {
-  if (step.isOfLibrary)
-    return ', and no commit call is seen in its code then: check whether its client commits on its own';
-  const isWaiting = step.isFromStack && step.did !== 'next-send';
+  if (step.isOfLibrary) return libraryCommitInWords(step);
+  if (step.isNeeded) return '; a control shows that the failure needs this fault';
+  const isWaiting = step.isFromStack && step.did !== 'next-send' && step.did !== 'stack';
   return recordRelationOf(step) + (isWaiting ? ', while its code is in a call' : '');
+}
+
+function libraryCommitInWords(step: ServiceStep): string {
+  const { by, everyMs } = step;
+  const every = everyMs === undefined ? '' : `every ${seconds(everyMs)}`;
+  if (by === 'library')
+    return `${recordRelationOf(step)}; its client library makes this commit${every && `, on a timer (${every})`}`;
+  return `${every && `, as it does ${every}`}; its code waits in no commit call then`;
 }
 
 function recordRelationOf({ isMatch, batch, isOfOther, doneFor }: ServiceStep): string {
@@ -44,6 +52,8 @@ function settingInWords({ machine, setting, value, sharedWith }: Of<'setting'>):
     return `${machine} produces without idempotence, so a broker does not keep retries in order or remove their duplicates`;
   if (setting === 'reset')
     return `${machine} finds no committed offset for group ${value}, and resets to the latest`;
+  if (setting === 'end')
+    return `${machine} asks for the end of the log, and fetches there: ${value}`;
   if (setting === 'share-reset')
     return `${machine} fetches, and share group ${value} starts at the end of the partition`;
   const name = setting === 'group' ? 'group' : 'transactional';
@@ -58,7 +68,7 @@ export function withoutSite(step: ServiceStep): string {
     case 'produce':
       return produceInWords(step);
     case 'emit':
-      return `${machine} sends ${step.record} to ${step.to}`;
+      return `${machine} ${step.to.startsWith('/') ? 'writes' : 'sends'} ${step.record} to ${step.to}`;
     case 'call':
       return `${machine} calls ${step.server}: ${step.text} → ${step.reply ?? 'no response'}`;
     case 'accept':
@@ -149,7 +159,7 @@ export function withoutSite(step: ServiceStep): string {
         ? `${machine} crashes (injected fault)`
         : `${machine} is killed by an injected ${step.fault}`;
     case 'fault':
-      return `injected fault: ${currentName(step.kind)} of ${machine}${step.operation ? ` at ${step.operation}` : ''} for ${seconds(step.durationMs)}`;
+      return `injected fault: ${currentName(step.kind)} of ${machine}${step.operation ? ` at ${step.operation}` : ''}${step.durationMs > 0 ? ` for ${seconds(step.durationMs)}` : ''}`;
     case 'assert':
       return `${machine} fails ${step.call}`;
     case 'throw':
@@ -165,6 +175,14 @@ export function withoutSite(step: ServiceStep): string {
       return `${machine} sends a request with ${step.record} to ${step.server}`;
     case 'has':
       return `${machine} has ${step.record} at the end`;
+    case 'write-lost':
+      return `the power loss drops the unsynced write of ${step.record} from ${step.to}`;
+    case 'found':
+      return step.site
+        ? `a search for ${step.subject} finds: ${step.site.text}`
+        : `a search for ${step.subject} finds no setting, so the client's default may apply`;
+    case 'stack':
+      return `${machine} has a thread or task at: ${step.site?.text}`;
     case 'no-story':
       return `${step.machine} is involved, but Ordeal failed to explain how`;
     case 'no-output':

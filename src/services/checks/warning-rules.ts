@@ -35,15 +35,10 @@ export const warningRules = {
     class: 'not-checked',
     remedy: 'Give the database the tables and rows that the statement needs',
   },
-  'no-fault-point': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Script faults on that server, or make the write with a plain request',
-  },
   'protocol-not-read': {
     kind: 'warning',
     class: 'not-checked',
-    remedy: 'Give the server a protocol (ordeal docs servers)',
+    remedy: 'Give the server a protocol, or send it only plain requests (ordeal docs servers)',
   },
   'writes-not-lost': {
     kind: 'warning',

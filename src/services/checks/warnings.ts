@@ -21,12 +21,13 @@ export interface Warning {
   readonly message: string;
 }
 
-export type WarningRule = keyof typeof warningRules;
+/** Only the results of earlier releases have `no-fault-point`. */
+export type WarningRule = keyof typeof warningRules | 'no-fault-point';
 
 /** A user's own excuse has no class, and allows its anomaly. A user's own rule is advice. */
 function definitionOf(why: WarningRule | Excuse): Required<Pick<Warning, 'kind' | 'class'>> {
   if (typeof why !== 'string') return { class: 'allowed', ...why, kind: 'excused' };
-  return warningRules[why] ?? { kind: 'warning', class: 'advice' };
+  return warningRules[why as keyof typeof warningRules] ?? { kind: 'warning', class: 'advice' };
 }
 
 export class Warnings {

@@ -13,7 +13,6 @@ import { kindsOf } from '../dependency.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { addressName, parseAddress } from '../machines/router.ts';
 import { instancesOf } from '../machines/schema.ts';
-import { noteMissedWrites } from './missed-writes.ts';
 
 export function checkWork(context: ServiceContext): void {
   const { inconclusive, warnings } = context.findings;
@@ -29,7 +28,6 @@ export function checkWork(context: ServiceContext): void {
       else warnings.add('statement-failed', service, message, count, operation);
     }
   }
-  noteMissedWrites(context);
 }
 
 const neverReached = (service: string, address: string): string =>

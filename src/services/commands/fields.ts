@@ -32,11 +32,15 @@ export const serverFields = z.strictObject({
   isDurable: z.boolean().optional(),
   /** It also syncs before it acknowledges, so the default faults cut its power too. */
   survivesPowerLoss: z.boolean().optional(),
-  /** With `protocol`, Ordeal's account, which must need no password, and its default database. */
+  /** With `protocol`, Ordeal's account and its default database. */
   login: z
     .strictObject({
       user: z.string().min(1).max(63).optional(),
+      /** Services get it too, with the user and the database, in variables such as DATABASE_URL. */
+      password: z.string().min(1).max(1_000).optional(),
       database: z.string().min(1).max(63).optional(),
+      /** The MongoDB database that has the user. Default: `admin`. */
+      authSource: z.string().min(1).max(63).optional(),
     })
     .optional(),
 });

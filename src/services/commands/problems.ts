@@ -33,8 +33,13 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
     for (const field of ['nodeVersion', 'runtime', 'modules', 'previousEntry'] as const)
       if (machine[field] !== undefined)
         yield `machines.${name}.${field}: it applies to an entry, not to a command: remove it`;
-    if (server?.login && !server.protocol?.dependency.watches)
+    const { kind, watches } = server?.protocol?.dependency ?? {};
+    if (server?.login && kind === undefined)
       yield `machines.${name}.server.login: it needs the protocol of a database: remove it`;
+    else if (server?.login?.database && !watches)
+      yield `machines.${name}.server.login.database: ${kind}() does not use it: remove it`;
+    else if (server?.login?.authSource && !(watches === 'collection' && server.login.password))
+      yield `machines.${name}.server.login.authSource: it needs mongodb() and a password: remove it`;
     const paths = Object.keys(machine.mounts ?? {});
     if (
       machine.realNetwork &&

@@ -9,7 +9,7 @@ import type { Cause } from '../../node-runtime/probe/current-site.ts';
 import type { CodeProbe, ProbedProcess, SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { Work } from '../../node-runtime/probe/work.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
-import { statusOf } from './responses.ts';
+import { statusIn } from './http/message.ts';
 
 export interface Thrown {
   readonly atUs: Micros;
@@ -112,7 +112,7 @@ export function probeOf(
       return { now, hasEnded: () => own.end !== null };
     },
     wrote({ localPort, remoteHost, remotePort }, bytes, site, work) {
-      if (statusOf(bytes) !== null) {
+      if ((statusIn(bytes) ?? 0) >= 200) {
         // If a framework responds for a handler, `site` is only a call around it, such as `next()`.
         const isOwnCall = current().lastCall?.site === site;
         current().responseSites.set(`${remoteHost}:${remotePort}`, isOwnCall ? site : null);

@@ -4,24 +4,14 @@ import type { ServiceContext } from '../context.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { addressName } from '../machines/router.ts';
 import type { HostSubscriber } from './intercept.ts';
-import { onResponses } from './responses.ts';
 
-/** `onResponse` is called when the process has written an HTTP response. */
 export function watching(
   watched: ServiceProcess,
   { now, messaging }: ServiceContext,
-  onResponse: () => void,
 ): HostSubscriber {
-  const responses = onResponses(({ connection, send }) => {
-    send();
-    if (watched.end !== null) return;
-    watched.responses.set(connection.peer, now());
-    onResponse();
-  });
   return {
     onListen: (port) => watched.ports.add(port),
-    accept: (next, connection) => ({
-      ...responses(next, connection),
+    accept: (next) => ({
       onData(bytes) {
         watched.workedUs = now();
         watched.hasEffect = true;

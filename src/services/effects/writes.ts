@@ -31,17 +31,23 @@ export type StoreKind = 'dependency' | 'stub' | 'service' | 'files';
 const mostMebibytes = 64;
 const bytesPerWrite = 200;
 
+type OnWrite = (store: Store, write: Write) => void;
+
 export class Store {
   readonly kind: StoreKind;
   readonly name: string;
   readonly writes: Write[] = [];
   /** Why `writes` is incomplete; null if it is complete. */
   problem: string | null = null;
+  /** Set if a connection to the server became unreadable, so that `writes` may be incomplete. */
+  unread?: string;
+  readonly #onWrite: OnWrite | undefined;
   #bytesLeft: number;
 
-  constructor(kind: StoreKind, name: string) {
+  constructor(kind: StoreKind, name: string, onWrite?: OnWrite) {
     this.kind = kind;
     this.name = name;
+    this.#onWrite = onWrite;
     // The observed history keeps the calls to stubs anyway.
     this.#bytesLeft = kind === 'stub' ? Infinity : mostMebibytes << 20;
   }
@@ -52,8 +58,10 @@ export class Store {
 
   add(write: Write): void {
     this.#bytesLeft -= write.name.length + write.record.value.length + bytesPerWrite;
-    if (!this.isFull) this.writes.push(write);
-    else
+    if (!this.isFull) {
+      this.writes.push(write);
+      this.#onWrite?.(this, write);
+    } else
       this.problem = `services wrote more than ${mostMebibytes} MiB to ${this.name}, which is more than a trial records: lower the load`;
   }
 }
@@ -62,8 +70,10 @@ export class WriteLog {
   readonly stores = new Map<string, Store>();
   /** By machine and path, the writes that a file holds now. A rename takes them along. */
   readonly inFiles = new Map<string, Map<string, Write[]>>();
+  /** Appends a write to the table of effects. Set it before the first store is used. */
+  onWrite?: OnWrite;
 
   of(kind: StoreKind, name: string = kind): Store {
-    return getOrCreate(this.stores, `${kind} ${name}`, () => new Store(kind, name));
+    return getOrCreate(this.stores, `${kind} ${name}`, () => new Store(kind, name, this.onWrite));
   }
 }

@@ -19,6 +19,12 @@ export type Visit = Pick<ReachedPoint, 'service' | 'point' | 'source'> & {
 
 type ArmedAtPoint = ArmedFault & { readonly fault: PointFault; readonly key: string };
 
+/** The moments from which a control differs from its trial. */
+export interface ControlTimes {
+  readonly noFaultFromUs?: Micros;
+  readonly syncsFromUs?: Micros;
+}
+
 /** Bounds the memory of a service whose operations all differ. */
 export const mostPoints = 2_000;
 
@@ -32,13 +38,20 @@ export class FaultPoints {
   readonly baseline = new Baseline();
   /** Set by the runner: whether the services have yet to recover from the last fault. */
   isRecovering: () => boolean = () => false;
+  readonly control?: ControlTimes;
   readonly #reached = new Map<string, ReachedPoint>();
   readonly #world: World;
   readonly #times: { readonly chaosUs: Micros };
 
-  constructor(world: World, times: { readonly chaosUs: Micros }) {
+  constructor(world: World, times: { readonly chaosUs: Micros }, control: ControlTimes = {}) {
+    this.control = control;
     this.#world = world;
     this.#times = times;
+  }
+
+  /** In a control, no fault may begin any more. One that has begun runs its course. */
+  get isCutOff(): boolean {
+    return this.#world.now >= (this.control?.noFaultFromUs ?? Infinity);
   }
 
   get reached(): ReachedPoint[] {

@@ -27,7 +27,7 @@ export function beginPair(
     now() - Math.max(sinceUs, write.overtakenUs) >= msToMicros(forMs);
   const isTime = (): boolean => watched.end !== null || hasHadTurn() || hasPromised(sinceUs);
   points.when(armed, isTime, () => {
-    if (watched.end !== null) return armed.end();
+    if (watched.end !== null || points.isCutOff) return armed.end();
     points.after(write.afterMs, () => armed.end());
     if (write.second === 'rebalance') return rebalance();
     // Stories show the second fault and are matched to faults by time, so record its time.
@@ -47,7 +47,8 @@ export function crashTwice(parts: ProcessParts, due: Due): void {
     supervisor.hold(machine);
     points.after(downMs, () => supervisor.release(machine));
     machine.crash();
-  } else if (armed.actedOn === machine.name) {
+  } else if (points.isCutOff) armed.end();
+  else if (armed.actedOn === machine.name) {
     armed.actedUs = now();
     points.after(downMs, () => armed.end());
     kill(parts, due);

@@ -4,7 +4,7 @@ import type { Micros } from '../../base/ids.ts';
 import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { Warnings } from '../checks/warnings.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
+import type { RejectedSend, ServiceProcess } from '../machines/processes.ts';
 import type { ArmedFault } from './armed.ts';
 import type { FaultPoints } from './fault-points.ts';
 import type { EffectAction } from './point.ts';
@@ -25,6 +25,8 @@ export interface ProcessParts {
   readonly warnings: Warnings;
   /** Whether the process has committed or accepted the input that it had at `sinceUs`. */
   hasPromised(sinceUs: Micros): boolean;
+  /** Records a send that a fault has kept from its broker. */
+  onRejected(send: RejectedSend): void;
   now(): Micros;
 }
 

@@ -5,9 +5,8 @@ import type { Micros } from '../../base/ids.ts';
 import { DiskError } from '../../host/disk.ts';
 import { currentSite } from '../../node-runtime/probe/current-site.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
-import { keyOfRequest } from '../checks/missed-writes.ts';
+import type { WrittenResponse } from '../effects/http/serving.ts';
 import type { Failure, RequestFrame } from '../effects/protocol.ts';
-import type { WrittenResponse } from '../effects/responses.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
 import type { ArmedFault } from './armed.ts';
 import { FailingWrite } from './failing-write.ts';
@@ -41,7 +40,6 @@ export class ProcessPoints {
   readonly #places = new Map<SourceSite, string>();
   /** The keys of the requests whose retries fail. */
   readonly #failing = new Map<string, ArmedFault>();
-  readonly #visits = new Map<string, number>();
   #failingWrite: FailingWrite | undefined;
   #heldWrite: HeldWrite | undefined;
   #failsHeartbeat = false;
@@ -49,7 +47,6 @@ export class ProcessPoints {
 
   constructor(parts: ProcessParts) {
     this.#parts = parts;
-    parts.watched.pointVisits = this.#visits;
     parts.points.effects.started(parts.watched);
   }
 
@@ -60,8 +57,6 @@ export class ProcessPoints {
       this.#failsHeartbeat = false;
       return;
     }
-    const key = keyOfRequest(server, request.effect.operation);
-    this.#visits.set(key, (this.#visits.get(key) ?? 0) + 1);
     const { watched, now } = this.#parts;
     const { effect, operation } = request.effect;
     const site = watched.code.siteOfByte(port, offset);
@@ -70,7 +65,7 @@ export class ProcessPoints {
       const fault = this.#met.get(armed)!;
       watched.rejections ??= [];
       if (records && watched.rejections.length < mostRejectedSends)
-        watched.rejections.push({ atUs: now(), site, fault, server, operation, records, error });
+        this.#parts.onRejected({ atUs: now(), site, fault, server, operation, records, error });
       if (failure) exchange.fail(failure);
       else exchange.reset();
     };
@@ -174,7 +169,10 @@ export class ProcessPoints {
     } else {
       const { operation } = armed;
       const isStillDue = (): boolean =>
-        !armed.isOver && armed.actedOn === null && armed.operation === operation;
+        !armed.isOver &&
+        armed.actedOn === null &&
+        armed.operation === operation &&
+        !this.#parts.points.isCutOff;
       exchange.beforeResponse(() => isStillDue() && this.#onResponse(due, exchange));
     }
   }
@@ -249,7 +247,9 @@ export class ProcessPoints {
   }
 
   #crash(due: Due, losesPower = false): void {
-    if (!due.armed.isOver && due.armed.actedOn === null) kill(this.#parts, due, losesPower);
+    const { isOver, actedOn } = due.armed;
+    if (!isOver && actedOn === null && !this.#parts.points.isCutOff)
+      kill(this.#parts, due, losesPower);
   }
 
   #visit(effect: Effect, site: SourceSite | null, server: string): Due | null {
@@ -262,7 +262,7 @@ export class ProcessPoints {
     const atEffect = points.effects.visit(watched, effect, now(), place);
     const armed =
       (findsPoints && !isFetch ? this.#visitPoint(effect, site, server) : undefined) ?? atEffect;
-    if (armed === undefined) return null;
+    if (armed === undefined || (points.isCutOff && armed.actedOn === null)) return null;
     const {
       action,
       forMs = effectActions[action].forMs(watched.sessionMs ?? defaultSessionMs, effect.effect),

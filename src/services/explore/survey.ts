@@ -5,6 +5,8 @@ import { msToMicros } from '../../base/time.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { realPath } from '../../node-runtime/loader/package-files.ts';
 import { entryPath } from '../../node-runtime/loader/resolve.ts';
+import { rowOfRejection } from '../effects/table/rows.ts';
+import { addRow } from '../effects/table/table.ts';
 import type { EachEffectFault } from '../faults/each-effect.ts';
 import type { ServiceProcess, ServiceProcesses } from '../machines/processes.ts';
 import { instancesOf } from '../machines/schema.ts';
@@ -42,6 +44,10 @@ export function pointsOf(
     findsPoints: trial.findsPoints,
     warnings: services.context.findings.warnings,
     hasPromised: (sinceUs) => hasPromised(services.context, watched, sinceUs),
+    onRejected(send) {
+      watched.rejections?.push(send);
+      addRow(services.context, rowOfRejection(watched, send));
+    },
     now: () => world.now,
   });
 }

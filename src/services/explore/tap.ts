@@ -1,33 +1,26 @@
-/** Gives a process a fault point at each request, response, file write and sync. */
+/** Gives a process a fault point at each request, file write and sync. */
 
 import type { Disk, DiskFile } from '../../host/disk.ts';
 import type { Host } from '../../host/host.ts';
+import type { Tap } from '../effects/decoding/connection.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
-import type { Protocol } from '../effects/protocol.ts';
-import { onResponses } from '../effects/responses.ts';
 import type { Effect } from './point.ts';
 import type { ProcessPoints } from './process-points.ts';
 import { TappedConnection } from './tapped-connection.ts';
 
-export function tapping(
-  host: Host,
-  points: ProcessPoints,
-  protocolOf: (machine: string) => Protocol,
-  onlyListens: boolean,
-): HostSubscriber {
-  return {
-    disk: (inner) => tappedDisk(inner, points),
-    accept: onResponses((response) => points.onHttpResponse(response)),
-    connect: (address) => (next, connection) => {
-      const tap = new TappedConnection(host, next, connection, {
-        protocol: protocolOf(address.host),
-        onlyListens,
-        onRequest: (exchange) => points.onRequest(exchange, address.host),
-      });
-      return onlyListens ? { write: (bytes) => tap.write(bytes), close: () => tap.close() } : tap;
-    },
+/** Unless the plan `injects` faults at points, the bytes pass exactly as without a tap. */
+export const tapOf =
+  (host: Host, points: ProcessPoints, injects: boolean): Tap =>
+  (read, next, connection) => {
+    const tap = new TappedConnection(host, next, connection, read, (exchange) =>
+      points.onRequest(exchange, read.server),
+    );
+    return injects ? tap : tap.listening();
   };
-}
+
+export const tappingDisk = (points: ProcessPoints): HostSubscriber => ({
+  disk: (inner) => tappedDisk(inner, points),
+});
 
 const sync: Effect = { effect: 'file-sync', operation: 'sync' };
 const change = (operation: string): Effect => ({ effect: 'file-write', operation });

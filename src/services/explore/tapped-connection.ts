@@ -2,8 +2,11 @@
 
 import type { Host } from '../../host/host.ts';
 import type { CloseReason, Connection } from '../../host/network.ts';
+import { type ClientConnection, listening } from '../effects/decoding/connection.ts';
+import type { DecodedRequest } from '../effects/decoding/decoder.ts';
+import type { Read } from '../effects/decoding/reading.ts';
 import type { Link } from '../effects/intercept.ts';
-import type { Failure, Protocol, RequestFrame } from '../effects/protocol.ts';
+import type { Failure, RequestFrame } from '../effects/protocol.ts';
 
 /** One request that has not been sent yet. */
 export interface Exchange {
@@ -24,13 +27,6 @@ export interface Exchange {
   stall(): () => void;
   /** Nothing passes any more, not even the server's close. `onGivenUp`: the process has closed. */
   silence(onGivenUp: () => void): void;
-}
-
-export interface TapOptions {
-  readonly protocol: Protocol;
-  /** If true, the bytes pass exactly as without a tap, and an exchange cannot be changed. */
-  readonly onlyListens: boolean;
-  onRequest(exchange: Exchange): void;
 }
 
 /** A request without a response, such as one with `acks=0`, has arrived by then. */
@@ -64,13 +60,15 @@ export class TappedConnection implements Partial<Link> {
   readonly #host: Host;
   readonly #next: Link;
   readonly #connection: Connection;
-  readonly #options: TapOptions;
+  readonly #read: ClientConnection;
+  readonly #onRequest: (exchange: Exchange) => void;
   readonly #out = new Lane();
   readonly #in = new Lane();
-  /** By the id of a response: what happens to it. It may return other bytes. */
-  readonly #awaited = new Map<number | null, (response: Buffer) => unknown>();
-  #unsent = Buffer.alloc(0);
-  #unread = Buffer.alloc(0);
+  /** By the id of a response: its request, and what happens to it. `act` may return other bytes. */
+  readonly #awaited = new Map<
+    number | null,
+    { readonly request: DecodedRequest; act(response: Buffer): Uint8Array | null }
+  >();
   #offset = 0;
   #dropsInput = false;
   #stalls = 0;
@@ -78,29 +76,42 @@ export class TappedConnection implements Partial<Link> {
   #silence: { onGivenUp(): void; closedAs?: CloseReason } | null = null;
   #state: 'open' | 'muted' | 'reset' | 'closed' = 'open';
 
-  constructor(host: Host, next: Link, connection: Connection, options: TapOptions) {
+  constructor(
+    host: Host,
+    next: Link,
+    connection: Connection,
+    read: ClientConnection,
+    onRequest: (exchange: Exchange) => void,
+  ) {
     this.#host = host;
     this.#next = next;
     this.#connection = connection;
-    this.#options = options;
+    this.#read = read;
+    this.#onRequest = onRequest;
+  }
+
+  /** A stage that shows each request, and cannot change it. */
+  listening(): Partial<Link> {
+    return listening(this.#read, this.#next, (request) => void this.#visit(request));
   }
 
   write(bytes: Uint8Array): boolean {
-    const { protocol, onlyListens } = this.#options;
     let hasRoom = true;
-    this.#unsent = Buffer.concat([this.#unsent, bytes]);
-    while (this.#unsent.length > 0 && this.#state === 'open') {
-      const request = protocol.request(this.#unsent);
-      if (request === null) break;
-      const frame = this.#offer(request) ?? this.#unsent.subarray(0, request.length);
-      this.#unsent = this.#unsent.subarray(request.length);
-      this.#offset += request.length;
-      if (onlyListens || this.#state !== 'open') continue;
+    for (const request of this.#read.send(bytes)) {
+      const sent = this.#state === 'open' ? this.#visit(request) : null;
+      if (sent === null || this.#state !== 'open') continue;
       this.#out.run(() => {
-        hasRoom = this.#next.write(new Uint8Array(frame));
+        hasRoom = this.#next.write(new Uint8Array(sent));
       });
     }
-    return onlyListens ? this.#next.write(bytes) : hasRoom;
+    return hasRoom;
+  }
+
+  /** Returns the bytes to send. */
+  #visit({ bytes, frame }: Read<DecodedRequest>): Uint8Array {
+    const replacement = frame && this.#offer(frame);
+    this.#offset += bytes.length;
+    return replacement ?? bytes;
   }
 
   endWriting(): void {
@@ -146,22 +157,25 @@ export class TappedConnection implements Partial<Link> {
   }
 
   /** Returns the bytes to send in place of the request, if it fails. */
-  #offer(request: RequestFrame): Uint8Array | null {
+  #offer(request: DecodedRequest): Uint8Array | null {
     if (request.effect === undefined && !request.isHeartbeat) return null;
     const { timers } = this.#host;
     let replacement: Uint8Array | null = null;
     let arrived: Uint8Array | null = null;
-    this.#options.onRequest({
+    this.#onRequest({
       request,
       port: this.#connection.port!,
       offset: this.#offset,
       beforeResponse: (act) =>
         void (request.id === null
           ? timers.after(arrivalUs, act)
-          : this.#awaited.set(request.id, (response) => {
-              arrived = response;
-              act();
-              return arrived;
+          : this.#awaited.set(request.id, {
+              request,
+              act(response) {
+                arrived = response;
+                act();
+                return arrived;
+              },
             })),
       failResponse: () => {
         arrived = (arrived && request.failAfter?.(Buffer.from(arrived))) ?? null;
@@ -171,10 +185,16 @@ export class TappedConnection implements Partial<Link> {
       },
       fail: ({ request: harmless, response }) => {
         replacement = harmless;
-        if (harmless !== null && response !== null) this.#awaited.set(request.id, () => response);
+        if (harmless !== null && response !== null)
+          this.#awaited.set(request.id, { request, act: () => response });
         if (harmless !== null) return;
         this.#state = 'muted';
-        timers.after(arrivalUs, () => this.#deliver(() => this.#next.onData(response!)));
+        timers.after(arrivalUs, () =>
+          this.#deliver(() => {
+            this.#read.onInjectedError(request, response!);
+            this.#next.onData(response!);
+          }),
+        );
       },
       reset: () => {
         this.#state = 'reset';
@@ -200,19 +220,25 @@ export class TappedConnection implements Partial<Link> {
 
   onData(bytes: Uint8Array): void {
     if (this.#dropsInput) return;
-    const frames: Uint8Array[] = [];
-    this.#unread = Buffer.concat([this.#unread, bytes]);
-    while (this.#unread.length > 0) {
-      const response = this.#options.protocol.response(this.#unread);
-      if (response === null) break;
-      const frame = this.#unread.subarray(0, response.length);
-      const replaced = this.#awaited.get(response.id)?.(frame);
-      this.#awaited.delete(response.id);
-      if (!response.isHidden) frames.push(replaced instanceof Uint8Array ? replaced : frame);
-      this.#unread = this.#unread.subarray(response.length);
+    const parts: Uint8Array[] = [];
+    const records: (() => void)[] = [];
+    for (const { bytes: given, frame } of this.#read.receive(bytes)) {
+      const awaited = frame && this.#awaited.get(frame.id);
+      const passed = awaited?.act(given) ?? given;
+      if (awaited) this.#awaited.delete(frame.id);
+      if (!frame?.isHidden) parts.push(passed);
+      records.push(() =>
+        passed === given
+          ? this.#read.onDelivery(frame)
+          : this.#read.onInjectedError(awaited!.request, passed),
+      );
+      if (this.#dropsInput) break;
     }
-    if (frames.length > 0)
-      this.#deliver(() => this.#next.onData(new Uint8Array(Buffer.concat(frames))));
+    if (parts.length === 0) return;
+    this.#deliver(() => {
+      for (const record of records) record();
+      this.#next.onData(new Uint8Array(Buffer.concat(parts)));
+    });
   }
 
   #deliver(step: () => void): void {

@@ -228,6 +228,7 @@ export class FlowCheck {
       findings.warnings.add('lost-at-most-once', name, message, missing.length);
       return reported;
     }
+    if (this.#mayLackEntries([...given.destination, ...this.#ends.deadLetter])) return reported;
     const losses = sampleOf(this.#context, missing, inputs)
       .map((id) => {
         const item = inputs.get(id)!.find((one) => !one.isOptional)!;
@@ -249,7 +250,7 @@ export class FlowCheck {
   }
 
   #stillStored({ origin }: Item, id: string): { storedIn: string; waitedMs: number } | null {
-    const storedIn = new StoredRecords(this.#context).placeOf(id);
+    const storedIn = new StoredRecords(this.#context).knownPlaceOf(id);
     const waitedMs = Math.floor(microsToMs(this.#context.now() - origin.atUs) / 1_000) * 1_000;
     return storedIn === null ? null : { storedIn, waitedMs };
   }
@@ -314,6 +315,7 @@ export class FlowCheck {
     );
     const [id] = unexpected;
     if (id === undefined) return holds;
+    if (this.#mayLackEntries(this.#ends.from)) return reported;
     const about = { id, to: nameOfEnds(given.destination), count: unexpected.length };
     this.#report(flowOutputHasInput, given, given.outputs.get(id)![0]!, about, unexpected, (view) =>
       unexpectedStory(view, id, unfiltered.get(id)?.[0], writeOf(id)),
@@ -353,6 +355,14 @@ export class FlowCheck {
       this.#context.findings.warnings.add(rule, this.#ends.name, message, ids.length);
     }
     return new Set(ids);
+  }
+
+  /** If true, the flow is inconclusive: a missing record may have been on an unread connection. */
+  #mayLackEntries(ends: readonly End[]): boolean {
+    const end = ends.find(({ source }) => source.unread);
+    if (end !== undefined)
+      this.#problem ??= `records are missing in ${nameOfEnds([end])}, but they may have been written: ${end.source.unread}`;
+    return end !== undefined;
   }
 
   /** Why an end cannot be read; null if all can. */

@@ -56,8 +56,12 @@ export interface EndSource {
   grownUs?(): Micros;
   /** Why it cannot be read now. */
   readonly problem?: string | null;
+  /** Why it may lack entries. An entry that is missing there is then no violation. */
+  readonly unread?: string | undefined;
   /** Adds the steps that wrote an item, and returns the last. */
   tell?(story: Story, item: Item, id: string): StoryStep | undefined;
+  /** Where the load has inserted an input. Undefined for an input from anyone else. */
+  insertedAt?(item: Item): { readonly server: string; readonly table: string } | undefined;
   /** The last delivery of an input to the service before `event`. */
   deliveryBefore?(item: Item, service: string, event: EventOrigin): Tellable | undefined;
   /** The writes of an id that are not committed. */

@@ -50,6 +50,9 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
         .map((write) => lostWrite(context, write, id, end.at)),
     entries: () =>
       entries().map((one) => (end.hasDeletions && isDeletion(one) ? tombstoneOf(one) : one)),
+    get unread() {
+      return storesOf(context, end).find(({ unread }) => unread)?.unread;
+    },
     get problem() {
       const isUnseen = context.processes.all.some(({ isRealTime }) => isRealTime);
       if (end.kind === 'file' && isUnseen && entries().length === 0)

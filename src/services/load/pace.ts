@@ -1,8 +1,12 @@
 /** The rate and the progress of a scenario's load, whatever it sends. */
 
+import type { Micros } from '../../base/ids.ts';
 import { microsPerSecond } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import { Exhausted, type Input, type Supply } from './supply.ts';
+
+/** The machine that writes the load. */
+export const loadMachine = 'load';
 
 const gibibyte = 1_073_741_824;
 const mostBytes = 2 * gibibyte;
@@ -20,6 +24,14 @@ export interface Burst {
   sent: number;
 }
 
+interface InsertedRow {
+  readonly sentUs: Micros;
+  /** When it was acknowledged. */
+  readonly atUs: Micros;
+  /** As JSON. */
+  readonly value: string;
+}
+
 export class LoadState {
   /** For each entry that has started, a function that makes it send a burst. */
   readonly bursts: ((order: Burst) => void)[] = [];
@@ -33,7 +45,7 @@ export class LoadState {
   sending = 0;
   /** Inputs that wait for their outcome. */
   pending = 0;
-  /** Entries whose `setUp` still runs. */
+  /** Entries whose `setUp` still runs, or whose first row waits for its table. */
   settingUp = 0;
   /** By entry of `load`, the inputs of a file or a count that were not sent. */
   readonly unsent = new Map<number, number>();
@@ -52,6 +64,9 @@ export class LoadState {
 
   /** By `<partition> <offset>`, the entry and the number of each record, which no fault changes. */
   readonly numbers = new Map<string, string>();
+
+  /** The rows that a database has acknowledged, in that order. */
+  readonly rows: InsertedRow[] = [];
 
   get hasEnded(): boolean {
     return this.isFinished || this.sending + this.settingUp + this.pending === 0;

@@ -5,7 +5,7 @@ import { Inconclusive } from '../../harness/system.ts';
 import { noteDiskLimits, noteUnseenFiles } from '../commands/disks.ts';
 import { timeLimit } from '../commands/time-limit.ts';
 import type { DependencyTrial } from '../dependency.ts';
-import { recordingRequests } from '../effects/http-writes.ts';
+import { servingHttp } from '../effects/http/serving.ts';
 import { intercepted } from '../effects/intercept.ts';
 import { startServer } from '../servers/start.ts';
 import type { Services } from '../services.ts';
@@ -68,7 +68,7 @@ export async function startDependencies(
     if (running.warmRestart) arena.warmRestarts?.set(name, running.warmRestart.bind(running));
     const { program } = running;
     const isHttp = !dependency.reportsWrites && dependency.protocol === undefined;
-    const requests = recordingRequests(context, name);
+    const requests = servingHttp(context, name);
     arena.supervisor.run(
       world.addMachine(name),
       isHttp ? (host) => program(intercepted(host, [requests])) : program,

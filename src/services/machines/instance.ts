@@ -13,16 +13,20 @@ import { noteRefusal } from '../checks/works.ts';
 import { ServiceFiles } from '../commands/files.ts';
 import { refusingTls } from '../commands/tls.ts';
 import { probeOf } from '../effects/code-log.ts';
+import { readingConnections } from '../effects/decoding/connection.ts';
 import { type ProcessEvent, recorded } from '../effects/effects.ts';
 import { FileRecorder, findLostWrites, recordingFiles } from '../effects/file-writes.ts';
-import { recordingRequests } from '../effects/http-writes.ts';
+import { servingHttp, type WrittenResponse } from '../effects/http/serving.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
 import { intercepted } from '../effects/intercept.ts';
 import type { Protocol } from '../effects/protocol.ts';
+import { rowOfReport } from '../effects/table/rows.ts';
+import { addRow } from '../effects/table/table.ts';
 import { recordingTraffic } from '../effects/traffic.ts';
 import { watching } from '../effects/watch.ts';
+import type { ProcessPoints } from '../explore/process-points.ts';
 import { pointsOf, waitsForEffect } from '../explore/survey.ts';
-import { tapping } from '../explore/tap.ts';
+import { tapOf, tappingDisk } from '../explore/tap.ts';
 import type { Services } from '../services.ts';
 import { dependencyEnv } from './dependencies.ts';
 import { type LivenessProbe, proberOf, probing, withoutProbes } from './liveness-probe.ts';
@@ -61,6 +65,7 @@ export class Instance {
     const { trial, services, surroundings, machine } = this.#parts;
     const { arena } = trial;
     if (this.#settings.livenessProbe) trial.world.addMachine(proberOf(machine.name));
+    machine.disk.syncsFromUs = arena.faultPoints.control?.syncsFromUs;
     machine.disk.onLoss = () => findLostWrites(machine.disk, services.context);
     machine.onEnd = () => {
       surroundings.onEnd(machine.name);
@@ -109,20 +114,19 @@ export class Instance {
       context.processes.add(watched);
       this.#record('start');
       this.#files.recorder = new FileRecorder(watched, context, this.#cwd);
+      const injects = trial.plan.faults.some(waitsForEffect);
+      const points = trial.findsPoints || injects ? pointsOf(trial, services, watched) : undefined;
+      if (points) this.#files.points = points;
       const subscribers: HostSubscriber[] = [
-        watching(watched, context, () => surroundings.onResponse(machine.name)),
+        recordingTraffic(watched, context),
+        readingConnections(watched, context, protocolOf, points && tapOf(host, points, injects)),
+        ...(points ? [tappingDisk(points)] : []),
+        servingHttp(context, watched, (response) => this.#respond(watched, response, points)),
+        watching(watched, context),
         surroundings.proxy(host),
-        recordingRequests(context, watched),
         recordingFiles(this.#files.recorder),
         { onExit: (code, reason) => watched.end ?? this.#ends(code, reason) },
       ];
-      const injects = trial.plan.faults.some(waitsForEffect);
-      if (trial.findsPoints || injects) {
-        const points = pointsOf(trial, services, watched);
-        this.#files.points = points;
-        subscribers.unshift(tapping(host, points, protocolOf, !injects));
-      }
-      subscribers.unshift(recordingTraffic(watched, context));
       if (watched.log !== null) subscribers.unshift(refusingTls(services, machine.name));
       const { livenessProbe } = this.#settings;
       if (livenessProbe) this.#startProbing(livenessProbe, watched);
@@ -154,6 +158,18 @@ export class Instance {
       },
     });
     trial.world.machine(proberOf(machine.name)).restart(program);
+  }
+
+  #respond(watched: ServiceProcess, response: WrittenResponse, points?: ProcessPoints): void {
+    const { services, surroundings } = this.#parts;
+    const send = (): void => {
+      response.send();
+      if (watched.end !== null) return;
+      watched.responses.set(response.connection.peer, services.context.now());
+      surroundings.onResponse(watched.machine);
+    };
+    if (points) points.onHttpResponse({ ...response, send });
+    else send();
   }
 
   #terminates(stopping: ServiceProcess): void {
@@ -303,7 +319,9 @@ export class Instance {
         Object.assign(this.#current, { workedUs: world.now, hasEffect: true });
         processes.report({ by, ...fact });
         const cause = recorded(code.lastCause);
-        services.context.reports.push({ machine: by, incarnation, ...fact, ...cause });
+        const report = { machine: by, incarnation, ...fact, ...cause };
+        services.context.reports.push(report);
+        addRow(services.context, rowOfReport(report, `report ${kind}`, JSON.stringify(fact.facts)));
       },
       sometimes,
       ...assertionsOf(services.context, () => this.#current),

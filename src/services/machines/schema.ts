@@ -149,6 +149,7 @@ export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, D
 function dependencyOf(given: z.output<typeof serverSchema>): Dependency {
   const { port, isDurable = false, survivesPowerLoss = false, protocol } = given;
   const { server: _, env, commandEnv, ...known }: Partial<Dependency> = protocol?.dependency ?? {};
+  const login = given.login?.password === undefined ? undefined : given.login;
   return {
     kind: 'command',
     packages: [],
@@ -161,8 +162,8 @@ function dependencyOf(given: z.output<typeof serverSchema>): Dependency {
     isDurable: isDurable || survivesPowerLoss,
     survivesPowerLoss,
     // Those variables have the usual port.
-    env: (host) => (port === known.port && env?.(host)) || {},
-    commandEnv: (host) => (port === known.port && commandEnv?.(host)) || {},
+    env: (host) => (port === known.port && env?.(host, login)) || {},
+    commandEnv: (host) => (port === known.port && commandEnv?.(host, login)) || {},
     create: () => Promise.reject(new AssertionError('`startServer` starts a real server')),
   };
 }

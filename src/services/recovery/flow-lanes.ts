@@ -18,7 +18,7 @@ export function lanesOfFlow(
   filter: Filter,
 ): Lane[] {
   const isObserved = (ends: readonly End[]): boolean =>
-    ends.every(({ read, source }) => read === undefined && !source.problem);
+    ends.every(({ read, source }) => read === undefined && !source.problem && !source.unread);
   try {
     items.refreshIds(items.at(from), items.at(to.filter(isObserved).flat()));
     const intact = items

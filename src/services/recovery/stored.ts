@@ -21,16 +21,25 @@ export class StoredRecords {
 
   /** A snapshot of the present moment. */
   constructor(context: ServiceContext) {
-    this.#rows = tableOf(context).sort((a, b) => a.origin.atUs - b.origin.atUs);
+    this.#rows = tableOf(context).toSorted((a, b) => a.origin.atUs - b.origin.atUs);
     const disks = [...context.effects.writes.inFiles.values()];
     this.#inFiles = new Set(disks.flatMap((files) => [...files.values()].flat()));
     this.#mentioning = byMention(this.#rows, ({ text, call }) => `${text}\n${call?.reply ?? ''}`);
   }
 
-  /** The table, key or file that got the record last, unless a later call has removed it. */
+  /** The table, key or file that may have got the record last, unless a later call removed it. */
   placeOf(id: string): string | null {
+    return this.#placeAmong(id, isInStore);
+  }
+
+  /** Like `placeOf`, but a call that reported no change, such as `UPDATE 0`, does not count. */
+  knownPlaceOf(id: string): string | null {
+    return this.#placeAmong(id, (row) => isInStore(row) && row.call?.isWrite !== false);
+  }
+
+  #placeAmong(id: string, counts: (row: EffectRow) => boolean): string | null {
     const rows = this.#mentioning(id);
-    const last = rows.findLast((row) => isInStore(row) && !this.#isInRemovedFile(row));
+    const last = rows.findLast((row) => counts(row) && !this.#isInRemovedFile(row));
     if (last === undefined || last.stored?.write.type === 'deleted') return null;
     const isRemoved = rows.some(
       ({ call, outcome, origin }) =>

@@ -3,6 +3,10 @@
 import type { DependencyTrial, RunningDependency } from '../dependency.ts';
 import type { OwnMachine } from '../machines/schema.ts';
 import { Front, type FrontParts } from './front.ts';
+import { LoginError } from './login.ts';
+
+/** A rejected login is slow. It is repeated, because a script may still create the account. */
+const retryUs = 3_000_000;
 
 export async function observed(
   server: RunningDependency,
@@ -11,7 +15,15 @@ export async function observed(
 ): Promise<RunningDependency> {
   let front: Front | undefined;
   let initialized: Promise<void> | undefined;
-  const line: Front['line'] = (...values) => front!.line(...values);
+  let rejected: { readonly error: LoginError; readonly untilUs: number } | undefined;
+  const line: Front['line'] = (...values) => {
+    if (rejected && trial.context.now() < rejected.untilUs) return Promise.reject(rejected.error);
+    const opened = front!.line(...values);
+    opened.catch((error) => {
+      if (error instanceof LoginError) rejected = { error, untilUs: trial.context.now() + retryUs };
+    });
+    return opened;
+  };
   const reader = await protocol!.dependency.attach!(trial, { login, line });
   const initialize = (): Promise<void> => {
     initialized ??= reader.initialize();

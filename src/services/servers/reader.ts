@@ -2,6 +2,7 @@
 
 import type { EventOrigin } from '../effects/effects.ts';
 import type { NodeBuffer } from '../effects/protocol.ts';
+import type { ServerLogin } from './login.ts';
 
 /** Reads the first response of `bytes`. Null while that is incomplete. */
 export type ParseResponse<T> = (bytes: NodeBuffer) => { length: number; value: T } | null;
@@ -14,7 +15,7 @@ export interface OwnLine {
 
 export interface ServerAccess {
   /** The account of Ordeal's own connections, and the database of an end that names none. */
-  readonly login: { readonly user?: string | undefined; readonly database?: string | undefined };
+  readonly login: ServerLogin;
   /** The open connection with this name, or else a new one after `logIn`. */
   line(name: string, logIn?: (line: OwnLine) => Promise<unknown>): Promise<OwnLine>;
 }
@@ -65,20 +66,4 @@ export function writerOf(row: string, commits: readonly Commit[]): EventOrigin |
     return wordsOf(row).filter((word) => sent.has(word)).length;
   });
   return commits[scores.indexOf(Math.max(...scores))]?.origin;
-}
-
-/** Splits a stream of bytes into frames. */
-export class Frames {
-  #rest = Buffer.alloc(0);
-
-  *add(bytes: Uint8Array, lengthOf: (bytes: NodeBuffer) => number | null): Iterable<NodeBuffer> {
-    this.#rest = Buffer.concat([this.#rest, bytes]);
-    while (this.#rest.length > 0) {
-      const length = lengthOf(this.#rest);
-      if (length === null || length > this.#rest.length) return;
-      const frame = this.#rest.subarray(0, length);
-      this.#rest = this.#rest.subarray(length);
-      yield frame;
-    }
-  }
 }

@@ -2,7 +2,7 @@
 
 import type { Address } from '../../host/network.ts';
 import type { DependencyTrial, RunningDependency } from '../dependency.ts';
-import { recordingRequests } from '../effects/http-writes.ts';
+import { servingHttp } from '../effects/http/serving.ts';
 import { intercepted } from '../effects/intercept.ts';
 import { addMachineWithDisk } from '../machines/file-system.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
@@ -39,7 +39,7 @@ export async function startServer(
     isReady: () => whyNotReady() === null,
     whyNotReady: () => `${whyNotReady()}. ${output()}`,
   };
-  const requests = recordingRequests(context, name);
+  const requests = servingHttp(context, name);
   const running: RunningDependency = settings.server!.protocol
     ? await observed(bare, own, settings.server!)
     : { ...bare, program: (host) => bare.program(intercepted(host, [requests])) };

@@ -2,7 +2,7 @@
 
 import type { ServiceContext } from '../context.ts';
 import { doneFor, type EventOrigin } from '../effects/effects.ts';
-import { rowOfMessage } from '../effects/table/table.ts';
+import { MessageRow } from '../effects/table/rows.ts';
 import { oncePer } from '../flow/end.ts';
 import type { Position } from '../messaging.ts';
 import { tellInterruption } from './interruption.ts';
@@ -24,7 +24,7 @@ const withoutFlow = oncePer((context: ServiceContext): FlowCase => {
 function inputOf(context: ServiceContext, subject: Subject): Effect | undefined {
   if (!('machine' in subject)) {
     const message = context.messaging.messageAt(subject);
-    return message && effectOfRow(context, rowOfMessage(message), []);
+    return message && effectOfRow(context, new MessageRow(message), []);
   }
   const handling = subject[doneFor]?.handlings[0];
   if (handling === undefined) return undefined;

@@ -57,6 +57,12 @@ export type ProcessFacts =
   | { readonly did: 'mention'; readonly record: string; readonly server: string }
   /** A final record whose writer is unknown. `machine` is the name of the flow's end. */
   | { readonly did: 'has'; readonly record: string }
+  /** A power loss has dropped the record from the file `to`, which had not been synced. */
+  | { readonly did: 'write-lost'; readonly record: string; readonly to: string }
+  /** A search of the project's files for `subject`. Without a site, it has found nothing. */
+  | { readonly did: 'found'; readonly subject: string }
+  /** Where a thread or a task of a real process is at that time. */
+  | { readonly did: 'stack' }
   /** The only step of a violation whose story could not be built. */
   | { readonly did: 'no-story' }
   | { readonly did: 'no-output'; readonly record: string; readonly to: string };
@@ -82,6 +88,16 @@ export type StoryStep<Facts = { readonly did: string }> = Facts & {
   readonly isFromStack?: true;
   /** The project's code was seen then, and in no call that is known to commit. */
   readonly isOfLibrary?: true;
+  /** For a commit: the client library made it, because the service's code did not. */
+  readonly by?: 'library';
+  /** For a commit: the process commits at this interval, whatever it receives. */
+  readonly everyMs?: number;
+  /** A control has shown that the failure needs this fault. */
+  readonly isNeeded?: true;
+  /** With this step, the real process with this incarnation gave the record up. */
+  readonly releasedBy?: number;
+  /** With `releasedBy`: the record's write was rolled back while that process still ran. */
+  readonly isAfterRollback?: true;
   /** Only the id in its text connects it to the record. */
   readonly isMatch?: true;
   /** It was done for a batch of this many records. */

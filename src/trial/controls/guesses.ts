@@ -7,6 +7,7 @@ import {
   serviceRuns,
   serviceStops,
 } from '../../kafka-services/checks/properties.ts';
+import { rowsEndOf, targetOf } from '../../kafka-services/load/load.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 
@@ -21,7 +22,7 @@ export const hasGuesses = (scenario: Scenario): boolean =>
 /** Whether the control has the violation too, or the service does not work there at all. */
 export const recursIn = (
   { facts }: FinishedTrial,
-  { property, services }: BaseViolation,
+  { property, services }: Pick<BaseViolation, 'property' | 'services'>,
 ): boolean =>
   (facts.violations ?? []).some(
     (one) =>
@@ -53,8 +54,8 @@ export function guessBehind(control: FinishedTrial, violation: BaseViolation): s
     ...guessedStubs(scenario).flatMap((url) =>
       hosts.has(addressOfUrl(url).host) ? `the response of ${url}` : [],
     ),
-    ...scenario.load.flatMap(({ guessed, http, topic }) =>
-      guessed && hadInput ? `the input for ${http ?? topic}` : [],
+    ...scenario.load.flatMap((one) =>
+      one.guessed && (hadInput || rowsEndOf(one)) ? `the input for ${targetOf(one)}` : [],
     ),
     ...services.flatMap((one) => {
       const { guessed = [] } = scenario.machines[one] ?? {};

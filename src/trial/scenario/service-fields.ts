@@ -3,7 +3,12 @@
 import { databasesOf } from '../../dependencies/registry.ts';
 import { groupConfigProblem } from '../../kafka/metadata/group-configs.ts';
 import { recordsOfFile } from '../../kafka-services/load/file.ts';
-import { fieldsOnlyFor, loadMachine } from '../../kafka-services/load/load.ts';
+import {
+  fieldsOnlyFor,
+  type Load,
+  loadMachine,
+  rowsEndOf,
+} from '../../kafka-services/load/load.ts';
 import { endsOfExpected, isFlow, isHandled } from '../../kafka-services/results/declare.ts';
 import { resultProblems } from '../../kafka-services/results/schema.ts';
 import { groupsOf } from '../../kafka-suite/config/group.ts';
@@ -133,20 +138,48 @@ function databaseProblem(
   ];
 }
 
+const loadKinds = Object.keys(fieldsOnlyFor) as (keyof typeof fieldsOnlyFor)[];
+
+function foreignFields(entry: Load, kind: keyof typeof fieldsOnlyFor): string[] {
+  return [...new Set(Object.values(fieldsOnlyFor).flat())].flatMap((name) => {
+    const kinds = loadKinds.filter((one) => fieldsOnlyFor[one].some((own) => own === name));
+    if (entry[name] === undefined || kinds.includes(kind)) return [];
+    return `${name}: it applies to a load with ${kinds.join(' or ')}: remove it`;
+  });
+}
+
+function* rowProblems(scenario: Scenario, entry: Load): Iterable<string> {
+  const { kind } = rowsEndOf(entry) ?? {};
+  if (kind === undefined) return;
+  const [place, make, servers] =
+    kind === 'sql'
+      ? (['table', 'row', 'postgres() or mysql()'] as const)
+      : (['collection', 'document', 'mongodb()'] as const);
+  if (entry[make] === undefined) yield `${make}: add a function, such as (n) => ({ id: n })`;
+  const declared = dependenciesOf(scenario);
+  const names = databasesOf(scenario, kind);
+  const name = entry.database?.replace(/\/.+/, '') ?? (names.length === 1 ? names[0]! : '');
+  if (!names.some((one) => declared.get(one)!.rowClient))
+    yield `${place}: it needs a database: add ${servers} to machines`;
+  else if (!names.includes(name) || !declared.get(name)!.rowClient)
+    yield `database: set it to one of ${names.join(', ')}, or to ${names[0]}/<name>`;
+}
+
 function loadProblems(scenario: Scenario): string[] {
   const { load, machines, phases } = scenario;
   const seconds = (phases.chaosMs + phases.healWithinMs + phases.calmMs) / 1000;
   let records = 0;
   const problems = load.flatMap((entry, index) => {
-    const { topic, http, record, file, count, perSecond } = entry;
+    const { topic, record, file, count, perSecond } = entry;
     const field = `load.${index}`;
-    if ((topic === '') === (http === undefined)) return [`${field}: give either topic or http`];
-    const other = http === undefined ? 'http' : 'topic';
-    const own = fieldsOnlyFor[other]
-      .filter((name) => entry[name] !== undefined)
-      .map((name) => `${field}.${name}: it applies to a load with ${other}: remove it`);
-    if (http === undefined) own.push(...topicProblem(scenario, `${field}.topic`, topic));
-    if (http === undefined && (record === undefined) === (file === undefined))
+    const [kind, ...others] = loadKinds.filter((one) => entry[one]);
+    if (kind === undefined || others.length > 0)
+      return [`${field}: give either topic or http, or for a database table or collection`];
+    const own = [...foreignFields(entry, kind), ...rowProblems(scenario, entry)].map(
+      (problem) => `${field}.${problem}`,
+    );
+    if (kind === 'topic') own.push(...topicProblem(scenario, `${field}.topic`, topic));
+    if (kind === 'topic' && (record === undefined) === (file === undefined))
       own.push(`${field}: give either record or file`);
     if (entry.preload && (count ?? file) === undefined)
       own.push(`${field}.preload: it needs an end: add count`);
@@ -210,10 +243,16 @@ function schemaFileProblems(scenario: Scenario): string[] {
 
 function flowProblems(scenario: Scenario): string[] {
   const machines = [...ownMachinesOf(scenario).values()].flat();
+  // A server such as Kafka Connect can relay the rows of the load.
+  const hasRelay =
+    scenario.load.some(rowsEndOf) &&
+    Object.values(scenario.machines).some(({ server }) => server && !server.protocol);
   const problems = scenario.expect.flatMap((flow, index) => {
     const field = `expect.${index}`;
     const unserved =
-      machines.length === 0 ? [`${field}: no service can write its outputs: add machines`] : [];
+      machines.length === 0 && !hasRelay
+        ? [`${field}: no service can write its outputs: add machines`]
+        : [];
     if (isHandled(flow)) {
       const { from } = flow;
       if (typeof from === 'string') return [...topicProblem(scenario, field, from), ...unserved];

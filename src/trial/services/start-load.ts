@@ -3,7 +3,7 @@
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { HttpLoads, httpFaults, recordAttempt } from '../../dependencies/registry.ts';
 import type { Host, Program } from '../../host/host.ts';
-import { loadMachine } from '../../kafka-services/load/load.ts';
+import { type Load, loadMachine, rowsEndOf, targetOf } from '../../kafka-services/load/load.ts';
 import { type LoadRole, writeRecords } from '../../kafka-services/load/program.ts';
 import type { Spoiling } from '../../kafka-services/load/spoil.ts';
 import { isFlow } from '../../kafka-services/results/declare.ts';
@@ -12,13 +12,16 @@ import { nodeSettings } from '../../kafka-suite/config/settings.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { awaitCommands, isAnyStarting, startsWithinUs } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
-import { endsOf } from '../../services/flow/ends.ts';
+import { mentions } from '../../services/effects/table/words.ts';
+import { type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
 import { Flaws } from '../../services/load/flaws.ts';
 import { Repeats } from '../../services/load/repeats.ts';
+import { RowLoad } from '../../services/load/rows.ts';
 import { Supply } from '../../services/load/supply.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
 import type { Experiment } from '../run/experiment.ts';
 import { growTopic } from './grow-topic.ts';
+import { rowLoadsOf } from './row-loads.ts';
 
 /** A consumer that starts at the latest offset would miss records that are written before this. */
 const listenWithinUs = secondsToMicros(30);
@@ -105,6 +108,7 @@ export async function startLoad(
   const { warmUpMs, chaosMs } = (experiment.given ?? scenario).phases;
   state.planned = (index) => (scenario.load[index]!.perSecond * (warmUpMs + chaosMs)) / 1000;
   watchExhaustion(experiment, role);
+  const rowLoads = await rowLoadsOf(scenario, context, role);
   const program: Program = (host) => {
     const client = writeRecords(host, role, false);
     arena.content.load = {
@@ -122,6 +126,7 @@ export async function startLoad(
     });
     for (const [index, { http, ...load }] of scenario.load.entries())
       if (http !== undefined) void requests.start({ ...load, http }, index);
+    for (const one of rowLoads) new RowLoad(host, one).start();
     return { stop: () => host.exit(0, 'asked to stop') };
   };
   if (started === undefined) world.addMachine(loadMachine).start(program);
@@ -129,6 +134,12 @@ export async function startLoad(
   await experiment.runUntil(world.now + loadBeforeChaosUs);
   await pollWhile(experiment, () => state.settingUp > 0, setUpWithinUs);
   if (state.settingUp > 0) state.problem ??= 'load: setUp did not finish within 300 s';
+}
+
+function hasInputsOf(load: Load, { kind, name }: DeclaredEnd): boolean {
+  const rows = rowsEndOf(load);
+  if (rows === undefined) return name === targetOf(load);
+  return kind === rows.kind && mentions(name, rows.name.split('.').at(-1)!);
 }
 
 function watchExhaustion({ scenario, plan }: Experiment, { state }: LoadRole): void {
@@ -139,10 +150,10 @@ function watchExhaustion({ scenario, plan }: Experiment, { state }: LoadRole): v
     .filter(({ delivery = 'at-least-once' }) => delivery !== 'at-least-once')
     .flatMap((flow) => (flow.repeatedIds === 'separate' ? [] : endsOf(flow).from))
     .map((end) => ({ end, repeats: new Repeats() }));
-  for (const [index, { topic, http, count, file }] of scenario.load.entries()) {
-    if (count !== undefined || file !== undefined) continue;
-    const input = inputs.find(({ name }) => name === (http ?? topic));
-    const own = unique.find(({ end }) => end.name === (http ?? topic));
+  for (const [index, load] of scenario.load.entries()) {
+    if (load.count !== undefined || load.file !== undefined) continue;
+    const input = inputs.find((end) => hasInputsOf(load, end));
+    const own = unique.find(({ end }) => hasInputsOf(load, end));
     state.supplies.set(index, new Supply(new Flaws(input, own), state.planned(index)));
   }
 }

@@ -1,6 +1,6 @@
 /** What a Kafka trial adds to each process of a service. */
 
-import { httpFaults, httpProtocol } from '../../dependencies/registry.ts';
+import { httpFaults } from '../../dependencies/registry.ts';
 import type { Facts } from '../../harness/run/process-history.ts';
 import { plainFacts } from '../../harness/run/process-history.ts';
 import { advertising } from '../../kafka-services/advertise.ts';
@@ -10,6 +10,7 @@ import { kafkaProtocol } from '../../kafka-services/protocol.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { onForeignExit } from '../../kafka-suite/run/foreign-exits.ts';
 import { removeMembersProgram } from '../../kafka-suite/workload/remove-members.ts';
+import { HttpDecoder } from '../../services/effects/http/decoder.ts';
 import type { OpenOperation } from '../../services/machines/process-trial.ts';
 import type { Surroundings } from '../../services/machines/trial.ts';
 import type { Experiment } from '../run/experiment.ts';
@@ -63,7 +64,7 @@ export function surroundingsOf(
     protocolOf: (machine) =>
       messaging.isServer(machine)
         ? kafkaProtocol((topic) => observer.recorder.topicOf(topic))
-        : httpProtocol(machine),
+        : new HttpDecoder(machine),
     operation(by, kind, about) {
       const from = { kind, by, about: plainFacts(about), change: null, invokedUs: world.now };
       const operation = operations.invoke(from);

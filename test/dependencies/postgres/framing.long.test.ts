@@ -1,7 +1,6 @@
 /** A statement meets its fault in each framing of the extended protocol. */
 import { describe, expect, it } from 'vitest';
 import { postgres } from '../../../src/postgres.ts';
-import { opaque } from '../../../src/services/effects/protocol.ts';
 import { at, runClient } from '../lock-step/kit.ts';
 
 const db = postgres({ init: 'create table t (n int)' });
@@ -29,15 +28,4 @@ describe.each([
     expect(facts).toEqual({ responses: expect.not.stringContaining('Z'), rows: 1 });
     expect(warnings.map(({ rule }) => rule)).toEqual(['loss-not-checked']);
   });
-});
-
-it('counts the writes that were no fault points', async () => {
-  const protocol = () => ({ request: opaque, response: opaque });
-  const blind = { ...db, dependency: { ...db.dependency, protocol } };
-  const { warnings, verdict } = await run('first', at(undefined, 'retriable-error'), blind);
-  expect(warnings.filter(({ rule }) => rule === 'no-fault-point')).toMatchObject([
-    { detail: 'INSERT on db', count: 1 },
-    { detail: 'DELETE on db', count: 1 },
-  ]);
-  expect(verdict).toBe((await run('first', at(undefined, 'retriable-error'))).verdict);
 });

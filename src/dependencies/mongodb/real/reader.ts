@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../../base/collections.ts';
 import type { DependencyTrial } from '../../../services/dependency.ts';
+import { LoginError } from '../../../services/servers/login.ts';
 import {
   type Commit,
   type ServerAccess,
@@ -10,14 +11,18 @@ import {
   type WireSession,
   writerOf,
 } from '../../../services/servers/reader.ts';
+import { sessionOf } from '../../../services/servers/session.ts';
 import { type Document, jsonOf } from '../bson.ts';
 import type { Command } from '../calls.ts';
 import { isSystemDatabase, partsOf } from '../commands.ts';
 import { Documents } from '../documents.ts';
 import type { Change } from '../oplog.ts';
 import type { MongoSettings } from '../options.ts';
-import { decode, encodeRequest, errorOf, lengthOf } from '../wire.ts';
-import { RealSession, type ServerRecord } from './session.ts';
+import { encodeRequest, errorOf, parseResponse } from '../wire.ts';
+import { logIn } from './login.ts';
+import { MongodbProxy, type ServerRecord } from './proxy.ts';
+
+const unauthorized = 13;
 
 export class MongoReader implements ServerReader, ServerRecord {
   readonly commands: Command[] = [];
@@ -58,7 +63,7 @@ export class MongoReader implements ServerReader, ServerRecord {
   }
 
   session(client: ServerClient): WireSession {
-    return new RealSession(this.#trial, client, this);
+    return sessionOf(this.#trial, client, new MongodbProxy(this.#trial, client, this));
   }
 
   async read(commits: readonly Commit[], isRecovery: boolean): Promise<void> {
@@ -136,16 +141,12 @@ export class MongoReader implements ServerReader, ServerRecord {
   }
 
   async #ask(command: Document): Promise<Document> {
-    const response = await (await this.#access.line('read')).exchange(
-      encodeRequest(command),
-      (bytes) => {
-        const length = lengthOf(bytes);
-        return length === null
-          ? null
-          : { length, value: decode(bytes.subarray(0, length))?.body ?? {} };
-      },
-    );
+    const { login, line } = this.#access;
+    const own = await line('read', (opened) => logIn(opened, login));
+    const response = await own.exchange(encodeRequest(command), parseResponse);
     const error = errorOf(response);
+    if (Number(response.code) === unauthorized && login.password === undefined)
+      throw new LoginError(login, error!);
     if (error !== null) throw new Error(error);
     return response;
   }

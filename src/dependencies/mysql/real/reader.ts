@@ -1,46 +1,28 @@
 /** Observes a real server that speaks the protocol of MySQL. */
 
 import type { DependencyTrial } from '../../../services/dependency.ts';
-import type {
-  OwnLine,
-  ParseResponse,
-  ServerAccess,
-  ServerReader,
-} from '../../../services/servers/reader.ts';
+import type { ServerAccess, ServerReader } from '../../../services/servers/reader.ts';
+import { sessionOf } from '../../../services/servers/session.ts';
 import { RealRows, type Select } from '../../sql/real-rows.ts';
 import { defaultDatabase, type MysqlSettings } from '../options.ts';
 import { parserFor, type Response, textRows } from '../response.ts';
 import { Session } from '../session.ts';
 import { jsonOf } from '../values.ts';
-import { capabilities, command, lengthOf, loginPacket, packet, query, quoted } from '../wire.ts';
-import { RealSession } from './session.ts';
-
-const [utf8mb4, switchesPlugin] = [45, 0xfe];
-
-const onePacket: ParseResponse<Buffer> = (bytes) => {
-  const length = lengthOf(bytes);
-  return length === null ? null : { length, value: bytes.subarray(0, length) };
-};
-
-async function logIn(line: OwnLine, user: string): Promise<void> {
-  await line.exchange(new Uint8Array(), onePacket);
-  const login = { flags: capabilities, collation: utf8mb4, database: '' };
-  let response = await line.exchange(loginPacket(user, login), onePacket);
-  if (response[4] === switchesPlugin) response = await line.exchange(packet(3), onePacket);
-  if (response[4] !== 0)
-    throw new Error(
-      `${response.toString('utf8', 13)}: set server.login to a user without a password`,
-    );
-}
+import { command, query, quoted } from '../wire.ts';
+import { logIn } from './login.ts';
+import { MysqlProxy } from './proxy.ts';
 
 export function mysqlReader(
   trial: DependencyTrial,
   { login, line }: ServerAccess,
   settings: MysqlSettings,
 ): ServerReader {
-  const { user = 'root', database: usual = defaultDatabase } = login;
+  const { database: usual = defaultDatabase, ...account } = login;
   const ask = async (purpose: string, sql: string | Buffer): Promise<Response> =>
-    (await line(purpose, (own) => logIn(own, user))).exchange(query(sql), parserFor(command.query));
+    (await line(purpose, (own) => logIn(own, account))).exchange(
+      query(sql),
+      parserFor(command.query),
+    );
   const select: Select = async (database, sql) => {
     const response = await ask('read', `use ${quoted(database || usual)}; ${sql}`);
     if (response.error) return { error: response.error.text };
@@ -61,8 +43,10 @@ export function mysqlReader(
         if (error) throw new Error(`${place}: ${error.text}`);
       }
     },
-    session: (client) =>
-      new RealSession(trial, new Session(++sessions, client, trial, () => ++transactions)),
+    session(client) {
+      const history = new Session(++sessions, client, trial, () => ++transactions);
+      return sessionOf(trial, client, new MysqlProxy(trial, history));
+    },
     read: (...values) => rows.read(...values),
     conclude: () => rows.conclude(),
   };

@@ -2,12 +2,8 @@
 
 import { joinBytes } from '../../../base/bytes.ts';
 import type { DependencyTrial } from '../../../services/dependency.ts';
-import type {
-  OwnLine,
-  ParseResponse,
-  ServerAccess,
-  ServerReader,
-} from '../../../services/servers/reader.ts';
+import type { OwnLine, ServerAccess, ServerReader } from '../../../services/servers/reader.ts';
+import { sessionOf } from '../../../services/servers/session.ts';
 import { RealRows, type Select } from '../../sql/real-rows.ts';
 import type { PostgresSettings } from '../options.ts';
 import {
@@ -18,35 +14,22 @@ import {
   query,
   rowsOf,
   SqlError,
-  splitMessages,
-  startUpPacket,
   subquery,
   typeOf,
 } from '../wire.ts';
-import { RealSession } from './session.ts';
+import { logIn, until } from './login.ts';
+import { PostgresProxy } from './proxy.ts';
 
 const duplicateDatabase = '42P04';
 
-const asksForPassword = (message: Message): boolean => typeOf(message) === 'R' && message[8] !== 0;
-
-/** The messages up to one of these types. */
-const until =
-  (types: string): ParseResponse<Message[]> =>
-  (bytes) => {
-    const { messages, rest } = splitMessages(bytes, Infinity);
-    const isComplete = messages.some((one) => types.includes(typeOf(one)) || asksForPassword(one));
-    return isComplete ? { length: bytes.length - rest.length, value: messages } : null;
-  };
-
 /** Throws SqlError. */
-async function ask(line: OwnLine, request: Uint8Array, types = 'Z'): Promise<Message[]> {
-  const messages = await line.exchange(request, until(types));
+async function ask(line: OwnLine, request: Uint8Array): Promise<Message[]> {
+  const messages = await line.exchange(
+    request,
+    until((one) => typeOf(one) === 'Z'),
+  );
   const error = errorOf(messages);
   if (error !== null) throw error;
-  if (messages.some(asksForPassword))
-    throw new Error(
-      'it asks for a password: trust 127.0.0.1 in pg_hba.conf for the user in server.login',
-    );
   return messages;
 }
 
@@ -55,12 +38,9 @@ export function postgresReader(
   { login, line }: ServerAccess,
   settings: PostgresSettings,
 ): ServerReader {
-  const { user = 'postgres', database: usual = 'postgres' } = login;
   const connect = (purpose: string, name: string | null): Promise<OwnLine> => {
-    const parameters = { user, database: name || usual, application_name: 'ordeal' };
-    return line(`${purpose} ${parameters.database}`, (own) =>
-      ask(own, startUpPacket(parameters), 'ZE'),
-    );
+    const database = name || (login.database ?? 'postgres');
+    return line(`${purpose} ${database}`, (own) => logIn(own, { ...login, database }));
   };
   const select: Select = async (database, sql) => {
     try {
@@ -96,7 +76,8 @@ export function postgresReader(
           }
         }
     },
-    session: (client) => new RealSession(trial, client, () => ++transactions),
+    session: (client) =>
+      sessionOf(trial, client, new PostgresProxy(trial, client, () => ++transactions)),
     read: (...values) => rows.read(...values),
     conclude: () => rows.conclude(),
   };

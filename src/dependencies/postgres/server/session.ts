@@ -74,7 +74,7 @@ export class Session implements Client {
       const { messages, rest } = splitMessages(this.#unread);
       this.#unread = rest;
       for (const message of messages) {
-        this.log.request(message, origin);
+        this.log.request(this.log.decoder.send(message), origin);
         this.input.push(message);
       }
     } catch (error) {
@@ -113,7 +113,7 @@ export class Session implements Client {
     this.#output.push(bytes);
     const { messages, rest } = splitMessages(append(this.#unlogged, bytes), Infinity);
     this.#unlogged = rest;
-    for (const message of messages) this.log.response(message);
+    for (const message of messages) this.log.response(message, this.log.decoder.receive(message));
   }
 
   onClose(): void {

@@ -4,26 +4,13 @@
 import type { Micros } from '../../../base/ids.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
 import type { LockWait, SqlEvent } from '../../sql/events.ts';
+import { PostgresDecoder, type Sent, textOf, valuesOf } from '../decoder.ts';
 import { replacedBy } from '../protocol.ts';
-import {
-  errorOf,
-  type Message,
-  parametersOf,
-  rowsOf,
-  stringsOf,
-  typeOf,
-  typesOf,
-} from '../wire.ts';
+import { errorOf, type Message, rowsOf, stringsOf, typeOf } from '../wire.ts';
 
 export type Step = Omit<SqlEvent, 'is' | 'database' | 'connection' | 'isAcknowledged'>;
 
 type Statement = Pick<Step, 'text' | 'parameters' | 'isInjected'>;
-
-interface Request {
-  readonly type: string;
-  readonly message: Message;
-  readonly origin: EventOrigin;
-}
 
 export interface LogContext {
   now(): Micros;
@@ -36,14 +23,10 @@ const noStatement: Statement = { text: '', parameters: [] };
 
 export class StatementLog {
   isInBlock = false;
+  /** Its frames go to `request` and `response`. */
+  readonly decoder = new PostgresDecoder();
   readonly #context: LogContext;
-  /** Parse, Bind, Execute, Sync, Query and FunctionCall messages that have no response yet. */
-  readonly #pending: Request[] = [];
-  readonly #prepared = new Map<string, string>();
-  /** The types of each prepared statement's parameters. */
-  readonly #types = new Map<string, number[]>();
-  #lastPrepared = '';
-  readonly #portals = new Map<string, Statement>();
+  readonly #origins = new WeakMap<Sent, EventOrigin>();
   readonly #steps: Step[] = [];
   /** A backend commits before it responds to the statement, but the history has it after. */
   readonly #ends: Step[] = [];
@@ -68,18 +51,9 @@ export class StatementLog {
 
   /** Responses are buffered, so in a pipeline it is unknown which statement waits. */
   get takesWait(): boolean {
-    const end = this.#pending.findIndex(({ type }) => 'SQ'.includes(type));
-    return this.#pending.slice(0, end + 1).filter(({ type }) => 'EQ'.includes(type)).length === 1;
-  }
-
-  get isPending(): boolean {
-    return this.#pending.length > 0;
-  }
-
-  /** Whether the message prepares, binds or runs a COMMIT. */
-  isCommit(message: Message): boolean {
-    const type = typeOf(message);
-    return 'PBQ'.includes(type) && /^\s*commit\b/i.test(this.#statementOf({ type, message }).text);
+    const { awaited } = this.decoder;
+    const end = awaited.findIndex(({ type }) => 'SQ'.includes(type));
+    return awaited.slice(0, end + 1).filter(({ type }) => 'EQ'.includes(type)).length === 1;
   }
 
   waitsFor(blockers: readonly number[]): void {
@@ -87,26 +61,28 @@ export class StatementLog {
       this.#wait = { fromUs: this.#context.now(), blockers };
   }
 
-  request(message: Message, origin: EventOrigin): void {
-    const type = typeOf(message);
-    if ('PBESQF'.includes(type)) this.#pending.push({ type, message, origin });
+  request(sent: Sent | undefined, origin: EventOrigin): void {
+    if (sent !== undefined) this.#origins.set(sent, origin);
   }
 
-  response(message: Message): void {
+  /** `to` is the message that it responds to. */
+  response(message: Message, to: Sent | undefined): void {
     const type = typeOf(message);
     if (type === 'D' && this.#context.keepsRows()) this.#rows.push(message);
-    else if (type === 't') this.#types.set(this.#lastPrepared, typesOf(message));
-    else if (type === '1' || type === '2') this.#define(this.#next(type === '1' ? 'P' : 'B'));
-    else if ('CIs'.includes(type)) this.#complete(type === 'C' ? stringsOf(message, 1)[0]! : null);
-    else if (type === 'E' && this.#pending.length > 0) {
+    else if (type === 'Z') this.#ready(to, String.fromCharCode(message[5]!) !== 'I');
+    else if (to !== undefined && type === 'E') {
       const error = errorOf([message])!;
-      this.#add(this.#pending[0]!, null, `${error.code}: ${error.message}`);
-    } else if (type === 'Z') this.#ready(String.fromCharCode(message[5]!) !== 'I');
+      this.#add(to, null, `${error.code}: ${error.message}`);
+    } else if (to !== undefined && 'CIs'.includes(type)) {
+      const tag = type === 'C' ? (stringsOf(message, 1)[0] ?? '') : null;
+      if (to.type === 'Q') this.#tag = tag;
+      else if (tag !== null) this.#add(to, tag, null);
+    }
   }
 
   /** A transaction that wrote has ended. */
   ended(isCommitted: boolean, xid: number): void {
-    const origin = this.#pending[0]?.origin ?? this.#origin;
+    const origin = this.#origins.get(this.decoder.awaited[0]!) ?? this.#origin;
     // A backend can also write by itself, as in a login trigger.
     if (origin === undefined) return;
     const step = isCommitted ? 'commit' : 'rollback';
@@ -128,35 +104,8 @@ export class StatementLog {
     return [...this.#steps.splice(0), ...this.#ends.splice(0)];
   }
 
-  /** Drops the messages that the backend has skipped, after an error or during a COPY. */
-  #next(types: string): Request | undefined {
-    const at = this.#pending.findIndex(({ type }) => types.includes(type));
-    return this.#pending.splice(0, at + 1).at(-1);
-  }
-
-  #define(request: Request | undefined): void {
-    if (request === undefined) return;
-    const [name = ''] = stringsOf(request.message, 1);
-    const statement = this.#statementOf(request);
-    if (request.type === 'P') {
-      this.#prepared.set(name, statement.text);
-      this.#types.set(name, typesOf(request.message));
-      this.#lastPrepared = name;
-    } else this.#portals.set(name, statement);
-  }
-
-  #complete(tag: string | null): void {
-    const request = this.#next('EQ');
-    if (request?.type === 'Q') {
-      this.#pending.unshift(request);
-      this.#tag = tag;
-    } else if (request !== undefined && tag !== null) this.#add(request, tag, null);
-  }
-
-  #ready(isInBlock: boolean): void {
-    // The first one ends the start-up.
-    const request = this.#readyUs < 0 ? undefined : this.#next('SQF');
-    if (request !== undefined && this.#tag !== null) this.#add(request, this.#tag, null);
+  #ready(to: Sent | undefined, isInBlock: boolean): void {
+    if (to !== undefined && this.#tag !== null) this.#add(to, this.#tag, null);
     this.#steps.push(...this.#ends.splice(0));
     this.#readyUs = this.#context.now();
     this.isInBlock = isInBlock;
@@ -167,29 +116,22 @@ export class StatementLog {
   }
 
   /** An error at a Sync belongs to the statement that it commits. */
-  #statementOf({ type, message }: Omit<Request, 'origin'>): Statement {
-    const [first = '', second = ''] = stringsOf(message, 2);
-    if (type === 'E') return this.#portals.get(first) ?? noStatement;
-    if (type === 'P') return { text: second, parameters: [] };
-    if (type === 'B')
-      return {
-        text: this.#prepared.get(second) ?? '',
-        parameters: parametersOf(message, this.#types.get(second)),
-      };
-    return type === 'Q' ? { text: first, parameters: [] } : this.#last;
+  #statementOf(sent: Sent): Statement {
+    if (sent.type === 'S' || sent.type === 'F') return this.#last;
+    return { text: textOf(sent) ?? '', parameters: valuesOf(sent) };
   }
 
-  #add(request: Request, result: string | null, error: string | null): void {
-    const statement = this.#statementOf(request);
+  #add(sent: Sent, result: string | null, error: string | null): void {
+    const [statement, origin] = [this.#statementOf(sent), this.#origins.get(sent)!];
     const replaced = replacedBy(statement.text);
     this.#last = replaced ? { ...replaced, isInjected: true } : statement;
-    this.#origin = request.origin;
+    this.#origin = origin;
     const { text, parameters, isInjected } = this.#last;
     const rows = rowsOf(this.#rows.splice(0)).map((row) => row.join('\t'));
     this.#steps.push({
-      ...request.origin,
+      ...origin,
       atUs: this.#context.now(),
-      startedUs: Math.max(request.origin.atUs, this.#readyUs),
+      startedUs: Math.max(origin.atUs, this.#readyUs),
       transaction: this.transaction,
       step: 'statement',
       text: text.slice(0, mostCharacters),

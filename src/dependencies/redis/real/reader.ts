@@ -7,7 +7,9 @@
 import { appendTo } from '../../../base/collections.ts';
 import { noteExpiry } from '../../../services/checks/expired-writes.ts';
 import type { DependencyTrial } from '../../../services/dependency.ts';
+import type { EventOrigin } from '../../../services/effects/effects.ts';
 import type { Write } from '../../../services/effects/writes.ts';
+import { LoginError } from '../../../services/servers/login.ts';
 import type {
   Commit,
   OwnLine,
@@ -16,9 +18,14 @@ import type {
   ServerReader,
   WireSession,
 } from '../../../services/servers/reader.ts';
+import { sessionOf } from '../../../services/servers/session.ts';
+import { housekeeping, reads, subscribes } from '../commands.ts';
+import { type Command, type CommandFrame, RedisDecoder, type ReplyFrame } from '../decoder.ts';
 import { fieldsOf, storedBy } from '../writes.ts';
+import { logIn } from './login.ts';
 import { encode, monitored, oneValue, type Value } from './resp.ts';
-import { redisSession, type Sent } from './session.ts';
+
+type Sent = Pick<Command, 'database' | 'words'> & { readonly origin: EventOrigin };
 
 const utf8 = (text: unknown): string => Buffer.from(String(text), 'latin1').toString();
 
@@ -31,11 +38,14 @@ const wholeReads: Readonly<Record<string, readonly string[]>> = {
   zset: ['zrange', '0', '-1'],
   stream: ['xrange', '-', '+'],
 };
+const blocks = /^(B[LRZ]|XREAD|WAIT)/;
 const runsScript = /^(eval|fcall)/i;
 const removes = /del|pop|rem|trim|expired|evicted|_from|lset|store/;
 
 async function ask(line: OwnLine, ...words: string[]): Promise<Value> {
   const reply = await line.exchange(encode(...words), oneValue);
+  if (reply instanceof Error && reply.message.startsWith('NOAUTH'))
+    throw new LoginError({}, reply.message);
   if (reply instanceof Error) throw new Error(`${words[0]}: ${reply.message}`);
   return reply;
 }
@@ -61,7 +71,12 @@ export class RedisReader implements ServerReader {
 
   constructor(trial: DependencyTrial, access: ServerAccess) {
     this.#trial = trial;
-    this.#access = access;
+    const line: ServerAccess['line'] = (name, prepare) =>
+      access.line(name, async (own) => {
+        await logIn(own, access.login);
+        await prepare?.(own);
+      });
+    this.#access = { ...access, line };
   }
 
   async probe(): Promise<void> {
@@ -73,15 +88,30 @@ export class RedisReader implements ServerReader {
   conclude(): void {}
 
   session(client: ServerClient): WireSession {
-    return redisSession(client, {
-      originOf: this.#trial.originOf,
-      onSent: (one) => {
-        this.#unanswered.add(one);
-        if (runsScript.test(one.words[0]!)) this.#scripts.push(one);
+    const decoder = new RedisDecoder();
+    return sessionOf(this.#trial, client, {
+      decoder,
+      rewrites: 'nothing',
+      get isBusy() {
+        const { name } = decoder.awaited ?? {};
+        return name !== undefined && !blocks.test(name) && !subscribes.test(name);
       },
-      onReply: (one, reply) => {
-        this.#unanswered.delete(one);
-        this.#add(one, reply);
+      onRequest: ({ command }: CommandFrame) => {
+        if (command === undefined) return null;
+        const sent = Object.assign(command, { origin: this.#trial.originOf(client.peer) });
+        this.#unanswered.add(sent);
+        if (runsScript.test(command.name)) this.#scripts.push(sent);
+        return null;
+      },
+      onResponse: ({ results }: ReplyFrame) => {
+        for (const [command, result] of results) {
+          const [{ name, words }, sent] = [command, command as Command & Sent];
+          this.#unanswered.delete(sent);
+          this.#add(sent, result);
+          if (name !== 'EXEC' && !reads.test(name) && !housekeeping.test(name))
+            client.committed({ origin: sent.origin, text: words.join(' ') });
+        }
+        return null;
       },
     });
   }

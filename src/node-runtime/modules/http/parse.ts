@@ -31,10 +31,17 @@ export interface ParserOptions {
   readonly maxHeadersCount?: number | null | undefined;
   readonly insecureHTTPParser?: boolean | undefined;
   readonly joinDuplicateHeaders?: boolean | undefined;
+  /** Not one of Node's: the parser reads no byte after the end of the first message. */
+  readonly readsOne?: boolean;
+  /** Not one of Node's: any headers are accepted, if the length of the body is still certain. */
+  readonly isTolerant?: boolean;
 }
 
 type RawHead = Omit<MessageHead, 'method'> & { readonly method: number };
 type Hooks = Record<number, (...values: never[]) => unknown>;
+
+/** A state of the package's parser that ends its loop. */
+const stop = (): boolean => true;
 
 const sliceBytes = 16_384;
 export const maxHeaderSize = 16_384;
@@ -72,8 +79,10 @@ export class MessageParser {
     hooks[HTTPParser.kOnMessageComplete] = () => {
       const found = trailers;
       trailers = [];
+      if (options.readsOne) Object.assign(parser, { REQUEST_LINE: stop, RESPONSE_LINE: stop });
       events.onEnd(found);
     };
+    if (options.isTolerant) Object.assign(parser, { maxHeaderSize: Infinity });
     checkLines(parser as unknown as LineReader, events, options);
     this.#parser = parser;
   }
@@ -136,23 +145,26 @@ function checkLines(reader: LineReader, events: MessageEvents, options: ParserOp
     if (reader.state === 'RESPONSE_LINE' && !'HTTP/'.startsWith(start.slice(0, 5))) {
       throw parseError('HPE_INVALID_CONSTANT', 'Expected HTTP/');
     }
-    if (line !== undefined && !options.insecureHTTPParser) checkLine(reader, line);
+    if (line !== undefined && !options.insecureHTTPParser) checkLine(reader, line, options);
     return line;
   };
 }
 
-function checkLine({ state, info }: LineReader, line: string): void {
+function checkLine({ state, info }: LineReader, line: string, { isTolerant }: ParserOptions): void {
   if (state === 'BODY_CHUNKHEAD' && !/^[\da-f]+(;|$)/i.test(line)) {
     throw parseError('HPE_INVALID_CHUNK_SIZE', 'Invalid character in chunk size');
   }
   if (state !== 'HEADER') return;
   if (line !== '') {
-    if (token.test(/^([^:]*):/.exec(line)?.[1] ?? '')) return;
+    if (isTolerant || token.test(/^([^:]*):/.exec(line)?.[1] ?? '')) return;
     throw parseError('HPE_INVALID_HEADER_TOKEN', 'Invalid header token');
   }
-  const { 'content-length': length, 'transfer-encoding': encoding } = headersOf(info.headers, true);
+  const { 'content-length': length, 'transfer-encoding': encoding } = headersOf(
+    info.headers,
+    !isTolerant,
+  );
   if (length === undefined) return;
-  if (encoding !== undefined || length.includes(',')) {
+  if ((encoding !== undefined && !isTolerant) || length.includes(',')) {
     throw parseError('HPE_UNEXPECTED_CONTENT_LENGTH', 'The body has more than one length');
   }
   if (!/^\d+$/.test(`${length}`)) {

@@ -24,6 +24,8 @@ export interface Call {
   readonly isWrite: boolean;
   /** It is part of a transaction that has not been committed. */
   readonly isUncommitted?: boolean;
+  /** When a rollback undid it. */
+  readonly rolledBackUs?: Micros | undefined;
   /** The table or collection that it is to change. One that matched no row has done its part. */
   readonly change?: { readonly to: string; readonly outcome: Outcome } | undefined;
   /** The table or queue to which it added something. */

@@ -1,12 +1,14 @@
 /** One connection of a service to a real MongoDB. */
 
 import type { DependencyTrial } from '../../../services/dependency.ts';
-import { Frames, type ServerClient, type WireSession } from '../../../services/servers/reader.ts';
+import type { ServerClient } from '../../../services/servers/reader.ts';
+import type { ServerProxy } from '../../../services/servers/session.ts';
 import { bytesOf, type Document, jsonOf, without } from '../bson.ts';
-import { type Command, commandOf, replyOf } from '../calls.ts';
+import { type Command, commandOf, recordCommand, replyOf } from '../calls.ts';
+import { type CommandFrame, MongodbDecoder, type ResponseFrame } from '../decoder.ts';
 import { errorFor } from '../errors.ts';
 import { injected, reads, writes } from '../protocol.ts';
-import { decode, encodeResponse, errorOf, lengthOf, type Message, nameOf } from '../wire.ts';
+import { decode, encodeResponse, errorOf, type Message, nameOf } from '../wire.ts';
 
 /** What the connections to one server have in common. */
 export interface ServerRecord {
@@ -24,13 +26,13 @@ const keyOf = ({ lsid, txnNumber }: Document): string => jsonOf([lsid, txnNumber
 const hasChanged = ({ n, nModified, upserted, lastErrorObject }: Document): boolean =>
   Number(nModified ?? n ?? lastErrorObject?.n) > 0 || upserted !== undefined;
 
-export class RealSession implements WireSession {
+export class MongodbProxy implements ServerProxy<CommandFrame, ResponseFrame> {
+  readonly decoder = new MongodbDecoder();
+  readonly rewrites = 'requests';
   readonly #trial: DependencyTrial;
   readonly #client: ServerClient;
   readonly #server: ServerRecord;
-  readonly #requests = new Frames();
-  readonly #responses = new Frames();
-  readonly #awaited = new Map<number, Command>();
+  readonly #commands = new WeakMap<Message, Command>();
 
   constructor(trial: DependencyTrial, client: ServerClient, server: ServerRecord) {
     this.#trial = trial;
@@ -39,28 +41,23 @@ export class RealSession implements WireSession {
   }
 
   get isBusy(): boolean {
-    return [...this.#awaited.values()].some(({ operation }) =>
-      writes.test(operation.split(' ')[0]!),
-    );
+    return [...this.decoder.awaited.values()].some(({ body }) => writes.test(nameOf(body)));
   }
 
-  request(bytes: Buffer): Uint8Array[] {
-    return [...this.#requests.add(bytes, lengthOf)].filter((frame) => {
-      const message = decode(frame);
-      // The server ignores a compressor that it does not know, and commands stay readable.
-      for (const name of message?.body.compression ?? [])
-        frame.write('_', frame.indexOf(`${name}\0`, frame.indexOf('compression\0')));
-      return message === null || this.#passes(message);
-    });
-  }
-
-  response(bytes: Buffer): Uint8Array[] {
-    for (const frame of this.#responses.add(bytes, lengthOf)) {
-      const command = this.#awaited.get(frame.readInt32LE(8));
-      this.#awaited.delete(frame.readInt32LE(8));
-      if (command) this.#complete(command, decode(frame)?.body ?? {});
+  onRequest({ message }: CommandFrame, bytes: Buffer): Uint8Array | null {
+    const { compression } = message.body;
+    // The server ignores a compressor that it does not know, and commands stay readable.
+    for (const name of Array.isArray(compression) ? compression : []) {
+      const at = bytes.indexOf(`${name}\0`, bytes.indexOf('compression\0'));
+      if (at >= 0) bytes.write('_', at);
     }
-    return [bytes];
+    return this.#passes(message) ? bytes : null;
+  }
+
+  onResponse({ to }: ResponseFrame, bytes: Buffer): null {
+    const command = to && this.#commands.get(to);
+    if (command) this.#complete(command, decode(bytes)?.body ?? {});
+    return null;
   }
 
   #passes(message: Message): boolean {
@@ -70,6 +67,7 @@ export class RealSession implements WireSession {
     if (!reads.test(name) && !writes.test(name) && !(injected in message.body)) return true;
     const command = commandOf(body, this.#trial.originOf(this.#client.peer), this.#trial.name);
     commands.push(command);
+    recordCommand(this.#trial.context, command);
     if (body.autocommit === false) {
       if (!transactions.has(key)) transactions.set(key, []);
       transactions.get(key)!.push(command);
@@ -83,13 +81,14 @@ export class RealSession implements WireSession {
       const error = errorFor(body, message.body[injected], state);
       this.#complete(command, error);
       command.isTransient = true;
+      this.decoder.awaited.delete(message.id);
       if (message.expectsResponse) this.#client.respond(encodeResponse(bytesOf(error), message));
       return false;
     }
     if (writes.test(name) && !executed.has(key)) written.set(command, `${body.$db}.${body[name]}`);
     if (body.txnNumber && (body.autocommit !== false || name === 'commitTransaction'))
       executed.add(key);
-    if (message.expectsResponse) this.#awaited.set(message.id, command);
+    this.#commands.set(message, command);
     return true;
   }
 

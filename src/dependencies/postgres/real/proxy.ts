@@ -1,10 +1,13 @@
 /** One connection of a service to a real PostgreSQL. Its responses show where transactions end. */
 
 import type { DependencyTrial } from '../../../services/dependency.ts';
-import { Frames, type ServerClient, type WireSession } from '../../../services/servers/reader.ts';
+import type { ServerClient } from '../../../services/servers/reader.ts';
+import type { ServerProxy } from '../../../services/servers/session.ts';
 import type { SqlEvent } from '../../sql/events.ts';
+import { recordSql } from '../../sql/sql-calls.ts';
+import { type MessageFrame, type PostgresDecoder, type ResponseFrame, textOf } from '../decoder.ts';
 import { StatementLog } from '../server/statement-log.ts';
-import { stringsOf, typeOf } from '../wire.ts';
+import { typeOf } from '../wire.ts';
 
 const controls = /^(BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|RESET|DEALLOCATE|DISCARD)/;
 const reads = /^(SELECT|SHOW|FETCH|DECLARE|CLOSE|LISTEN)/;
@@ -16,13 +19,12 @@ const hasWritten = ({ result, text }: SqlEvent): boolean =>
   !result.endsWith(' 0') &&
   (innerWrite.test(text) || !(controls.test(result) || reads.test(result)));
 
-export class RealSession implements WireSession {
+export class PostgresProxy implements ServerProxy<MessageFrame, ResponseFrame> {
+  readonly rewrites = 'requests';
   readonly #trial: DependencyTrial;
   readonly #client: ServerClient;
   readonly #log: StatementLog;
-  readonly #requests = new Frames();
-  readonly #responses = new Frames();
-  #state: 'starting' | 'sql' | 'replication' = 'starting';
+  #isReplication = false;
   #database = '';
   #pid = 0;
   /** The writes of the open transaction. */
@@ -40,56 +42,48 @@ export class RealSession implements WireSession {
     });
   }
 
+  get decoder(): PostgresDecoder {
+    return this.#log.decoder;
+  }
+
   get isBusy(): boolean {
-    return this.#log.isPending;
+    return !this.#isReplication && this.decoder.awaited.length > 0;
   }
 
-  request(bytes: Buffer): Uint8Array[] {
-    const passed: Buffer[] = [];
-    for (const message of this.#requests.add(bytes, (rest) =>
-      lengthOf(rest, this.#state === 'starting' ? 0 : 1),
-    )) {
-      if (this.#state === 'starting' && message.length === 8) {
-        // It asks for encryption, which would hide its statements.
-        this.#client.respond(Buffer.from('N'));
-        continue;
-      }
-      passed.push(message);
-      if (this.#state === 'starting') this.#start(stringsOf(message, Infinity, 8));
-      else if (this.#state === 'sql') {
-        this.#log.request(message, this.#trial.originOf(this.#client.peer));
-        if (this.#writes.length > 0 && this.#log.isCommit(message)) this.#client.beforeCommit();
-      }
+  onRequest({ startUp, sent }: MessageFrame, bytes: Buffer): Uint8Array | null {
+    if (startUp === 'encryption') {
+      // Encryption would hide its statements.
+      const refusal = Buffer.from('N');
+      this.decoder.response(refusal);
+      this.#client.respond(refusal);
+      return null;
     }
-    return passed;
-  }
-
-  response(bytes: Buffer): Uint8Array[] {
-    for (const message of this.#state === 'sql'
-      ? this.#responses.add(bytes, (rest) => lengthOf(rest, 1))
-      : []) {
-      if (typeOf(message) === 'K') this.#pid = message.readInt32BE(5);
-      this.#log.response(message);
-      const isIdle = typeOf(message) === 'Z' && !this.#log.isInBlock;
-      for (const step of this.#log.take()) {
-        const about = {
-          database: this.#trial.name,
-          databaseName: this.#database,
-          connection: this.#pid,
-        };
-        this.#follow(this.#add({ is: 'sql', ...step, ...about, isAcknowledged: false }));
-      }
-      if (isIdle && this.#last) this.#end(this.#last);
+    if (startUp !== undefined) {
+      this.#database = startUp.database ?? startUp.user ?? '';
+      this.#isReplication = 'replication' in startUp;
     }
-    return [bytes];
+    if (sent === undefined || this.#isReplication) return bytes;
+    this.#log.request(sent, this.#trial.originOf(this.#client.peer));
+    const isCommit = sent.type !== 'E' && /^\s*commit\b/i.test(textOf(sent) ?? '');
+    if (this.#writes.length > 0 && isCommit) this.#client.beforeCommit();
+    return bytes;
   }
 
-  #start(words: readonly string[]): void {
-    const given = new Map(
-      words.flatMap((name, at) => (at % 2 === 0 ? [[name, words[at + 1]]] : [])),
-    );
-    this.#database = given.get('database') ?? given.get('user') ?? '';
-    this.#state = given.has('replication') ? 'replication' : 'sql';
+  onResponse({ to }: ResponseFrame, message: Buffer): null {
+    if (this.#isReplication) return null;
+    if (typeOf(message) === 'K') this.#pid = message.readInt32BE(5);
+    this.#log.response(message, to);
+    const isIdle = typeOf(message) === 'Z' && !this.#log.isInBlock;
+    for (const step of this.#log.take()) {
+      const about = {
+        database: this.#trial.name,
+        databaseName: this.#database,
+        connection: this.#pid,
+      };
+      this.#follow(this.#add({ is: 'sql', ...step, ...about, isAcknowledged: false }));
+    }
+    if (isIdle && this.#last) this.#end(this.#last);
+    return null;
   }
 
   #follow(statement: SqlEvent): void {
@@ -123,12 +117,8 @@ export class RealSession implements WireSession {
   }
 
   #add(event: SqlEvent): SqlEvent {
-    this.#trial.context.effects.add(event);
+    recordSql(this.#trial.context, event);
     this.#client.onSent(() => Object.assign(event, { isAcknowledged: true }));
     return event;
   }
 }
-
-/** `at` is where the message has its length. */
-const lengthOf = (bytes: Buffer, at: number): number | null =>
-  bytes.length < at + 4 ? null : at + Math.max(4, bytes.readInt32BE(at));

@@ -5,33 +5,27 @@
 
 import type { DependencyTrial } from '../../../services/dependency.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
-import { Frames, type ServerClient, type WireSession } from '../../../services/servers/reader.ts';
-import { endsTransaction, hasResponse, withError } from '../protocol.ts';
+import type { ServerClient } from '../../../services/servers/reader.ts';
+import type { ServerProxy } from '../../../services/servers/session.ts';
+import { type Command, MysqlDecoder, type PacketFrame, type ResponseFrame } from '../decoder.ts';
+import { statementOf } from '../prepared.ts';
+import { endsTransaction, withError } from '../protocol.ts';
 import { parserFor } from '../response.ts';
 import type { Session } from '../session.ts';
 import { verbOf } from '../text.ts';
 import { binaryRow, textRow } from '../values.ts';
-import { capabilities, command, lengthOf, query, readLogin } from '../wire.ts';
+import { capabilities, command, query, readLogin } from '../wire.ts';
 
-interface Awaited {
-  readonly request: Buffer;
-  readonly origin: EventOrigin;
-  readonly injected: number | undefined;
-}
-
-const knownCommands: readonly number[] = Object.values(command);
-
-export class RealSession implements WireSession {
+export class MysqlProxy implements ServerProxy<PacketFrame, ResponseFrame> {
+  readonly decoder = new MysqlDecoder();
+  readonly rewrites = 'both';
   readonly #trial: DependencyTrial;
   readonly #client: ServerClient;
   readonly #history: Session<ServerClient>;
-  readonly #requests = new Frames();
-  readonly #responses = new Frames();
-  readonly #awaited: Awaited[] = [];
+  readonly #origins = new WeakMap<Command, EventOrigin>();
   /** The server's ids of the prepared statements. */
   readonly #ids: number[] = [];
-  /** `unread` follows a command such as one for replication. */
-  #state: 'greeting' | 'login' | 'commands' | 'unread' = 'greeting';
+  #state: 'greeting' | 'login' | 'commands' = 'greeting';
   #sent = '';
 
   constructor(trial: DependencyTrial, history: Session<ServerClient>) {
@@ -41,36 +35,18 @@ export class RealSession implements WireSession {
   }
 
   get isBusy(): boolean {
-    return this.#awaited.length > 0;
+    return this.decoder.awaited.length > 0;
   }
 
-  request(bytes: Buffer): Uint8Array[] {
-    return Array.from(
-      this.#requests.add(bytes, (rest) => lengthOf(rest)),
-      (one) => this.#request(one),
-    );
-  }
-
-  response(bytes: Buffer): Uint8Array[] {
-    const lengthOfNext = (rest: Buffer): number | null =>
-      this.isBusy
-        ? (parserFor(this.#awaited[0]!.request[4]!)(rest)?.length ?? null)
-        : lengthOf(rest);
-    return Array.from(this.#responses.add(bytes, lengthOfNext), (one) => this.#response(one));
-  }
-
-  #request(given: Buffer): Buffer {
+  onRequest({ command: sent }: PacketFrame, given: Buffer): Buffer {
     if (this.#state === 'login' && given.length > 36) {
       this.#state = 'commands';
       this.#history.database = readLogin(given)!.database;
       given.writeUInt32LE(given.readUInt32LE(4) & capabilities, 4);
     }
-    if (given[3] === 0 && !knownCommands.includes(given[4]!)) this.#state = 'unread';
-    if (given[3] !== 0 || this.#state !== 'commands') return given;
-    const injected = given[4] === command.fail ? given.readUInt16LE(5) : undefined;
-    const request = injected === undefined ? given : given.subarray(3);
-    const origin = this.#trial.originOf(this.#client.peer);
-    if (hasResponse(request[4]!)) this.#awaited.push({ request, origin, injected });
+    if (sent === undefined) return given;
+    const { request, injected } = sent;
+    this.#origins.set(sent, this.#trial.originOf(this.#client.peer));
     if (injected !== undefined) return query(endsTransaction(injected) ? 'rollback' : 'do 0');
     if (request[4] === command.query && verbOf(request.toString('utf8', 5)) === 'COMMIT')
       this.#client.beforeCommit();
@@ -81,25 +57,25 @@ export class RealSession implements WireSession {
     return copy;
   }
 
-  #response(given: Buffer): Buffer {
+  onResponse({ to, result: real }: ResponseFrame, given: Buffer): Buffer {
     if (this.#state === 'greeting' && given[4] === 10) this.#greet(given);
-    const { request, origin, injected } = this.#awaited.shift() ?? {};
-    if (request === undefined) return given;
+    if (to === undefined || real === undefined) return given;
+    const [{ request, injected, prepared }, origin] = [to, this.#origins.get(to)!];
     const response = injected === undefined ? given : withError(given, injected);
     if (request[4] === command.prepare) {
-      this.#history.onPrepared(request, response);
       this.#ids.push(response[4] === 0 ? response.readInt32LE(5) : 0);
       if (response[4] === 0) response.writeInt32LE(this.#ids.length, 5);
     }
-    const statement = this.#history.statementOf(request);
+    const statement = statementOf(request, prepared);
     if (statement === null) return response;
-    const { rows, columns, ...result } = parserFor(request[4]!)(response)!.value;
+    const { rows, columns, ...result } =
+      injected === undefined ? real : parserFor(request[4]!)(response)!.value;
     const rowOf = request[4] === command.execute ? binaryRow : textRow;
     const values = rows.map(([start, end]) => rowOf(response.subarray(start, end), columns));
     const more = {
       ...origin,
       atUs: this.#trial.context.now(),
-      startedUs: origin!.atUs,
+      startedUs: origin.atUs,
       ...(injected && { isInjected: true }),
     };
     this.#sent += ` ${[statement.text, ...statement.parameters].join(' ')}`;
