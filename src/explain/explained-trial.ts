@@ -2,7 +2,6 @@
 
 import { differingResponse } from '../services/lock-step/recording.ts';
 import { compared } from '../trial/controls/compare.ts';
-import { controlOf } from '../trial/controls/control.ts';
 import { rerun } from '../trial/controls/rerun.ts';
 import { checksBrokers } from '../trial/run/create-checks.ts';
 import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
@@ -11,9 +10,12 @@ import { finishRegression } from '../trial/run/regression.ts';
 import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { finishTrial, outcomeOf, runOnce, type TrialOutcome } from '../trial/run/trial.ts';
 import type { Scenario } from '../trial/scenario/scenario.ts';
-import { isOfFlow } from '../trial/search/shrink/signature.ts';
-import { testedByControl } from './fault-control.ts';
+import { failureOf, isOfFlow } from '../trial/search/shrink/signature.ts';
+import { controlsOf } from './controls.ts';
+import { testedByControls } from './fault-control.ts';
+import { faultsIn } from './needed-fault.ts';
 import { processLines } from './process-lines.ts';
+import { withSettings } from './settings/settings.ts';
 import { explained, failed, storiesOf } from './stories.ts';
 
 /** Throws InvalidInputError for a plan that does not fit. */
@@ -58,13 +60,10 @@ export async function runLocated(
   const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
   if (options.isRealTime) return outcome;
   if (done.experiment.commands && result.violations.some(isOfService)) options.onVerdict?.(result);
-  const tested = async (told: TrialResult): Promise<TrialResult> => {
-    const proven = explained(
-      told,
-      await testedByControl(told, (ids) => controlOf(scenario, done, runOnce, ids)),
+  const tested = (told: TrialResult): Promise<TrialResult> =>
+    withTests(scenario, done, told).catch((error: Error) =>
+      explained(told, failed(scenario.name, 'a control', error)),
     );
-    return explained(proven, await processLines(scenario, done, proven));
-  };
   if (!(options.apache || lacksLines || lacksChecks))
     return done.experiment.commands ? { ...outcome, result: await tested(result) } : outcome;
   // A replay on Apache Kafka would check no broker.
@@ -115,6 +114,33 @@ export async function runLocated(
     },
     ...(more && { replayDigest: second.digest }),
   };
+}
+
+/** Tests the stories with controls, and adds the lines of real processes and of settings. */
+async function withTests(
+  scenario: Scenario,
+  done: FinishedTrial,
+  told: TrialResult,
+): Promise<TrialResult> {
+  const { context } = done.experiment.services ?? {};
+  if (context === undefined) return told;
+  const accounts: (ViolationReport | undefined)[] = [];
+  // A search on Apache Kafka would take minutes. `limp` is a fault that no control cuts off.
+  const searches = !(done.trial.options as KafkaOptions).apache && !done.experiment.plan.limp;
+  const all = faultsIn(told.faults, context.disturbances(0, context.now()));
+  const shown = failureOf(told, scenario.mayBreak);
+  for (const one of told.violations) {
+    const controls = controlsOf(scenario, done, one);
+    const subject = { scene: context, controls, faults: searches && one === shown ? all : [] };
+    accounts.push(isOfService(one) ? await testedByControls(one, subject) : undefined);
+  }
+  const proven = explained(told, { accounts });
+  const located = explained(proven, await processLines(scenario, done, proven));
+  return explained(located, {
+    accounts: located.violations.map((one) =>
+      isOfService(one) ? withSettings(one, context) : one,
+    ),
+  });
 }
 
 const foundIn = ({ violations, suspicions = [] }: TrialResult): ViolationReport[] => [

@@ -5,19 +5,24 @@
 
 import type { ServiceStep } from '../kafka-services/steps.ts';
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
+import { flowAtLeastOnce } from '../services/checks/properties.ts';
 import { Warnings } from '../services/checks/warnings.ts';
 import type { Stacks } from '../services/commands/stacks.ts';
+import type { ServiceContext } from '../services/context.ts';
 import { isMarked } from '../services/story/steps.ts';
 import { withSource } from '../services/story/story.ts';
 import { rerun } from '../trial/controls/rerun.ts';
 import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
-import type { TrialResult } from '../trial/run/result.ts';
+import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { runOnce } from '../trial/run/trial.ts';
 import type { Scenario } from '../trial/scenario/scenario.ts';
+import { intervalOf } from './commit-interval.ts';
 import type { Explanation } from './stories.ts';
-import { type CallKind, lineIn, writeKinds } from './waiting-call.ts';
+import { type CallKind, lineIn, linesIn, writeKinds } from './waiting-call.ts';
 
 const mostSteps = 2;
+/** The stack of a stuck process is read this long after the last step of its story. */
+const settlesWithinUs = 10_000_000;
 
 const kinds: Partial<Record<ServiceStep['did'], readonly CallKind[]>> = {
   commit: ['commit'],
@@ -33,8 +38,12 @@ const kinds: Partial<Record<ServiceStep['did'], readonly CallKind[]>> = {
 const isRejectedSend = (step: ServiceStep): boolean =>
   step.did === 'call' && step.text.startsWith('Produce ');
 
+/** If a fault held or dropped a request, only the step of the fault can show its line. */
+const isAtWrite = (step: ServiceStep): boolean =>
+  step.did === 'fault' && /^(?!\w*OffsetCommit|Fetch)./.test(step.operation ?? '');
+
 const kindsOf = (step: ServiceStep): readonly CallKind[] | undefined =>
-  isRejectedSend(step) ? ['produce'] : kinds[step.did];
+  isRejectedSend(step) ? ['produce'] : isAtWrite(step) ? writeKinds : kinds[step.did];
 
 /** Only the first story of a service gets lines. */
 export async function processLines(
@@ -50,11 +59,13 @@ export async function processLines(
   const place = (step: ServiceStep, site: SourceSite): void =>
     void Object.assign(step, withSource({ ...step, site, isFromStack: true }, sourceRoot));
   const isReal = ({ machine }: ServiceStep): boolean => !!processes.on(machine)[0]?.log;
-  const rank = (one: ServiceStep): number => (isMarked(one) ? 0 : one.did === 'killed' ? 2 : 1);
+  const rank = (one: ServiceStep): number =>
+    isMarked(one) ? 0 : one.did === 'killed' || one.did === 'fault' ? 2 : 1;
+  const showsCommit = !evidence.some(isMarked) || violation.about.state === 'unsynced';
   const steps = evidence
     .filter((one) => isReal(one) && kindsOf(one))
-    // Beside another cause, the line of a commit only distracts.
-    .filter((one) => one.did !== 'commit' || isMarked(one) || !evidence.some(isMarked))
+    // Beside another cause, the line of a commit only distracts, unless a sync was missing.
+    .filter((one) => one.did !== 'commit' || isMarked(one) || showsCommit)
     // The code may have stopped waiting by the time of a library's retry.
     .filter((one) => !isRejectedSend(one) || one === evidence.find(isRejectedSend))
     .reverse()
@@ -85,7 +96,7 @@ export async function processLines(
       found.stacks.length > 0 &&
       !found.stacks.some((one) => lineIn([one], ['commit']))
     )
-      Object.assign(step, { isOfLibrary: true });
+      Object.assign(step, { isOfLibrary: true }, intervalOf(done, step));
   }
   const marked = evidence.find(isMarked);
   const arrival = evidence.findLast(
@@ -93,22 +104,48 @@ export async function processLines(
   );
   // Beside any other output, a send may be for something else.
   const isSent = scenario.topics.some(({ name }) => name === violation.about.to);
-  if (isSent && arrival && marked && !evidence.some(({ isFromStack }) => isFromStack)) {
+  const lines = evidence.filter(({ isFromStack }) => isFromStack);
+  const isLost = violation.property === flowAtLeastOnce.name;
+  if (isSent && arrival && (marked || isLost) && lines.every(({ did }) => did === 'commit')) {
     const site = lineIn((await read(arrival, true))?.stacks ?? [], ['produce']);
     const { is, machine, atUs } = arrival;
     const send: ServiceStep = { is, machine, atUs, did: 'next-send' };
     if (site) {
+      // If the commit that is the cause has no source line, the line of the send is marked.
+      const takesMark = marked?.isCause && lines.length === 0;
       evidence.splice(
         evidence.indexOf(arrival) + 1,
         0,
-        Object.assign(send, marked.isCause && { isCause: true }),
+        Object.assign(send, takesMark && { isCause: true }),
       );
-      delete marked.isCause;
+      if (takesMark) delete marked.isCause;
       place(send, site);
     }
   }
+  const stuck = waitOf(violation, evidence, services.context);
+  for (const site of stuck ? linesIn((await read(stuck))?.stacks ?? []) : []) {
+    const at = evidence.findLastIndex(({ atUs }) => atUs <= stuck!.atUs) + 1;
+    evidence.splice(at, 0, { ...stuck! });
+    place(evidence[at]!, site);
+  }
   const accounts = violations.map((one) => (one === violation ? { ...one, evidence } : undefined));
   return { accounts, warnings: warnings.all };
+}
+
+/** For a service that is stuck: a moment after its story at which its real process still ran. */
+function waitOf(
+  { property, about }: ViolationReport,
+  steps: readonly ServiceStep[],
+  { processes, now }: ServiceContext,
+): ServiceStep | undefined {
+  if (!/^service-(makes-progress|recovers|stops)$/.test(property)) return undefined;
+  const last = steps.findLast(
+    ({ did, machine }) => did !== 'print' && processes.on(machine)[0]?.service === about.service,
+  );
+  const atUs = (last?.atUs ?? Infinity) + settlesWithinUs;
+  const running = processes.on(last?.machine ?? '').findLast((one) => one.startedUs <= atUs);
+  if (!running?.log || atUs >= (running.end?.atUs ?? now())) return undefined;
+  return { is: 'service', did: 'stack', machine: running.machine, atUs };
 }
 
 async function stacksAt(

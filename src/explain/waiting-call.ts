@@ -62,3 +62,11 @@ export function lineIn(
   const { caller: _, ...alone } = sites[0]!;
   return agree(sites.map(({ caller }) => caller)) ? sites[0] : alone;
 }
+
+const mostThreads = 4;
+
+/** The different lines at which the threads and tasks of a process are. */
+export function linesIn(stacks: readonly UserStack[]): SourceSite[] {
+  const sites = new Map(stacks.map(({ site }) => [`${site.file}:${site.line}`, site]));
+  return [...sites.values()].slice(0, mostThreads);
+}

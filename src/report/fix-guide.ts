@@ -11,7 +11,7 @@ export const fixes: Readonly<Record<string, RegExp>> = {
     /^flow-at-least-once (commit-before-|\w+-before-output commit|committed-unhandled|left-in-(timer|buffer))/,
   'Ignored errors': /^flow-at-least-once (send-failed|call-failed|error-ignored)/,
   Settings:
-    /^flow-at-\w+-once (acks-zero|(output|write|row)-lost|shared-group|reset-to-latest|two-groups)/,
+    /^flow-at-\w+-once (acks-zero|(output|write|row|copy)-lost|unsynced-file|shared-group|reset-to-latest|started-at-end|two-groups)/,
   'Dual write': /^flow-at-least-once (skipped-on-redelivery|(row|taken)-without-output)/,
   'Overlapping transactions': /^flow-at-least-once committed-out-of-order/,
   'Early response': /^flow-at-least-once (accepted-without-output|\w+-before-output response)/,
@@ -26,11 +26,17 @@ export const fixes: Readonly<Record<string, RegExp>> = {
 const root = import.meta.url.endsWith('.ts') ? '../..' : '../../..';
 const guide = fileURLToPath(new URL(`${root}/docs/guides/fix-bugs.md`, import.meta.url));
 
-/** The heading; undefined if the guide has no section for the cause. */
-export const fixFor = ({ property, about }: ViolationReport): string | undefined =>
-  Object.keys(fixes).find((heading) =>
-    fixes[heading]!.test(`${property} ${about?.cause} ${about?.release}`),
+/** The heading; undefined if the cause is not proven, or if the guide has no section for it. */
+export function fixFor({ property, about, evidence }: ViolationReport): string | undefined {
+  const heading = Object.keys(fixes).find((one) =>
+    fixes[one]!.test(`${property} ${about?.cause} ${about?.release}`),
   );
+  // A record that blocks a service only after a fault is no poison record.
+  const needsFault = evidence?.some(
+    (one) => 'isNeeded' in one && !('kind' in one && one.kind === 'bad-record'),
+  );
+  return about?.isUntested || (heading === 'Poison records' && needsFault) ? undefined : heading;
+}
 
 /** Relative to the working directory. */
 export const linkTo = (heading: string): string =>

@@ -15,12 +15,17 @@ import { markInWords, siteInWords, stepInWords } from './text/service-words.ts';
 export const stepsOf = ({ evidence }: Pick<ViolationReport, 'evidence'>): ServiceStep[] =>
   evidence.filter((one) => one.is === 'service');
 
+const untimed: Partial<Record<ServiceStep['did'], string>> = {
+  'no-output': 'at the end',
+  found: 'in project',
+};
+
 /** The story, and then the source around the line at fault. */
 export function storyLines(steps: readonly ServiceStep[]): string[] {
   const lanes = lanesOf(steps);
   const opening = steps.find((step) => lanes.includes(laneOf(step)));
   const story = steps.flatMap((step) => {
-    const time = step.did === 'no-output' ? 'at the end' : atSecond(microsToMs(step.atUs));
+    const time = untimed[step.did] ?? atSecond(microsToMs(step.atUs));
     if (lanes.includes(laneOf(step))) {
       const head = step === opening ? laneLines(lanes) : [];
       const row = laneLines(lanes.map((lane) => (lane === laneOf(step) ? laneText(step) : '')));

@@ -14,15 +14,19 @@ class Api(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body = self.rfile.read(int(self.headers['content-length']))
         early = os.environ.get('EARLY')
+        if os.environ.get('SPOOL'):
+            with open(os.environ['SPOOL'], 'ab') as spool: spool.write(body + b'\\n')
         if early: self.respond()
         if os.environ.get('DROPS', 'none').encode() not in body: forward(body)
+        if os.environ.get('HEARTBEATS'): forward(b'')
         if not early: self.respond()
     def respond(self):
         self.wfile.write(b'HTTP/1.0 202 OK\\r\\ncontent-length: 0\\r\\n\\r\\n')
 def forward(body):
     ledger = http.client.HTTPConnection('ledger')
     ledger.request('POST', '/orders', body)
-    ledger.getresponse()  # guilty
+    status = ledger.getresponse().status  # guilty
+    if status >= 500 and body and os.environ.get('RETRIES'): forward(b'')
 http.server.ThreadingHTTPServer(('', 3000), Api).serve_forever()`,
   'packages/httplib.py': `import asyncio
 async def post(request):
@@ -86,13 +90,13 @@ async function run(api, fault = at('retriable-error'), locates = true) {
     machines: { api: { cwd: writePackage(files), catchUpWithinMs: 8_000, ...api } },
     faults: { script: [fault] },
     load: [{ ...from, perSecond: 9, request: (n) => ({ body: { id: `o${n}` } }) }],
-    expect: [flow({ from, to, id: (one) => JSON.parse(one.value).id })],
+    expect: [flow({ from, to, id: ({ value }) => (value ? JSON.parse(value).id : []) })],
   });
   const { record } = await timedTrial(given, '1', {}, locates);
   const [{ about, evidence }] = record.violations;
   const warned = record.warnings?.find(({ rule }) => rule === 'no-source-line')?.message;
   const line = causeOf(evidence)?.site?.text;
-  return { digest: record.digest, cause: about.cause, line, warned };
+  return { digest: record.digest, cause: about.cause, state: about.state, line, warned, evidence };
 }
 
 const guilty = { cause: 'call-failed', line: expect.stringContaining('guilty'), warned: undefined };
@@ -144,4 +148,26 @@ supervised.each([
   [{ DROPS: '"o0"' }, 'crash-after', 'dropped'],
 ])('gives a process with %j and %s the cause %s', async (env, action, cause) => {
   expect(await run({ command: threads, env }, at(action))).toMatchObject({ cause });
+});
+
+supervised.each([
+  [{}, 'ended-before-output', 'in-memory'],
+  [{ SPOOL: '{{scratch}}/spool' }, 'dropped', undefined],
+])(
+  'gives a crash of a process with %j the cause %s and the state %s',
+  async (env, cause, state) => {
+    const found = await run({ command: threads, env: { EARLY: '1', ...env } }, at('crash-before'));
+    expect(found).toMatchObject({ cause, state });
+  },
+);
+
+supervised('blames no ignored error if a retry without the body succeeded', async () => {
+  const { cause, evidence } = await run({ command: threads, env: { RETRIES: '1' } });
+  expect(cause).toBe('dropped');
+  const replies = evidence.filter(({ server }) => server === 'ledger').map(({ reply }) => reply);
+  expect(replies).toEqual([expect.stringMatching(/^5\d\d/), expect.stringMatching(/^2\d\d/)]);
+});
+
+supervised('takes no heartbeat for the retry of a failed request', async () => {
+  expect(await run({ command: threads, env: { HEARTBEATS: '1' } })).toMatchObject(guilty);
 });

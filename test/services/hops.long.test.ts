@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { flow } from '../../src/index.ts';
 import { causeOf } from '../../src/kafka-services/steps.ts';
 import { postgres } from '../../src/postgres.ts';
 import { redis } from '../../src/redis.ts';
@@ -23,6 +24,7 @@ async function pipeline(first: string, last: string | null, servers = {}, more =
   const { evidence } = result.violations[0];
   const text = describeFailure(result, '');
   return {
+    about,
     blamed: `${about.service} ${about.cause}`,
     line: causeOf(evidence)?.site?.text,
     text,
@@ -58,6 +60,41 @@ describe('through an outbox', () => {
     expect(blamed).toBe('billing dropped');
     expect(text).toContain('skipInsert:');
     expect(text).not.toContain('how to fix');
+  });
+});
+
+describe('a write that a database did not keep', () => {
+  const db = postgres({
+    init: 'create table outbox (n serial, value text); create table seen (value text)',
+  });
+  const id = ({ value }) => /o\d+/.exec(value)[0];
+  const toTable = { expect: [flow({ from: 'orders', to: { sql: 'table outbox' }, id })] };
+
+  it.each([
+    ['a rollback in the destination', 'written but not committed', 'rollBack'],
+    ['a rollback to a savepoint', 'written but not committed', 'toSavepoint'],
+    ['a rollback in another table', 'held in memory', 'rollBackSeen'],
+    ['an update of no row', 'held in memory', 'updateNoRow'],
+  ])('says after %s that the record was %s', async (_, state, handler) => {
+    const { blamed, text } = await pipeline(`orders ${handler}`, null, { db }, toTable);
+    expect(blamed).toBe('billing dropped');
+    expect(text).toContain(`last seen while it was ${state}`);
+  });
+
+  it('counts the table of a relay as a place where the record was written', async () => {
+    const { text } = await pipeline('orders rollBack', 'outbox pay', { db });
+    expect(text).toContain('last seen while it was written but not committed');
+  });
+
+  it('does not count the table from which a relay took the record', async () => {
+    const { about } = await pipeline('orders insert', 'outbox payOrRollBack', { db });
+    expect(about).toMatchObject({ service: 'last', state: 'in-memory' });
+  });
+
+  it('says that a crash after the rollback lost the record in memory', async () => {
+    const crash = script({ kind: 'crash', target: 'billing', atMs: 1_900, durationMs: 100 });
+    const { text } = await pipeline('orders retryLater', null, { db }, { ...toTable, ...crash });
+    expect(text).toContain('lost while it was held in memory, when the process crashed');
   });
 });
 

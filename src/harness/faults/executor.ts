@@ -226,6 +226,10 @@ export class FaultExecutor {
     const { context, budget } = rules;
     const { world } = context;
     const atMs = microsToMs(world.now);
+    if (rules.isCutOff?.(fault)) {
+      this.#withhold(id, fault, atMs, 'the control has no fault from this time on');
+      return;
+    }
     const machines = rules.resolve(fault.target, subjects);
     const placed = machines.length === 0 ? nowhere : rules.place(fault, machines);
     const { counted, injected, affected, reason } = placed;

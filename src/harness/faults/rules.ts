@@ -46,6 +46,8 @@ export interface FaultRules {
   ): (() => void) | null;
   /** Whether a fault that is due must wait until the system has recovered from the earlier ones. */
   awaitsRecovery?(fault: BaseFault): boolean;
+  /** Whether a control leaves this fault out. */
+  isCutOff?(fault: BaseFault): boolean;
   /** Whether events of this kind can fire a trigger. */
   canTrigger(kind: string): boolean;
   /** The returned function gets each such event, and returns null until the trigger fires. */

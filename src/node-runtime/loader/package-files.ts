@@ -54,6 +54,23 @@ export function readText(path: string): string {
 /** For a large file of Ordeal's own that is read once: its bytes are not kept. */
 export const readOnce = (path: string): string => readFileSync(path, 'utf8');
 
+/** The files and folders in a directory, by name, without links. The listing is not kept. */
+export function entriesOnce(
+  directory: string,
+): { name: string; isFolder: boolean; size: number }[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true })
+      .filter((one) => one.isDirectory() || one.isFile())
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
+      .map((one) => {
+        const size = one.isFile() ? statSync(resolve(directory, one.name)).size : 0;
+        return { name: one.name, isFolder: one.isDirectory(), size };
+      });
+  } catch {
+    return [];
+  }
+}
+
 export function namesIn(directory: string): readonly string[] {
   return getOrCreate(listings, directory, () => readdirSync(directory).sort());
 }

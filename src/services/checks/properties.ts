@@ -11,6 +11,7 @@ import {
   type UnexpectedCause,
   unexpectedBecause,
 } from '../story/flows/causes.ts';
+import { type LastState, stateInWords } from '../story/flows/state.ts';
 import type { Blamed } from './property.ts';
 import { others, seconds, serviceProperty, times } from './property.ts';
 
@@ -82,10 +83,12 @@ export const flowAtLeastOnce = serviceProperty({
       release?: Release | Ending;
       writesSeen?: string;
       otherLoss?: string;
-    } & Partial<Late>,
+    } & Partial<Late> &
+      LastState,
   ) =>
     `${c.id} never reached ${c.to}${others(c.count)}: ` +
     `${c.service} ${lossInWords(c.cause, c.release)}` +
+    (c.storedIn && !c.endedBy ? '' : stateInWords(c)) +
     (c.storedIn
       ? `. The record was still in ${c.storedIn} after a wait of ${seconds(c.waitedMs!)}. If a ` +
         'service takes it from there later, raise catchUpWithinMs'

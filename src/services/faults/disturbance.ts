@@ -27,3 +27,9 @@ export interface CommitDelay {
   readonly holdMs: number;
   held: number;
 }
+
+/** The times of a planned fault are rounded down to milliseconds, so they can be early by this. */
+export const roundingUs = 999;
+
+export const beginsAt = ({ fromUs }: Disturbance, atUs: Micros): boolean =>
+  fromUs <= atUs && atUs <= fromUs + roundingUs;

@@ -39,7 +39,18 @@ const outputWithinUs = 5_000_000;
 const reactsWithinUs = 1_000_000;
 const mostColumns = 400;
 
-type Notes = Pick<StoryStep, 'isMatch' | 'batch' | 'isOfOther' | 'doneFor'>;
+type Notes = Pick<
+  StoryStep,
+  | 'isMatch'
+  | 'batch'
+  | 'isOfOther'
+  | 'doneFor'
+  | 'isOfLibrary'
+  | 'by'
+  | 'isNeeded'
+  | 'releasedBy'
+  | 'isAfterRollback'
+>;
 
 /** Two parts of a story can add one event with different details. */
 const identityOf = (step: StoryStep): string =>
@@ -238,8 +249,12 @@ export class Story {
   /** `service` is the one that the violation names. */
   proof(service?: string): BaseFinding['evidence'] {
     this.#outputAround(service);
-    const steps = this.#steps.toSorted((a, b) => a.atUs - b.atUs).map((step) => this.#shown(step));
-    return steps as unknown as BaseFinding['evidence'];
+    return this.steps() as unknown as BaseFinding['evidence'];
+  }
+
+  /** In order of time, as a result has them. */
+  steps(): StoryStep[] {
+    return this.#steps.toSorted((a, b) => a.atUs - b.atUs).map((step) => this.#shown(step));
   }
 
   /** Adds the output of a real process around the cause, or else around its last work. */

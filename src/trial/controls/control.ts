@@ -1,7 +1,5 @@
-/** The control of a trial: the same seed and the same inputs, without its faults. */
+/** The controls of a trial: the same seed and inputs, without some or all of its faults. */
 
-import { getOrCreate } from '../../base/collections.ts';
-import { oncePer } from '../../services/flow/end.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -24,19 +22,17 @@ const notInherited: readonly (keyof KafkaOptions)[] = [
   'clientRules',
 ];
 
-/** The options that differ in a run of `plan` with only these faults. */
-export function controlOptions(
-  { options: { servers } }: TrialStart,
+/** The options that differ in a run of `plan` without its faults. */
+export const controlOptions = (
+  trial: TrialStart,
   { limp: _, points: __, ...plan }: Plan,
-  faults: Plan['faults'] = [],
-): KafkaOptions {
-  return {
-    ...Object.fromEntries(notInherited.map((name) => [name, undefined])),
-    ...(servers && { servers: { ...servers, recorded: undefined, compares: false } }),
-    plan: { ...plan, faults },
-    brokerChecks: false,
-  };
-}
+): KafkaOptions => ({ ...unwatched(trial), plan: { ...plan, faults: [] } });
+
+const unwatched = ({ options: { servers } }: TrialStart): KafkaOptions => ({
+  ...Object.fromEntries(notInherited.map((name) => [name, undefined])),
+  ...(servers && { servers: { ...servers, recorded: undefined, compares: false } }),
+  brokerChecks: false,
+});
 
 export const withoutOwnChecks = ({ judge }: Scenario): Pick<Scenario, 'judge' | 'checks'> => ({
   judge: { ...judge, checkers: [], invariants: [] },
@@ -45,17 +41,13 @@ export const withoutOwnChecks = ({ judge }: Scenario): Pick<Scenario, 'judge' | 
 
 type Control = Promise<FinishedTrial | Error>;
 
-const controls = oncePer((_: FinishedTrial['trial']) => new Map<string, Control>());
+const controls = new WeakMap<FinishedTrial['trial'], Control>();
 
-/**
- * `scenario` is the one that `done` was given. A trial that met no fault is its own control.
- * `only` has the places in the plan of the faults to leave out. The default is all.
- */
+/** `scenario` is the one that `done` was given. A trial that met no fault is its own control. */
 export function controlOf(
   scenario: Scenario,
   done: FinishedTrial,
   run: TrialStart['run'],
-  only?: readonly number[],
 ): Control {
   const {
     plan,
@@ -75,15 +67,28 @@ export function controlOf(
   );
   const chaosMs = Math.max(phases.chaosMs, ...lengthsMs);
   const same = { ...plan, seed: done.trial.seed, phases: { ...phases, chaosMs } };
-  const kept = done.measured.faults.flatMap(({ id, tookEffect }) =>
-    tookEffect && only?.includes(id) === false ? id : [],
-  );
-  const faults = plan.faults.filter((_, id) => kept.includes(id));
   const trial = { scenario, seed: same.seed, options: done.trial.options as KafkaOptions, run };
-  return getOrCreate(controls(done.trial), kept.join(), () =>
+  const control =
+    controls.get(done.trial) ??
     rerun(trial, {
       scenario: { ...withoutOwnChecks(scenario), load },
-      options: controlOptions(trial, same, faults),
-    }),
-  );
+      options: controlOptions(trial, same),
+    });
+  controls.set(done.trial, control);
+  return control;
+}
+
+/** The trial again, with the same events until `times` makes it differ. It is not kept. */
+export function prefixOf(
+  scenario: Scenario,
+  done: FinishedTrial,
+  run: TrialStart['run'],
+  times: Pick<KafkaOptions, 'noFaultFromUs' | 'syncsFromUs'>,
+): Control {
+  const { seed, plan, options } = done.trial;
+  const trial = { scenario, seed, options: options as KafkaOptions, run };
+  return rerun(trial, {
+    scenario: withoutOwnChecks(scenario),
+    options: { ...unwatched(trial), ...times, plan, isNewPlan: false },
+  });
 }

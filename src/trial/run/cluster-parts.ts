@@ -111,7 +111,7 @@ export function clusterParts(
       commitLosses: new Set(),
       commitDelays: new Set(),
       warmRestarts: new Map(),
-      faultPoints: new FaultPoints(world, trial.times),
+      faultPoints: new FaultPoints(world, trial.times, options),
       credentials,
       reconfigure: (machine, settings) => nodes.reconfigure(machine, settings),
       onDiskReplaced: (machine) => events.emit('disk replaced', cluster.nodeOf(machine)),

@@ -39,6 +39,10 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly replayWith?: (result: TrialResult) => Pick<TrialOptions, 'trace'> | null;
   /** Called with the verdict on real processes, before the trials that explain it. */
   readonly onVerdict?: (result: TrialResult) => void;
+  /** For a control: no fault begins from this time on. Until then, the run is the same. */
+  readonly noFaultFromUs?: number;
+  /** For a control: from this time on, a power loss spares the unsynced writes of services. */
+  readonly syncsFromUs?: number;
   /** Runs only the saved plan of a regression, as a trial with a trace does. */
   readonly isExact?: boolean;
   /** Treats `plan` like the plan of a regression file. */

@@ -107,6 +107,8 @@ export class KafkaRunning implements Running {
     const rules: FaultRules = {
       ...kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment)),
       awaitsRecovery: (fault) => awaitsRecovery(experiment, fault),
+      // A late start has held its machine since the beginning, and must release it.
+      isCutOff: ({ kind }) => arena.faultPoints.isCutOff && kind !== 'late-start',
     };
     this.usualFaults = options.isRealTime ? withHostDevices(rules, experiment) : rules;
     this.faults = this.usualFaults;

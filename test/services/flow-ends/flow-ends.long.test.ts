@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { redisCalls } from '../../../src/dependencies/redis/calls.ts';
 import { flow, trial } from '../../../src/index.ts';
 import { nodeProgram } from '../../../src/node-runtime/node-program.ts';
 import { redis } from '../../../src/redis.ts';
@@ -97,7 +96,9 @@ describe('a flow into Redis', () => {
     [true, 'SET GETDEL ZRANGESTORE SINTERSTORE LPOP XREADGROUP EVALSHA'],
   ])('has isWrite %s in stories for %s', (isWrite, names) => {
     const sent = names.replace(/(\S+) ?/g, (_, name) => `*1\r\n$${name.length}\r\n${name}\r\n`);
-    const calls = redisCalls('cache', [{ origin: {}, sent, received: '', doneUs: 0 }]);
+    const calls = redis().dependency.calls('cache', [
+      [{ origin: {}, sent, received: '', doneUs: 0 }],
+    ]);
     const matching = calls.filter((call) => call.isWrite === isWrite);
     expect(matching.map(({ request }) => request).join(' ')).toBe(names);
   });

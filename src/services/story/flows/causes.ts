@@ -22,10 +22,10 @@ const lostBecause = {
   'commit-before-output': 'commits an offset before it sends the output',
   'commit-before-ack': 'commits an offset without waiting for the output to be acknowledged',
   'committed-unhandled': '% before its code was given the record',
-  'ended-before-output': '% before its output was stored. The process ended first',
-  'released-before-output': '% before its output was stored. The send then failed',
-  'left-in-timer': '%, while the work waited for a timer. The process ended first',
-  'left-in-buffer': '%, while the record was only in memory. The process ended first',
+  'ended-before-output': '% before its output was stored',
+  'released-before-output': '% before its output was stored',
+  'left-in-timer': '%, while the work waited for a timer',
+  'left-in-buffer': '%, while the record was only in memory',
   discarded: 'kept the record in memory, and removed it there before it had passed it on',
   'accepted-without-output': 'responded with success before its output was stored',
   'row-without-output': 'committed the row, and did not get as far as its output',
@@ -41,11 +41,14 @@ const lostBecause = {
   'acks-zero': 'sent the output with acks=0, so it did not learn that no broker kept it',
   'output-lost': 'sent the output, but the cluster lost it',
   'write-lost': 'wrote the output, but it was not on disk when the machine that stores it failed',
+  'copy-lost': 'put the record into a table or queue, which lost it before any service read it',
+  'unsynced-file': '% before it had synced the file that held the record',
   'output-aborted': 'did not process the record again after its transaction was aborted',
   'output-open': 'never committed the transaction that has the output',
   'shared-group':
     'shares its group with another service, which received the record and committed it',
   'reset-to-latest': 'had no committed offset, and began to read at the end of the log',
+  'started-at-end': 'began to read at the end of the log',
   'share-reset':
     'is in a share group that began to read the partition at the end of the log. Set ' +
     "share.auto.offset.reset to earliest, in the scenario's groupConfigs and on your cluster",
@@ -73,6 +76,9 @@ export type ProvenLoss = keyof typeof lostBecause;
 export type LossCause = ProvenLoss | keyof typeof lastSeen;
 
 export const isProvenLoss = (cause: string): boolean => Object.hasOwn(lostBecause, cause);
+
+export const followsFailure = (cause: unknown): boolean =>
+  cause === 'send-failed' || cause === 'call-failed';
 
 /** A custom end can give a cause of its own. */
 export function lossInWords(cause: string, release: Release | Ending = 'commit'): string {

@@ -1,5 +1,6 @@
 /** The story of an input with two outputs. It follows both back to where their ways part. */
 
+import { mentions } from '../../effects/table/words.ts';
 import { tellInterruption } from '../interruption.ts';
 import { positionOf } from '../journey/arrivals.ts';
 import { StoryBuilder } from '../journey/builder.ts';
@@ -86,6 +87,15 @@ export function duplicateStory(given: FlowCase, id: string): FlowStory<RepeatCau
   const fork = apart(forkOf(journey, first, second));
   if (fork === undefined) {
     builder.path(second);
+    // A reader of uncommitted records gets both an aborted copy and the one that replaces it.
+    const read = context.messaging.topicsReadBy(serviceOf(context, second.effect.origin));
+    context.messaging
+      .sent()
+      .find(
+        ({ fate, record }) =>
+          fate === 'aborted' && read.includes(record.topic) && mentions(record.value, id),
+      )
+      ?.tell(story, id);
     return {
       story,
       service: serviceOf(context, second.effect.origin),

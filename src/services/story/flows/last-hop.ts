@@ -11,9 +11,22 @@ import type { Attempt, Hop } from '../journey/journey.ts';
 import { type Fact, outcomeOf } from '../journey/outcome.ts';
 import { routesOf } from '../journey/routes.ts';
 import type { StoryStep } from '../steps.ts';
-import type { LossCause, Release } from './causes.ts';
+import { followsFailure, type LossCause, type Release } from './causes.ts';
 import { type Loss, type Mark, type Proof, proofOf, tooEarly } from './loss-rules.ts';
-import { hasGoneOn, proofForProcess, tellUnmatched } from './process-rules.ts';
+import {
+  hasGoneOn,
+  isReleasedByProcess,
+  possibleRetryOf,
+  proofForProcess,
+  tellUnmatched,
+} from './process-rules.ts';
+import { endsMemory, type LastState } from './state.ts';
+import {
+  tellKeptFileWrite,
+  tellLostFileWrite,
+  uncommittedWriteOf,
+  writtenState,
+} from './written.ts';
 
 function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
   const { story, journey } = builder;
@@ -28,6 +41,9 @@ function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
       commit.tell(story),
       work && !work.isWeak && !isOwn ? { isOfOther: true } : {},
     )!;
+    // Instrumented code records the line of each request that it makes.
+    if (attempt.handling && step.did === 'commit' && !commit.origin.site)
+      story.note(step, { isOfLibrary: true, by: 'library' });
     return { kind: 'commit', step, isOwn };
   }
   if (attempt.by === 'read') {
@@ -50,7 +66,7 @@ export function lostIn(
   stop: Hop,
   attempts: readonly Attempt[],
   isOnRoute: boolean,
-): { cause: LossCause | (string & {}); release?: Release | Ending } {
+): { cause: LossCause | (string & {}); release?: Release | Ending } & LastState {
   const { story, journey } = builder;
   const { given } = journey;
   const { context } = given;
@@ -89,6 +105,7 @@ export function lostIn(
     earlier,
     release,
     failed,
+    possibleRetry: release && possibleRetryOf(given, attempt, release.step.atUs),
     isUnhandled,
   };
   const isAlone = processes.all.every(({ service }) => service === attempt.service);
@@ -96,11 +113,12 @@ export function lostIn(
     (!isOnRoute && !isAlone) ||
     attempt.unclear.some(({ place }) => routesOf(given).has(place ?? ''));
   const isArchived = ending === 'rejected' || ending === 'delivery-limit';
+  const written = isArchived ? undefined : writtenState(loss);
   const found: Proof | undefined = isArchived
-    ? { cause: ending, mark: outcome.error ?? release?.step }
+    ? { cause: ending, endedBy: 'archive', mark: outcome.error ?? release?.step }
     : isHidden && release && !failed
       ? undefined
-      : (proofOf(loss) ?? proofForProcess(loss));
+      : (written ?? proofOf(loss) ?? proofForProcess(loss));
   // A read that removes nothing gives nothing up.
   const proof = found?.cause === tooEarly.read && !release!.isOwn ? undefined : found;
   // The client's settings decide when it commits on its own.
@@ -137,20 +155,43 @@ export function lostIn(
       ? builder.hop(mark)
       : (mark as StoryStep | undefined);
   const released = release && { release: ending ?? release.kind };
-  if (proof !== undefined) {
+  const isOpen = proof === undefined || proof.isUntested === true;
+  const isUnsynced = isOpen && release !== undefined && tellLostFileWrite(loss);
+  const known = written?.state ?? (isArchived ? 'stored' : isUnsynced ? 'unsynced' : undefined);
+  // A file with the record may be a spool, the output or only a log, so nothing is proven then.
+  const isInFile = isOpen && known === undefined && holder.log !== null && tellKeptFileWrite(loss);
+  const write = uncommittedWriteOf(loss);
+  // After a rollback, the end of the process can destroy only a copy in its memory.
+  const isAfterRollback = (write?.rolledBackUs ?? Infinity) < (holder.end?.atUs ?? Infinity);
+  const isCopyLost = isAfterRollback && !isOpen && endsMemory(proof.endedBy);
+  const held = write && !isCopyLost ? 'uncommitted' : 'in-memory';
+  const state: LastState = isInFile ? {} : { state: known ?? held };
+  const needsControl = (isOpen && !isHidden && !isInFile) || followsFailure(proof?.cause);
+  if (needsControl && isReleasedByProcess(loss) && release!.step.machine === holder.machine)
+    story.note(release!.step, {
+      releasedBy: holder.incarnation,
+      ...(isAfterRollback && { isAfterRollback }),
+    });
+  // Only a control can tell whether the unsynced file or an early release lost the record.
+  if (proof !== undefined && !isUnsynced && !isInFile) {
+    const { cause, endedBy, isUntested } = proof;
     story.blame(step);
-    return { cause: proof.cause, ...released };
+    return {
+      cause,
+      ...released,
+      ...state,
+      ...(endedBy && { endedBy }),
+      ...(isUntested && { isUntested }),
+    };
   }
   tellUnmatched(loss);
   const isUncommitted = release === undefined && attempt.by === 'message';
   if (isHidden && !isUncommitted) return { cause: 'lost-on-the-way' };
-  story.endAt(step);
-  if (isUncommitted) return { cause: 'unprocessed' };
+  story.endAt(proof ? undefined : step);
+  if (isUncommitted) return { cause: 'unprocessed', ...state };
   const custom = attempt.by === 'row' ? stop.effect.item?.end.source.causeOfLoss : undefined;
-  return {
-    cause: custom === undefined || custom === tooEarly.row ? 'dropped' : custom,
-    ...released,
-  };
+  if (custom !== undefined && custom !== tooEarly.row) return { cause: custom, ...released };
+  return { cause: 'dropped', ...released, ...state };
 }
 
 /** The last line of the handling, or the step that is on that line. */

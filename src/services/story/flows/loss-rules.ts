@@ -1,6 +1,6 @@
 /**
- * The causes of a loss inside a service. A rule names its cause only if the record's own facts
- * prove it, and no record that arrived had the same.
+ * What ended a record in the memory of a service. A rule names its cause only if the record's own
+ * facts prove it, and no record that arrived had the same.
  * The first that applies wins, and gives the step to mark.
  */
 
@@ -10,12 +10,13 @@ import type { ServiceProcess } from '../../machines/processes.ts';
 import { tellFault } from '../interruption.ts';
 import { isHarmless } from '../journey/arrived.ts';
 import type { StoryBuilder } from '../journey/builder.ts';
-import { effectsIn, type FlowCase, keyOfSite, workOf } from '../journey/effects.ts';
+import { type Effect, effectsIn, type FlowCase, keyOfSite, workOf } from '../journey/effects.ts';
 import type { Attempt, Hop } from '../journey/journey.ts';
 import type { Fact, Outcome } from '../journey/outcome.ts';
 import { writersOf } from '../journey/sources.ts';
 import type { StoryStep } from '../steps.ts';
 import type { ProvenLoss, Release } from './causes.ts';
+import { endOfProcess, type StateEnd } from './state.ts';
 
 export interface Handled {
   readonly attempt: Attempt;
@@ -34,6 +35,8 @@ export interface Loss extends Handled {
     | undefined;
   /** Its last write on the way to the destination that was not kept. */
   readonly failed: Hop | undefined;
+  /** A request without any id that succeeded after the record's last request had failed. */
+  readonly possibleRetry: Effect | undefined;
   /** The code of the process handles that topic, and was never given this record. */
   readonly isUnhandled: boolean;
 }
@@ -42,6 +45,9 @@ export type Mark = Fact | Hop | StoryStep;
 
 export interface Proof {
   readonly cause: ProvenLoss;
+  readonly endedBy: StateEnd | undefined;
+  /** Only a control can confirm it. */
+  readonly isUntested?: true;
   readonly mark?: Mark | undefined;
   /** The attempt that the mark belongs to, if it is not the last. */
   readonly attempt?: Attempt;
@@ -85,7 +91,7 @@ const rules = {
   /** A write of the record asked for no acknowledgement, and no broker has it. */
   unconfirmedWrite({ given, builder, failed, attempt, outcome, holder }) {
     if (failed?.effect.message?.isConfirmable === false)
-      return { cause: 'acks-zero', mark: failed };
+      return { cause: 'acks-zero', endedBy: 'send-failed', mark: failed };
     const { all, byWork } = effectsIn(given);
     const asking = new Map(
       all.flatMap(({ origin, message }) =>
@@ -103,15 +109,7 @@ const rules = {
     const mark = builder.story.add(from, { did: 'unsent', record: builder.journey.id });
     const untilUs = send.did === 'await' ? send.endUs : send.atUs;
     tellFault(given.context, builder.story, from, untilUs, () => false);
-    return { cause: 'acks-zero', mark };
-  },
-
-  /** A broker stored the write, and then its transaction did not commit, or the log lost it. */
-  undoneWrite({ failed }) {
-    const { fate, hasFailed, isInStore } = failed?.effect.failure ?? {};
-    if (isInStore) return { cause: 'write-lost', mark: failed };
-    if (fate === 'open' || fate === 'aborted') return { cause: `output-${fate}`, mark: failed };
-    return fate === 'lost' && !hasFailed && { cause: 'output-lost', mark: failed };
+    return { cause: 'acks-zero', endedBy: 'send-failed', mark };
   },
 
   /** A broker rejected or lost the write, and the call that made it returned without an error. */
@@ -125,17 +123,18 @@ const rules = {
       (one) => isSameCall(one.origin.site, origin.site) && one.server !== message.server,
     );
     const isKnown = isSplit && holder.code.handles?.handlings?.libraries.has('kafkajs');
-    return { cause: isKnown ? 'kafkajs-drops-batch' : 'lost-in-client', mark: failed };
+    const cause = isKnown ? 'kafkajs-drops-batch' : 'lost-in-client';
+    return { cause, endedBy: 'send-failed', mark: failed };
   },
 
   /** The code never got a record that the process had fetched and committed. */
   neverHandled: ({ isUnhandled, release }) =>
-    isUnhandled && release !== undefined && { cause: 'committed-unhandled' },
+    isUnhandled && release !== undefined && { cause: 'committed-unhandled', endedBy: 'commit' },
 
   /** The last attempt stopped after it had read what an earlier, unfinished one had stored. */
   skippedOnRedelivery({ earlier, attempt: last, outcome, release, given, builder }) {
     if (!release || !outcome.last || outcome.open.length > 0) return false;
-    const cause = 'skipped-on-redelivery';
+    const skip = { cause: 'skipped-on-redelivery', endedBy: 'skip' } as const;
     const unfinished = earlier.filter(({ outcome: { error, open } }) => error ?? open[0]);
     const effects = last.effects.map(({ effect }) => effect);
     const unusual = [...outcome.facts, ...effects].filter((one) => !isHarmless(given, one));
@@ -150,26 +149,32 @@ const rules = {
       if (later.some((one) => one.isFailed || isHarmless(given, one))) return false;
       if (outcome.error && !('isFailed' in read && read.isFailed)) return false;
       const write = attempt.effects.find(({ effect }) => effect === seen);
-      return { cause, mark: write ?? builder.writerOf(last, read), attempt };
+      return { ...skip, mark: write ?? builder.writerOf(last, read), attempt };
     }
     // Reads of files are not recorded. A single write is all that a dead process has left.
     const { attempt } = unfinished.find((one) => one.outcome.open.length > 0) ?? {};
     const [mark, another] = attempt?.effects.filter(({ effect }) => effect.isWrite) ?? [];
     return (
-      !!mark && !another && !effects[0] && !outcome.error && { cause, mark, attempt: attempt! }
+      !!mark && !another && !effects[0] && !outcome.error && { ...skip, mark, attempt: attempt! }
     );
   },
 
   /** A line removed the record from a buffer, and nothing had used it there. */
-  discarded: ({ outcome: { discard } }) => discard && { cause: 'discarded', mark: discard },
+  discarded: ({ outcome: { discard } }) =>
+    discard && { cause: 'discarded', endedBy: 'discard', mark: discard },
 
   /** The record was given up, and the process ended while work for it was open. */
   endedWithOpenWork(loss) {
     const { release, outcome } = loss;
     if (release === undefined || outcome.open.length === 0) return false;
     const held = outcome.open.find(({ did }) => did === 'store' || did === 'timer');
+    const endedBy = endOfProcess(loss.given.context, loss.holder);
     if (held)
-      return { cause: held.did === 'store' ? 'left-in-buffer' : 'left-in-timer', mark: held };
+      return {
+        cause: held.did === 'store' ? 'left-in-buffer' : 'left-in-timer',
+        endedBy,
+        mark: held,
+      };
     const { sendingSites } = effectsIn(loss.given);
     const send = outcome.open.find(({ call }) => sendingSites.has(keyOfSite(call)));
     const dropped = outcome.open.find(({ isDropped }) => isDropped);
@@ -178,6 +183,7 @@ const rules = {
       release.kind === 'commit' && isSent ? 'commit-before-ack' : tooEarly[release.kind];
     return {
       cause,
+      endedBy,
       mark: dropped ?? ownRelease(loss) ?? outcome.deferred.at(-1) ?? outcome.open[0],
     };
   },
@@ -195,27 +201,29 @@ const rules = {
         : tooEarly[release.kind];
     return {
       cause,
+      endedBy: 'error',
       mark: detached(outcome) ?? outcome.deferred.at(-1) ?? ownRelease(loss) ?? outcome.error,
     };
   },
 
   /** A send or the last call of the handling failed, or it threw, and the record was given up. */
-  failedBeforeRelease({ given, release, outcome, failed, attempt }) {
+  failedBeforeRelease({ given, release, outcome, failed, attempt, possibleRetry }) {
     if (release === undefined) return false;
     const { error, facts } = outcome;
     const mark = (error && (detached(outcome) ?? outcome.deferred.at(-1))) ?? error;
     const isSend = ({ isOk, call }: Fact): boolean =>
       isOk === false && effectsIn(given).sendingSites.has(keyOfSite(call));
     if (failed?.effect.failure || (error && facts.some(isSend)))
-      return { cause: 'send-failed', mark: mark ?? failed };
+      return { cause: 'send-failed', endedBy: 'send-failed', mark: mark ?? failed };
     const last = attempt.effects.findLast(({ effect }) => effect.origin.atUs <= release.step.atUs);
     if (
       last?.effect.isFailed &&
+      possibleRetry === undefined &&
       !isHarmless(given, last.effect) &&
       (error || failed === last || isRefusal(last))
     )
-      return { cause: 'call-failed', mark: mark ?? last };
-    return error && { cause: 'error-ignored', mark };
+      return { cause: 'call-failed', endedBy: 'call-failed', mark: mark ?? last };
+    return error && { cause: 'error-ignored', endedBy: 'error', mark };
   },
 } satisfies Record<string, Rule>;
 

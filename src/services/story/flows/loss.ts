@@ -3,7 +3,7 @@
 import type { Item } from '../../flow/end.ts';
 import { nameOfEnds } from '../../flow/ends.ts';
 import { lastHopOf } from '../../flow/whereabouts.ts';
-import type { Ending } from '../../messaging.ts';
+import type { Ending, Missed } from '../../messaging.ts';
 import { callsIn, isReadOf } from '../calls.ts';
 import { tellFault } from '../interruption.ts';
 import { positionOf } from '../journey/arrivals.ts';
@@ -14,11 +14,31 @@ import type { Story } from '../story.ts';
 import { isProvenLoss, type LossCause, type Release } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
 import { lostIn } from './last-hop.ts';
+import type { LastState } from './state.ts';
+import { isLostInStore } from './written.ts';
+
+const destroysStore = /^(?!warm-).*(crash|power|restart|wipe)/;
+
+const removals: Readonly<Record<string, LastState>> = {
+  'row-deleted': { state: 'stored', endedBy: 'removal' },
+  'row-lost': { state: 'unsynced', endedBy: 'store-failed' },
+};
+
+/** What ended the wait of a message that was never delivered. */
+const misses: Readonly<Record<Missed, LastState>> = {
+  unread: {},
+  skipped: { endedBy: 'later-read' },
+  'reset-to-latest': { endedBy: 'later-read' },
+  'started-at-end': { endedBy: 'later-read' },
+  'share-reset': { endedBy: 'later-read' },
+  'shared-group': { endedBy: 'commit' },
+  'delivery-limit': { state: 'stored', endedBy: 'archive' },
+};
 
 /** A custom end can give a cause of its own. */
 export type LossStory = FlowStory<LossCause | (string & {})> & {
   readonly release?: Release | Ending;
-};
+} & LastState;
 
 export function lossStory(given: FlowCase, input: Item, id: string, into?: Story): LossStory {
   const { context } = given;
@@ -27,8 +47,9 @@ export function lossStory(given: FlowCase, input: Item, id: string, into?: Story
   tellItem(story, input, id);
   for (const { source } of given.destination.toReversed()) {
     const removed = source.tellRemoval?.(story, id);
-    if (removed)
-      return { story, service: serviceOf(context, removed.item.origin), cause: removed.cause };
+    if (removed === undefined) continue;
+    const { item, cause } = removed;
+    return { story, service: serviceOf(context, item.origin), cause, ...removals[cause] };
   }
   const { stop, isOnRoute, ...last } = lastHopOf(journey, input);
   // Another service in its group may have given the record up.
@@ -54,17 +75,29 @@ function notReceived(
   { story, journey }: StoryBuilder,
   { effect }: Hop,
   service: string,
-): Pick<LossStory, 'cause'> {
+): Pick<LossStory, 'cause'> & LastState & { service?: string } {
   const { given, id } = journey;
   const { context } = given;
   const position = positionOf(effect);
-  if (position !== undefined)
-    return { cause: context.messaging.tellMissed(story, position, service) };
+  if (position !== undefined) {
+    const cause = context.messaging.tellMissed(story, position, service);
+    const isRead = context.messaging.wasReadFor?.(position, service) ?? true;
+    return { cause, state: isRead ? 'not-delivered' : 'not-assigned', ...misses[cause] };
+  }
   const { call: insert, item } = effect;
   if (insert?.addsTo === undefined) return { cause: item?.end.source.causeOfLoss ?? 'unobserved' };
+  if (isLostInStore(given, effect, id)) {
+    story.blame(insert.tell(story, id));
+    const fault = context
+      .disturbances(insert.origin.atUs, context.now())
+      .find(({ kind, machines }) => machines.includes(insert.server) && destroysStore.test(kind));
+    if (fault !== undefined) story.fault(fault, insert.server);
+    return { service: insert.service, cause: 'copy-lost', ...removals['row-lost'] };
+  }
   const overtaking = insert.tellOvertaking?.(story, id);
   story.blame(overtaking);
-  if (overtaking !== undefined) return { cause: 'committed-out-of-order' };
+  if (overtaking !== undefined)
+    return { cause: 'committed-out-of-order', state: 'stored', endedBy: 'later-read' };
   const poll = callsIn(context).all.find(
     (one) => one.service === service && isReadOf(insert, one) && one.origin.atUs > insert.doneUs,
   );
@@ -74,7 +107,7 @@ function notReceived(
   tellFault(context, story, from, untilUs, (machine) => machine === insert.server);
   const reader = poll?.reply === null ? context.processes.of(poll.origin) : undefined;
   if (reader?.wasKilled) story.end(reader);
-  return { cause: 'left-in-store' };
+  return { cause: 'left-in-store', state: 'stored' };
 }
 
 /**

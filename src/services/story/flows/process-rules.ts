@@ -1,6 +1,7 @@
 /**
- * The causes of a loss in a real process, whose code is not instrumented. They rest on the table of
- * effects alone. explain/fault-control.ts withdraws one that its faults do not explain.
+ * What ended a record in the memory of a real process, whose code is not instrumented. It rests on
+ * the table of effects alone. Whether the end of the process did is decided by a control, in
+ * explain/fault-control.ts.
  */
 
 import type { Micros } from '../../../base/ids.ts';
@@ -10,12 +11,10 @@ import { finalTableOf } from '../../effects/table/table.ts';
 import { mentions } from '../../effects/table/words.ts';
 import { faultsReaching } from '../../faults/reach.ts';
 import { tellFault } from '../interruption.ts';
-import { positionOf } from '../journey/arrivals.ts';
-import { effectOfItem, effectsIn, serviceOf } from '../journey/effects.ts';
+import { type Effect, effectsIn, type FlowCase } from '../journey/effects.ts';
 import type { Attempt, Hop, Journey } from '../journey/journey.ts';
 import type { Loss, Proof } from './loss-rules.ts';
-
-const mostCompared = 60;
+import { endOfProcess } from './state.ts';
 
 /** Whether the process passed on a later record of the same partition. */
 export function hasGoneOn({ given, builder, attempt }: Loss): boolean {
@@ -32,28 +31,42 @@ export function hasGoneOn({ given, builder, attempt }: Loss): boolean {
   );
 }
 
-/** The longest time by which the output of another record followed its commit or its response. */
-function longestDelayOf({ given: { context, inputs, outputs }, attempt }: Loss): Micros {
-  // A later hop has another commit than the flow's input.
-  if (!attempt.hop.effect.item?.end.isInput) return -1;
-  const delays = [...outputs].slice(0, mostCompared).flatMap(([id, [output]]) => {
-    const input = inputs.get(id)?.[0];
-    if (!input || !output || serviceOf(context, output.origin) !== attempt.service) return [];
-    const position = positionOf(effectOfItem(context, input));
-    const release = position ? context.messaging.commitOf(position, attempt.service) : input;
-    return release && isSameProcess(release.origin, output.origin)
-      ? output.origin.atUs - release.origin.atUs
-      : [];
-  });
-  return Math.max(-1, ...delays);
-}
-
 /** The first send of the record by this attempt's process that a fault has rejected. */
 export const rejectionOf = ({ given, id }: Journey, attempt: Attempt): EffectRow | undefined =>
   finalTableOf(given.context).find(
     ({ rejection, origin, text }) =>
       rejection && isSameProcess(origin, attempt.origin) && mentions(text, id),
   );
+
+/**
+ * The record's last request failed, and the same operation then succeeded without any record's id.
+ * That may have been a retry that lost its body, so the service may not have ignored the failure.
+ * If such requests outnumber the failures, they are routine, as heartbeats are.
+ */
+export function possibleRetryOf(
+  given: FlowCase,
+  { handling, effects }: Attempt,
+  untilUs: Micros,
+): Effect | undefined {
+  const last = effects.findLast(({ effect }) => effect.origin.atUs <= untilUs)?.effect;
+  if (handling !== undefined || !last?.call || !last.isFailed) return undefined;
+  const { server, operation } = last.call;
+  const { all, idsOf } = effectsIn(given);
+  const alike = all.filter(
+    ({ call, origin }) =>
+      call?.server === server &&
+      call.operation === operation &&
+      origin.machine === last.origin.machine,
+  );
+  const unnamed = alike.filter((one) => !one.isFailed && idsOf(one).length === 0);
+  if (unnamed.length > alike.filter(({ isFailed }) => isFailed).length) return undefined;
+  return unnamed.find(
+    ({ origin }) =>
+      isSameProcess(origin, last.origin) &&
+      origin.atUs >= last.origin.atUs &&
+      origin.atUs <= untilUs,
+  );
+}
 
 /** A fault rejected a send of the record, no other arrived, and the record was given up. */
 function rejectedSends({ given, builder, attempt, release }: Loss): Proof | undefined {
@@ -65,11 +78,9 @@ function rejectedSends({ given, builder, attempt, release }: Loss): Proof | unde
     message && origin.machine === attempt.origin.machine ? message : [],
   );
   if (sends.length > 0 && sends.every(({ isConfirmable }) => !isConfirmable))
-    return { cause: 'acks-zero' };
-  const isBefore = first.origin.atUs <= release!.step.atUs;
-  return isBefore
-    ? { cause: 'send-failed', mark: release!.step }
-    : { cause: 'released-before-output', mark: release!.step };
+    return { cause: 'acks-zero', endedBy: 'send-failed' };
+  const cause = first.origin.atUs <= release!.step.atUs ? 'send-failed' : 'released-before-output';
+  return { cause, endedBy: 'send-failed', mark: release!.step };
 }
 
 /** An earlier attempt left a write. The last one only got an unusual reply from there. */
@@ -89,43 +100,40 @@ function skippedOnRedelivery({ given, attempt: last, earlier }: Loss): Proof | u
       ({ effect: { call, isWrite, isFailed } }) =>
         isWrite && call?.server === asked.server && (!isFailed || call.reply === null),
     );
-    if (mark) return { cause: 'skipped-on-redelivery', mark, attempt };
+    if (mark) return { cause: 'skipped-on-redelivery', endedBy: 'skip', mark, attempt };
   }
   return undefined;
 }
 
-/** The process ended between giving the record up and the time at which its output was due. */
+/** The process ended before it passed on anything later, and no fault had reached it earlier. */
 function endedBeforeOutput(loss: Loss): Proof | undefined {
   const { given, holder, attempt, earlier, failed } = loss;
-  const [{ step }, { end, sigtermUs, machine }] = [loss.release!, holder];
-  const isFinal = sigtermUs !== null && given.context.processes.on(machine).at(-1) === holder;
-  if (end === null || isFinal) return undefined;
-  const delayUs = longestDelayOf(loss);
-  const isUsual = delayUs > 0 && end.atUs <= step.atUs + 2 * delayUs;
-  // Otherwise an error that no server saw, or a redelivery, can have made it skip the record.
-  const wasCalm =
-    sigtermUs === null &&
-    earlier.length === 0 &&
-    faultsReaching(given.context, [machine], attempt.origin.atUs, Math.min(step.atUs, end.atUs) - 1)
-      .length === 0;
-  const isCutShort = !hasGoneOn(loss) && (delayUs > 0 || (wasCalm && !failed));
-  return isUsual || isCutShort ? { cause: 'ended-before-output', mark: step } : undefined;
+  const [{ context }, { step }, { end, sigtermUs, machine }] = [given, loss.release!, holder];
+  const isFinal = sigtermUs !== null && context.processes.on(machine).at(-1) === holder;
+  if (end === null || isFinal || failed || earlier.length > 0 || hasGoneOn(loss)) return undefined;
+  const untilUs = Math.min(step.atUs, sigtermUs ?? end.atUs) - 1;
+  if (faultsReaching(context, [machine], attempt.origin.atUs, untilUs).length > 0) return undefined;
+  const endedBy = endOfProcess(context, holder);
+  return { cause: 'ended-before-output', endedBy, isUntested: true, mark: step };
 }
 
+/** Whether a real process gave the record up. A read counts only if it removed the record. */
+export const isReleasedByProcess = ({ holder, release }: Loss): boolean =>
+  holder.log !== null && release !== undefined && (release.kind !== 'read' || release.isOwn);
+
 export const proofForProcess = (loss: Loss): Proof | undefined =>
-  loss.holder.log !== null &&
-  loss.release !== undefined &&
-  (loss.release.kind !== 'read' || loss.release.isOwn)
+  isReleasedByProcess(loss)
     ? (rejectedSends(loss) ?? skippedOnRedelivery(loss) ?? endedBeforeOutput(loss))
     : undefined;
 
-/** Adds the first failed call that names no record, and the last fault, while it had the record. */
+/** Adds the calls that name no record and may be for this one, and the last fault in that time. */
 export function tellUnmatched({
   given,
   builder: { story },
   attempt: { origin },
   holder,
   release,
+  possibleRetry,
 }: Loss): void {
   if (holder.log === null || release === undefined) return;
   const { all, idsOf } = effectsIn(given);
@@ -140,6 +148,7 @@ export function tellUnmatched({
   );
   story.details(() => {
     failed?.tell(story, '');
+    possibleRetry?.tell(story, '');
     tellFault(given.context, story, origin, failed?.origin.atUs ?? untilUs, (one) =>
       holder.peers.has(one),
     );

@@ -47,7 +47,8 @@ export interface Effect {
 
 export const destination = 'destination';
 export const topicPlace = (topic: string): string => `topic ${topic}`;
-export const storePlace = ({ server, addsTo }: ServiceCall): string => `store ${server} ${addsTo}`;
+export const storePlace = ({ server, addsTo }: Pick<ServiceCall, 'server' | 'addsTo'>): string =>
+  `store ${server} ${addsTo}`;
 export const servicePlace = (method: string, service: string): string => `${method} ${service}`;
 
 export const serviceOf = ({ processes }: ServiceContext, origin: EventOrigin): string =>
@@ -69,11 +70,32 @@ export const failedWrites = (ends: Matching['destination'], id: string): FailedW
     .flatMap(({ source }) => source.failedWrites?.(id) ?? [])
     .sort((a, b) => a.origin.atUs - b.origin.atUs);
 
+/** The table of effects has only the calls of services, and none of the load. */
+function insertOf(item: Item): ServiceCall | undefined {
+  const { origin, end, record } = item;
+  const place = end.isInput ? end.source.insertedAt?.(item) : undefined;
+  if (place === undefined) return undefined;
+  return {
+    origin,
+    service: origin.machine,
+    server: place.server,
+    operation: `INSERT ${place.table}`,
+    addsTo: place.table,
+    request: record.value ?? '',
+    reply: '',
+    doneUs: origin.atUs,
+    isFailed: false,
+    isWrite: true,
+    tell: (story, id) => tellItem(story, item, id),
+  };
+}
+
 export function effectOfItem(context: ServiceContext, item: Item): Effect {
   const { origin, end, record, sentUs } = item;
   const { method = '' } = origin as { method?: string };
   const request = sentUs === undefined ? 'input' : servicePlace(method, serviceOf(context, origin));
-  const input = end.kind === 'topic' ? topicPlace(end.name) : request;
+  const call = insertOf(item);
+  const input = end.kind === 'topic' ? topicPlace(end.name) : call ? storePlace(call) : request;
   return {
     origin: sentUs === undefined ? origin : { ...origin, atUs: sentUs },
     text: record.value ?? '',
@@ -82,6 +104,7 @@ export function effectOfItem(context: ServiceContext, item: Item): Effect {
     isFailed: false,
     doneUs: origin.atUs,
     item,
+    ...(call && { call }),
     tell: (story, id) => tellItem(story, item, id),
   };
 }
@@ -104,7 +127,8 @@ export function effectOfRow(
 ): Effect {
   const { origin, text, message, call } = row;
   if (call !== undefined) {
-    const { server, addsTo, operation, isWrite, isFailed, doneUs, tell } = call;
+    const { server, addsTo, operation, isWrite, isFailed, doneUs } = call;
+    const tell: Effect['tell'] = (story, id) => call.tell(story, id);
     const callee = processes.on(server)[0]?.service;
     const served = callee === undefined ? null : servicePlace(operation.split(' ')[0]!, callee);
     const place = addsTo === undefined ? served : storePlace(call);

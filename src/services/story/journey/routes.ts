@@ -12,6 +12,7 @@ import { oncePer } from '../../flow/end.ts';
 import { callsIn, isReadOf } from '../calls.ts';
 import {
   destination,
+  type Effect,
   effectOfItem,
   effectsIn,
   type FlowCase,
@@ -23,7 +24,7 @@ import {
 } from './effects.ts';
 
 /** By service, the tables and queues from which it gets records that it did not ask for by id. */
-function polledBy(given: FlowCase): Map<string, string[]> {
+function polledBy(given: FlowCase, inputs: readonly Effect[]): Map<string, string[]> {
   const { idsIn } = effectsIn(given);
   const { all } = callsIn(given.context);
   const polled = new Map<string, string[]>();
@@ -35,7 +36,7 @@ function polledBy(given: FlowCase): Map<string, string[]> {
     );
   };
   for (const [place, [insert]] of groupBy(
-    all.filter(({ addsTo }) => addsTo),
+    [...all, ...inputs.flatMap(({ call }) => call ?? [])].filter(({ addsTo }) => addsTo),
     storePlace,
   )) {
     const reads = all.filter((call) => isReadOf(insert!, call));
@@ -58,7 +59,7 @@ export const routesOf = oncePer((given: FlowCase): ReadonlyMap<string, ReadonlyS
   const inputs = [...new Set([...given.inputs.values()].flat())].map((one) =>
     effectOfItem(context, one),
   );
-  const polled = polledBy(given);
+  const polled = polledBy(given, inputs);
   const sources = new Map<string, Set<string>>();
   const places = new Set([...all, ...inputs].map(({ place }) => place ?? ''));
   for (const { service } of context.processes.all) {
