@@ -2,7 +2,10 @@
 
 export const headerBytes = 5;
 
-/** Zero without a header, and for the largest id, which `bad-record` uses for an unknown schema. */
+/**
+ * Returns 0 if the bytes have no header. The largest id also gives 0, because `bad-record` uses it
+ * for an unknown schema.
+ */
 export function schemaIdOf(bytes: Uint8Array): number {
   if (bytes.length < headerBytes || bytes[0] !== 0) return 0;
   const id = new DataView(bytes.buffer, bytes.byteOffset).getInt32(1);

@@ -31,6 +31,10 @@ describe('Protobuf', () => {
     ['.Struct', { k: true }, '0a09 0a07 0a016b 12022001'],
     ['.Struct', { fields: { k: { boolValue: true } } }, '0a09 0a07 0a016b 12022001'],
     ['.Struct', { fields: true }, '0a0e 0a0c 0a066669656c6473 12022001'],
+    ['.Struct', { fields: { k: { stringValue: undefined } } }, '0a07 0a05 0a016b 1200'],
+    ['.Struct', { fields: { k: {} } }, '0a07 0a05 0a016b 1200'],
+    ['.ListValue', { values: [{}] }, '0a02 0a00'],
+    ['.Value', { stringValue: null }, '0a00'],
     ['.Value', [null], '0a06 3204 0a020800'],
     ['.Value', {}, '0a02 2a00'],
     ['.Value', null, '0a02 0800'],
@@ -42,12 +46,23 @@ describe('Protobuf', () => {
     ['int32', 0, '0800'],
     ['float', '-Infinity', '0d 000080ff'],
     ['bytes', '-_8', '0a02 fbff'],
+    ['bytes', 'aGk=\n', '0a02 6869'],
+    ['repeated string', false, ''],
+    ['map<int32, int32>', false, ''],
     ['bytes', Uint8Array.of(1), '0a01 01'],
     ['map<bool, int32>', { false: 1 }, '0a04 0800 1001'],
     ['map<int32, int32>', new Map([[2, 1]]), '0a04 0802 1001'],
   ])('encodes a field of type %s (%#)', async (type, a, hex) => {
     expect(hexOf((await withType(type)).encode({ a }))).toBe(hexOf(bytesOf(hex)));
   });
+
+  it.each(['local', 'export'])(
+    'accepts a message named %s as the type of a field',
+    async (name) => {
+      const codec = await withFields(`message ${name} { int32 n = 1; } ${name} a = 1;`);
+      expect(codec.decode(codec.encode({ a: { n: 2 } }))).toBe('{"a":{"n":2}}');
+    },
+  );
 
   it.each(['order_id', 'orderId', 'ID'])('accepts the field name %s', async (name) => {
     const codec = await withFields('string order_id = 1 [json_name = "ID"];');

@@ -37,12 +37,25 @@ function setFeatures({ nestedArray }: Namespace): void {
     else one.options = { ...one.options, features: { ...features, ...one.options?.features } };
 }
 
+/** Edition 2024 made keywords of these names. protobufjs rejects them as types in any edition. */
+const keywordAsType = /(?<=(?:^|[;{}])[ \t]*)(local|export)(?=\s+\w+\s*=)/gm;
+const typeSuffix = '__asType';
+
+function restoreTypes({ nestedArray }: Namespace): void {
+  for (const one of nestedArray) {
+    if (one instanceof protobuf.Namespace) restoreTypes(one);
+    for (const field of one instanceof protobuf.Type ? one.fieldsArray : [one])
+      if (field instanceof protobuf.Field) field.type = field.type.replace(typeSuffix, '');
+  }
+}
+
 /** With `keepCase`, fields keep their declared names. Throws if the file is invalid. */
 export function parseFile(text: string, imports: Imports, keepCase: boolean): ProtoFile {
   const tokens = protobuf.tokenize(text, false);
   const [keyword, , , syntax] = [tokens.next(), tokens.next(), tokens.next(), tokens.next()];
   const root = new protobuf.Root();
-  const parse = (one: string): IParserResult => protobuf.parse(one, root, { keepCase });
+  const parse = (one: string): IParserResult =>
+    protobuf.parse(one.replace(keywordAsType, `$1${typeSuffix}`), root, { keepCase });
   const own = parse(text);
   const declared = [...(own.package ? root.define(own.package) : root).nestedArray];
   const others = [...new Set(imports.values())].map(parse);
@@ -56,6 +69,7 @@ export function parseFile(text: string, imports: Imports, keepCase: boolean): Pr
     else if (published === undefined) absent.push(name);
     else for (const next of parse(published).imports ?? []) names.add(next);
   }
+  restoreTypes(root);
   setFeatures(root);
   try {
     root.resolveAll();

@@ -49,9 +49,13 @@ function readMessage(type: Type, value: unknown, place: Place): object {
   if (place.isSpelledOut) return readFields(type, value, place);
   if (wrapper.test(fullName) && !hasMembers(value)) return readWrapper(type, value, place);
   if (fullName === any && hasMembers(value) && '@type' in value) return readAny(type, value, place);
+  // As a Value, `{}` is the JSON of an empty Struct. It spells out no field.
+  const isEmptyJson =
+    fullName === '.google.protobuf.Value' && hasMembers(value) && Object.keys(value).length === 0;
   if (anyJson.test(fullName))
     try {
-      return readFields(type, value, { ...place, isSpelledOut: true, onDropped: undefined });
+      if (!isEmptyJson)
+        return readFields(type, value, { ...place, isSpelledOut: true, onDropped: undefined });
     } catch {
       // Then it is plain JSON.
     }
@@ -110,6 +114,8 @@ function readFields(type: Type, value: unknown, place: Place): object {
     if (!field) throw new Error(`${path}.${name} is not a field: use ${known.join(', ')}`);
     message[field.name] ??= null;
     if (value[name] === undefined || (value[name] === null && !holdsNull(field))) continue;
+    // `tags: isVip && ['vip']` leaves the field empty.
+    if ((field.repeated || field.map) && !value[name]) continue;
     const other = setBy.get(field);
     if (other) throw new Error(`${path}.${name} and ${other} both set one field: remove one`);
     setBy.set(field, name);
@@ -120,7 +126,6 @@ function readFields(type: Type, value: unknown, place: Place): object {
       place.onDropped?.(`${type.name}.${name}`, `a later field of its oneof replaces it`);
   const missing = type.fieldsArray.find(({ required, name }) => required && !(name in message));
   if (missing !== undefined) throw new Error(`${path}.${missing.name} is required`);
-  if (type.fullName === '.google.protobuf.Value' && setBy.size === 0) reject(path, 'set', value);
   return type.create(message);
 }
 
@@ -167,7 +172,9 @@ function readScalar(type: string, value: unknown, path: string): unknown {
       .root.lookupType('A'),
   );
   // Text keeps all digits of a bigint, a Long or a number of a load file.
-  const json = /\d$/.test(type) && typeof value !== 'number' ? String(value) : value;
+  const given = /\d$/.test(type) && typeof value !== 'number' ? String(value) : value;
+  // The library would read the line breaks in base64 as data.
+  const json = type === 'bytes' && typeof given === 'string' ? given.replace(/\s/g, '') : given;
   try {
     if (json !== null) return Object(protojson.fromJson(holder, { value: json })).value;
   } catch {
