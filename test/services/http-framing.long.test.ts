@@ -51,6 +51,11 @@ it.each([
   ['raw UTF-8 in a target', { REQUEST: post('/x?city=voilà') }],
   ['a repeated length', { RESPONSE: ok('content-length: 2\r\n') }],
   ['chunks and a length', { RESPONSE: ok('transfer-encoding: chunked\r\n', '0\r\n\r\n') }],
+  [
+    'chunks after another coding',
+    { RESPONSE: 'HTTP/1.1 200 OK\r\ntransfer-encoding: gzip, chunked\r\n\r\n0\r\n\r\n' },
+  ],
+  ['a method with a hyphen', { REQUEST: post('/x').replace('POST', 'M-SEARCH') }],
   ['a folded header', { RESPONSE: ok('x: a\r\n b\r\n') }],
   ['a header of 90 kB', { RESPONSE: ok('x: LONG\r\n') }],
 ])('with %s, passes a correct service and fails one that drops a record', async (_, env) => {
@@ -62,6 +67,7 @@ it.each([
 
 it.each([
   ['responses of two different lengths', { RESPONSE: ok('content-length: 3\r\n') }],
+  ['responses without a length on one connection', { RESPONSE: 'HTTP/1.1 200 OK\r\n\r\n' }],
   ['another protocol that has no responses', { REQUEST: '{"id":"ID"}\n', RESPONSE: '' }],
 ])('is inconclusive with %s', async (_, env) => {
   expect(await verdictOf(env)).toBe('inconclusive');

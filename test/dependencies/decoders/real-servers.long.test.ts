@@ -42,7 +42,10 @@ async function converse(port, batches) {
   }
 }
 
-/** Each kind returns the bytes of a request whose reply, or error, has the marker. */
+/**
+ * `kinds` has a function for each kind of request. It takes a unique word, the marker, and returns
+ * the bytes of a request whose reply or error contains that word.
+ */
 async function check(protocol, port, { login = [], kinds, last }) {
   const generated = fc.array(fc.constantFrom(...Object.keys(kinds)), {
     minLength: 6,

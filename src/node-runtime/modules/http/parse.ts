@@ -31,9 +31,9 @@ export interface ParserOptions {
   readonly maxHeadersCount?: number | null | undefined;
   readonly insecureHTTPParser?: boolean | undefined;
   readonly joinDuplicateHeaders?: boolean | undefined;
-  /** Not one of Node's: the parser reads no byte after the end of the first message. */
+  /** The parser reads no byte after the end of the first message. Node has no such option. */
   readonly readsOne?: boolean;
-  /** Not one of Node's: any headers are accepted, if the length of the body is still certain. */
+  /** Accepts any headers that leave the body's length certain. Node has no such option. */
   readonly isTolerant?: boolean;
 }
 
@@ -64,11 +64,10 @@ export class MessageParser {
       const skip = events.onHead({ ...raw, headers, method });
       if (skip === 'upgrade') return 2;
       // The package takes an offer to upgrade for the end of the message, also if it is ignored.
-      if (raw.upgrade && method !== 'CONNECT') {
-        const encoding = String(headersOf(raw.headers)['transfer-encoding']);
-        Object.assign(parser, { isChunked: /^chunked$/i.test(encoding) });
-        Object.assign(raw, { upgrade: false });
-      }
+      if (method !== 'CONNECT') Object.assign(raw, { upgrade: false });
+      // The package misses `chunked` after another coding, as in `gzip, chunked`.
+      const encoding = String(headersOf(raw.headers)['transfer-encoding']);
+      if (!raw.upgrade) Object.assign(parser, { isChunked: /(^|,)\s*chunked$/i.test(encoding) });
       return skip;
     };
     hooks[HTTPParser.kOnBody] = (bytes: Uint8Array, offset: number, length: number) =>
@@ -85,6 +84,11 @@ export class MessageParser {
     if (options.isTolerant) Object.assign(parser, { maxHeaderSize: Infinity });
     checkLines(parser as unknown as LineReader, events, options);
     this.#parser = parser;
+  }
+
+  /** Whether it reads a body that only the end of the connection ends. */
+  get readsUntilClose(): boolean {
+    return (this.#parser as unknown as LineReader).state === 'BODY_RAW';
   }
 
   /** Gives the number of bytes that were read, fewer behind an upgrade, or what is wrong. */

@@ -9,8 +9,8 @@ import { Reading } from './reading.ts';
 type Calls = NonNullable<Dependency['calls']>;
 
 /**
- * Maps the `calls` of each built-in dependency to its `protocol`. While a dependency has both, its
- * decoder fills the table of effects, and `calls` is not needed for that.
+ * Maps the `calls` of each built-in dependency to its `protocol`. If the user has replaced neither
+ * of them, the decoder fills the table of effects, and `calls` is not needed for that.
  */
 const builtIn = new WeakMap<Calls, Dependency['protocol']>();
 

@@ -87,7 +87,7 @@ export function readingConnections(
         !context.messaging.isServer(server) && !declared?.watches && !hasOwnCalls(declared);
       if (!hasRows && tap === undefined) return undefined;
       const onUnread = (bytes: string): void => {
-        // A server with a protocol of its own lacks only fault points.
+        // A protocol other than HTTP is a gap only if this trial wants fault points in it.
         if (tap !== undefined || bytes !== otherBytes)
           noteUnread(context, client.service, server, bytes);
       };

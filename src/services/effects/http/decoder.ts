@@ -55,7 +55,7 @@ type Awaited = HttpExchange & { readonly id: number };
 
 export class HttpDecoder {
   readonly #host: string;
-  /** `other` and `unread` end when a write begins with a request line, as in a tunnel. */
+  /** From `other` or `unread`, it returns to `http` when a write begins with a request line. */
   #state:
     | { readonly is: 'new' | 'http' }
     | { readonly is: 'other'; readonly protocol: Protocol }
@@ -102,6 +102,9 @@ export class HttpDecoder {
     const [before, first] = [this.#line, firstLineOf(bytes)];
     const found = requestIn(before + first);
     this.#line = '';
+    // The client has found an end of the last response, and this decoder has not.
+    if (found !== undefined && this.#response?.message.endsAtClose)
+      throw new Unreadable('an HTTP request after a response without a length');
     if (found !== undefined) return this.#begin(found, before, first.length, bytes);
     const state = this.#state;
     if (state.is === 'other') return asOther(state.protocol.request(bytes));

@@ -3,8 +3,9 @@
 import { type MessageHead, MessageParser } from '../../../node-runtime/modules/http/parse.ts';
 import { Unreadable } from '../decoding/unreadable.ts';
 
-const requestLine = /^([A-Z]{3,16}) ([^ \r\n]+) HTTP\/1\.[01]\r\n/;
-const startOfRequestLine = /^[A-Z]{0,16}$|^[A-Z]{3,16} [^ \r\n]*( (H|HT|HTT|HTTP\S{0,4}\r?)?)?$/;
+const requestLine = /^([A-Z][A-Z_-]{2,19}) ([^ \r\n]+) HTTP\/1\.[01]\r\n/;
+const startOfRequestLine =
+  /^([A-Z][A-Z_-]{0,19})?$|^[A-Z][A-Z_-]{2,19} [^ \r\n]*( (H|HT|HTT|HTTP\S{0,4}\r?)?)?$/;
 const statusLine = /^HTTP\/1\.[01] ([1-5]\d\d)/;
 
 export const mostLineBytes = 1 << 16;
@@ -62,6 +63,10 @@ export class Message {
     // The parser knows only Node's methods, and the first line does not decide the framing.
     const line = kind === 'request' ? 'POST / HTTP/1.1\r\n' : 'HTTP/1.1 200 OK\r\n';
     this.#parser.execute(Buffer.from(line));
+  }
+
+  get endsAtClose(): boolean {
+    return this.#parser.readsUntilClose;
   }
 
   /** Reads from the byte `from` up to the end of the message, or of `bytes`. Throws Unreadable. */

@@ -92,7 +92,7 @@ export class WriteRow implements EffectRow {
   readonly #isDetail: boolean;
   #place: string | undefined;
 
-  /** `isDetail`: it stores nothing, or another row stands for what it stores. */
+  /** With `isDetail`, `to` is null: the write stores no data, or another row has the same data. */
   constructor(store: Store, write: Write, isDetail: boolean) {
     const { origin, type, record } = write;
     const isCall = record.topic !== undefined;
