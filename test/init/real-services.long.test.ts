@@ -11,6 +11,21 @@ const compose = (services) => ({ 'compose.yml': { services: { ...servers, ...ser
 const summary = ({ services }) =>
   services.map(({ name, cwd, command }) => `${name} in ${cwd}: ${command.join(' ')}`);
 
+it.each([
+  ['import asyncpg', 1],
+  ['import asyncpg\nfrom scripts import (\n  prepare,\n)', 0],
+])('for a Python service with %j, loads %i files that a script reads', (imports, count) => {
+  const { servers } = read({
+    'compose.yml': JSON.stringify({ services: { db: { image: 'postgres:17' } } }),
+    'requirements.txt': 'aiokafka\nasyncpg',
+    'main.py': `import aiokafka\n${imports}\nif __name__ == "__main__": pass`,
+    'scripts/prepare.py': 'from .reset_db import run',
+    'scripts/reset_db.py': 'conn.execute(open("schema.sql").read())',
+    'schema.sql': 'create table orders (id int)',
+  });
+  expect(servers.find(({ kind }) => kind === 'postgres').migrations).toHaveLength(count);
+});
+
 describe('Java', () => {
   const module = (name, dependencies) => ({
     [`${name}/pom.xml`]: dependencies,
@@ -69,6 +84,11 @@ describe('Java', () => {
     ['getResource("/db/migration")', 0],
     ['<artifactId>flyway-maven-plugin</artifactId>', 1],
     ['<plugin><artifactId>flyway-database-postgresql</artifactId></plugin>', 1],
+    ['<dependency><artifactId>flyway-mysql</artifactId><scope>test</scope></dependency>', 1],
+    ['<dependency>flyway-core</dependency><dependency><scope>test</scope></dependency>', 0],
+    ['<dependencyManagement>flyway-core</dependencyManagement>', 1],
+    ['<!-- flyway-core -->', 1],
+    ['\ntestImplementation("org.flywaydb:flyway-mysql")', 1],
     ['\nclasspath("org.flywaydb:flyway-mysql")', 1],
   ])('with %s, loads %i folders of migrations', (text, count) => {
     const pom = `spring-kafka org.postgresql ${text}`;

@@ -10,6 +10,7 @@ import { launchesOf, scriptsOf } from './programs/commands.ts';
 import { usualMigrationCommand } from './programs/migration-tools.ts';
 import { keywordsOf, type Program } from './programs/programs.ts';
 import type { Signs } from './project.ts';
+import { importedBy } from './real/python-imports.ts';
 import { isInside, type Repository, unique } from './repository.ts';
 import { type Reading, sqlLink, type Wired } from './wiring.ts';
 
@@ -27,8 +28,16 @@ const migratesItself = anyOf(
   /"github.com\/uptrace\/bun\/migrate|"ariga.io\/atlas[\w/-]*\/atlasexec/,
   /\.apply_migrations\(|\bcommand\.upgrade\(/,
 );
-/** A plugin of Maven or Gradle, with its dependencies, runs in the build and not in the service. */
-const buildPlugins = /<plugin>[\s\S]*?<\/plugin>|^\s*classpath\b.*/gm;
+/** The parts of a Maven or Gradle file that add no library to the running service. */
+const notAtRuntime = new RegExp(
+  anyOf(
+    /<plugin>[\s\S]*?<\/plugin>|<exclusion>[\s\S]*?<\/exclusion>|<!--[\s\S]*?-->/,
+    /<dependencyManagement>[\s\S]*?<\/dependencyManagement>/,
+    /<dependency>(?:(?!<\/dependency>)[\s\S])*<scope>test<\/scope>[\s\S]*?<\/dependency>/,
+    /^[ \t]*(classpath|(test|\w+Test)(Implementation|RuntimeOnly|Compile\w*))\b.*/,
+  ).source,
+  'gm',
+);
 /** How Go, Python and Java read a file. */
 const readsFile = /\bRead(File|Dir)\(|go:embed|\bopen\(|read_text\(|(get|ClassPath)Resource/;
 const migrationFolder = anyOf(
@@ -58,7 +67,7 @@ export function addMigrations({ repository, servers }: Reading, all: readonly Wi
     for (const path of sqlIn(repository, folder)) {
       if (
         mounted.some((one) => isInside(one, path)) ||
-        all.some(({ program }) => applies(program, path))
+        all.some(({ program }) => applies(repository, program, path))
       )
         continue;
       const sharing = users.filter(
@@ -152,7 +161,7 @@ function sqlIn(repository: Repository, folder: string): string[] {
 }
 
 /** Whether the program applies the SQL at `path` itself, so that loading it would do so twice. */
-function applies({ code, entry, cwd }: Program, path: string): boolean {
+function applies(repository: Repository, { code, entry, cwd }: Program, path: string): boolean {
   if (entry.includes('/node_modules/')) return isInside(path, cwd);
   const isNamed = ["'", '"', '`', '/'].some((end) => code.text.includes(basename(path) + end));
   // A Java service may get its migrations from another module.
@@ -160,10 +169,13 @@ function applies({ code, entry, cwd }: Program, path: string): boolean {
   const isOwn =
     isInside(path, cwd) || (!!module && code.files.some((one) => isInside(one, module)));
   const reads = (line: string): boolean => line.includes(basename(path)) && readsFile.test(line);
+  const running = entry.endsWith('.py')
+    ? importedBy(repository, entry, code.files)
+        .map((file) => repository.text(file))
+        .join('\n')
+    : code.text.replace(notAtRuntime, '');
   return (
-    (isOwn &&
-      (migratesItself.test(code.text.replace(buildPlugins, '')) ||
-        code.text.split('\n').some(reads))) ||
+    (isOwn && (migratesItself.test(running) || running.split('\n').some(reads))) ||
     (isNamed && /readFile|readdir|[mM]igrate\(/.test(code.text))
   );
 }
