@@ -1,4 +1,7 @@
-/** Finds out whether a service commits on a timer. */
+/**
+ * Finds out whether a service commits at a regular interval. That does not prove a timer: a library
+ * that commits after each record is as regular, if each record takes the same time.
+ */
 
 import { groupBy } from '../base/collections.ts';
 import { microsToMs } from '../base/time.ts';

@@ -5,14 +5,14 @@ import { keyOfFlow } from '../services/checks/findings.ts';
 import { roundingUs } from '../services/faults/disturbance.ts';
 import { FlowCheck } from '../services/flow/check.ts';
 import { controlOf, prefixOf } from '../trial/controls/control.ts';
-import { recursIn } from '../trial/controls/guesses.ts';
+import { lagsIn, recursIn } from '../trial/controls/guesses.ts';
 import type { FinishedTrial } from '../trial/run/experiment.ts';
 import type { ViolationReport } from '../trial/run/result.ts';
 import { runOnce } from '../trial/run/trial.ts';
 import type { Scenario } from '../trial/scenario/scenario.ts';
 import { isOfFlow } from '../trial/search/shrink/signature.ts';
 
-/** `unknown`: the control threw, ended early, or never sent the record. */
+/** `unknown`: the control threw, ended early, lagged, or never sent the record. */
 export type Answer = 'recurs' | 'passes' | 'unknown';
 
 export interface Controls {
@@ -56,8 +56,9 @@ function answerOf(
   if (control instanceof Error) return 'unknown';
   const [{ property, about }, { services }] = [violation, control.experiment];
   if (!isOfFlow(violation)) {
-    if (recursIn(control, { property, services: [String(about.service)] })) return 'recurs';
-    return control.facts.unfinished ? 'unknown' : 'passes';
+    const failure = { property, services: [String(about.service)] };
+    if (recursIn(control, failure)) return 'recurs';
+    return control.facts.unfinished || lagsIn(control, failure) ? 'unknown' : 'passes';
   }
   const id = String(about.id);
   const { ids = [] } = services?.context.findings.flows.get(keyOfFlow(property, about)) ?? {};

@@ -72,7 +72,7 @@ async function testedLoss(given: Told, subject: Subject): Promise<Told> {
   const times = told.evidence.flatMap((step) => faultOf(step, scene)?.fromUs ?? []);
   if (times.length === 0) return told;
   const answer = await controls.withoutFaults(Math.min(...times));
-  if (answer === 'passes') return told;
+  if (answer === 'passes') return told.about.cause === 'copy-lost' ? asTested(told) : told;
   // A control that did not reach its final checks proves nothing, and the faults stay as facts.
   if (answer === 'unknown') return withoutCause(told);
   return withoutCause(withoutFaultSteps(told, (step) => faultOf(step, scene) !== undefined));
@@ -116,6 +116,11 @@ function marking(evidence: Told['evidence'], cause: ServiceStep | undefined): Se
   });
 }
 
+const asTested = ({ about: { isUntested: _, ...about }, evidence }: Told): Told => ({
+  about,
+  evidence,
+});
+
 function asUnsynced({ about: { isUntested: _, ...about }, evidence }: Told): Told {
   const { to } = evidence.find((one) => one.did === 'write-lost')!;
   const write = evidence.findLast((one) => one.did === 'emit' && one.to === to);
@@ -149,17 +154,23 @@ function withoutCause({ about, evidence }: Told): Told {
   // `otherLoss` claims a different cause, and this loss no longer has a proven one.
   const { otherLoss: _, endedBy: __, isUntested: ___, ...known } = about;
   const steps = evidence.map(({ isCause: _, ...step }) => step as ServiceStep);
-  return { about: { ...known, cause }, evidence: steps };
+  const stored = about.cause === 'copy-lost' && { cause: 'left-in-store', state: 'stored' };
+  return { about: { ...known, cause, ...stored }, evidence: steps };
 }
 
 function withNeeded(told: Told, needed: readonly Disturbance[], scene: Scene): Told {
   const [story, holder] = [new Story(scene), holderIn(told, scene)];
-  const hasEnded = needed.some((fault) => ends(fault, holder));
+  const hasEnded = needed.length > 0 && needed.every((fault) => ends(fault, holder));
+  // No control separates faults that begin at the same time.
+  const isAmongOthers = new Set(needed.map(({ kind, machines }) => `${kind} ${machines}`)).size > 1;
   for (const fault of needed) {
     const killed = scene.processes?.all.find(
       (one) => one.wasKilled && beginsAt(fault, one.end!.atUs) && ends(fault, one),
     );
-    story.note(killed ? story.end(killed) : story.fault(fault), { isNeeded: true });
+    story.note(killed ? story.end(killed) : story.fault(fault), {
+      isNeeded: true,
+      ...(isAmongOthers && { isAmongOthers }),
+    });
   }
   if (hasEnded) story.end(holder!);
   const added = story.steps() as ServiceStep[];

@@ -9,7 +9,7 @@ import type { Disturbance } from '../services/faults/disturbance.ts';
 import type { FaultReport } from '../trial/run/result.ts';
 import type { Controls } from './controls.ts';
 
-/** Enough for 32 faults if the first guess is wrong. */
+/** Two controls try the last fault before the violation. Five more can bisect 32 faults. */
 const mostControls = 7;
 
 /** Each fault that took effect, in order of time. The two faults of a pair count separately. */

@@ -81,6 +81,8 @@ export class KafkaServices extends Services<KafkaContext> {
   /** The last of `flows`: a loss that a flow has reported needs no control. */
   handled: readonly HandledCheck[] = [];
   readonly recovery: Recovery = new Recovery(this);
+  /** The services whose lag grew without a fault, even if they caught up after the load. */
+  readonly lagged = new Set<string>();
   readonly #expected: readonly Expectation[];
   readonly #judged = new Set<ObservedTransaction>();
   readonly #expectedToBreak: string | undefined;
@@ -208,7 +210,8 @@ export class KafkaServices extends Services<KafkaContext> {
     this.recovery.check.beforeStop();
     for (const reader of this.readers) {
       if (this.stuck.has(reader.service)) continue;
-      context.isolated(serviceChecks.lag, () => checkLag(context, reader, logs, loadEndUs));
+      const onLag = (): void => void this.lagged.add(reader.service);
+      context.isolated(serviceChecks.lag, () => checkLag(context, reader, logs, loadEndUs, onLag));
       this.#noteUncommitted(reader, logs);
     }
     for (const transaction of context.observer.transactions.all) {

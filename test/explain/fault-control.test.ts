@@ -49,11 +49,21 @@ describe('a cause of instrumented code', () => {
   const steps = [step('commit', 4_000, { isCause: true }), killed];
 
   it.each([
-    ['delivers the record', { needsUs: 5_000 }, 'commit-before-output', 'commit* killed'],
-    ['loses the record without any fault', { needsUs: -1 }, 'dropped', 'commit'],
-    ['loses it by an earlier fault', { needsUs: 2_000 }, 'dropped', 'fatal-error! commit'],
-    ['ends early', { answer: 'unknown' }, 'dropped', 'commit killed'],
-  ])('after a control that %s', async (_, control, cause, shown) => {
+    [
+      'stands if the control delivers the record',
+      { needsUs: 5_000 },
+      'commit-before-output',
+      'commit* killed',
+    ],
+    ['is withdrawn if the record is lost without faults', { needsUs: -1 }, 'dropped', 'commit'],
+    [
+      'is withdrawn if an earlier fault loses the record',
+      { needsUs: 2_000 },
+      'dropped',
+      'fatal-error! commit',
+    ],
+    ['is withdrawn if the control ends early', { answer: 'unknown' }, 'dropped', 'commit killed'],
+  ])('%s', async (_, control, cause, shown) => {
     const found = await tested(about, steps, { faults: [error, crash], ...control });
     expect(found).toMatchObject({ cause, steps: shown });
     expect([found.endedBy, found.fix]).toEqual(
@@ -74,13 +84,16 @@ describe('a real process that committed and ended', () => {
   it.each([
     ['shows', [commit, killed], 'commit* killed'],
     ['does not show', [commit], 'commit* killed!'],
-  ])('lost the record in its crash, which the history %s', async (_, steps, shown) => {
-    const control = { faults: [error, crash], needsUs: 5_000 };
-    expect(await tested({ cause: 'dropped' }, steps, control)).toMatchObject({
-      ...proven,
-      steps: shown,
-    });
-  });
+  ])(
+    'gets its crash as the cause of the loss if the history %s that crash',
+    async (_, steps, shown) => {
+      const control = { faults: [error, crash], needsUs: 5_000 };
+      expect(await tested({ cause: 'dropped' }, steps, control)).toMatchObject({
+        ...proven,
+        steps: shown,
+      });
+    },
+  );
 
   it('is not blamed for an early commit if an earlier error had lost the record', async () => {
     const about = { cause: 'ended-before-output', endedBy: 'crash', isUntested: true };

@@ -13,7 +13,7 @@ createServer(async (request, response) => {
   response.end();
 }).listen(3000);`;
 
-it('calls no fault needed that only changes which record is lost', async () => {
+it('does not mark a fault as needed if it only changes which record is lost', async () => {
   const [from, to] = [{ http: 'http://api:3000/orders' }, { http: 'http://ledger/orders' }];
   const given = scenario({
     name: 'api',

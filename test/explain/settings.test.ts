@@ -89,18 +89,21 @@ describe('a commit during which the code waits in no commit call', () => {
   it("is the library's if the project has no commit call", () => {
     const files = { 'app.py': 'enable_auto_commit=True\ndb.commit()' };
     expect(told('ended-before-output', timed, files)).toEqual([
-      expect.stringContaining('its client library makes this commit, on a timer (every 5 s)'),
+      expect.stringContaining('its client library makes this commit, as it does every 5 s'),
       'a search for automatic commits finds: enable_auto_commit=True (app.py:1)',
     ]);
   });
 
-  it.each(['kafka_conn.commit(message)', 'ctx.commit()', 'enable_auto_commit=False'])(
-    'is not attributed to the library if the project has %s',
-    (line) => {
-      const [commit] = told('ended-before-output', timed, { 'app.py': line });
-      expect(commit).toContain('its code waits in no commit call then');
-    },
-  );
+  it.each([
+    'kafka_conn.commit(message)',
+    'ctx.commit()',
+    'commit_offsets(batch)',
+    'pool.submit(consumer.commit)',
+    'enable_auto_commit=False',
+  ])('is not attributed to the library if the project has %s', (line) => {
+    const [commit] = told('ended-before-output', timed, { 'app.py': line });
+    expect(commit).toContain('its code waits in no commit call then');
+  });
 
   it('is not attributed to the library if a source file was too large to search', () => {
     const large = `consumer.commit_async()\n${'x = 1\n'.repeat(50_000)}`;

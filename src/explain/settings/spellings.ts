@@ -53,13 +53,19 @@ export const spellings = {
 
 export type SettingName = keyof typeof spellings;
 
-const commits = '\\.(commit(?!ted|_?transaction)\\w*|ack(nowledge)?|send_?offsets\\w*)\\(';
+const commits = '(commit(?!ted|_?transaction)\\w*|ack(nowledge)?|send_?offsets\\w*)';
 
 /** A call with which code commits an offset, or that commits on the code's behalf. */
-export const commitCall = new RegExp(`(?<!db|tx|conn\\w*)${commits}`, 'i');
+export const commitCall = new RegExp(`(?<!db|tx|conn\\w*)\\.${commits}\\(`, 'i');
 
-/** Wider than `commitCall`: only an object named exactly `db`, `tx` or the like is left out. */
-export const possibleCommitCall = new RegExp(`(?<!\\b(db|tx|conn|connection))${commits}`, 'i');
+/**
+ * Wider than `commitCall`: it also matches a plain function, and a method that is passed as a
+ * callback. Only an object named exactly `db`, `tx` or the like is left out, and `auto.commit`.
+ */
+export const possibleCommitCall = new RegExp(
+  `(?<!\\b(db|tx|conn|connection|auto))(\\.|::)${commits}\\b|(?<![.\\w])${commits}\\(`,
+  'i',
+);
 
 /** A call after which the client commits an offset. In Go, `ReadMessage` does that on its own. */
 export const markCall =

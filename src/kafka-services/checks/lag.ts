@@ -55,12 +55,16 @@ export function growthOf<S extends LagSample>(samples: readonly S[]): [S, S] | n
   return isSteady && third.lagUs - first.lagUs >= leastGrowthUs ? [first, third] : null;
 }
 
-/** `loadEndUs`: a batch that is fetched after it is no longer full, so its lag says nothing. */
+/**
+ * `loadEndUs`: a batch that is fetched after it is no longer full, so its lag says nothing.
+ * `onLag` is also called if the reader caught up only because a limited load had ended.
+ */
 export function checkLag(
   context: KafkaContext,
   reader: Reader,
   targets: Targets,
   loadEndUs: Micros,
+  onLag: () => void,
 ): void {
   const { group, service } = reader;
   if (group === null) return noCase;
@@ -88,6 +92,7 @@ export function checkLag(
     );
     if (samples.length >= 3) atRisk(serviceKeepsUp);
     const growth = growthOf(samples);
+    if (growth ?? growthOf(samples.slice(0, -1))) onLag();
     if (growth === null) return [];
     const { atUs, lagUs } = growth[1];
     const waiting = log.records.filter(

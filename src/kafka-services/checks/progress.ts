@@ -190,7 +190,7 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
   const nowUs = context.now();
   // Faults explain early deliveries, so the story follows the last one that ran its course.
   const isFetching = nowUs - (deliveries.at(-1)?.atUs ?? -nowUs) < stillFetchingUs;
-  const isRepeating = deliveries.length > 1 && isFetching;
+  const isRepeating = unexplainedIn(trail).length > 1 && isFetching;
   const delivery = deliveries.at(isRepeating ? -2 : -1);
   const untilUs = isRepeating ? deliveries.at(-1)!.atUs : nowUs;
   const receiver =
@@ -255,6 +255,14 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
   return 'stopped-reading';
 }
 
+/** The deliveries of the record, without those that a stop or a kill of their process cut short. */
+const unexplainedIn = (trail: RecordTrail): RecordTrail['deliveries'] =>
+  trail.deliveries.filter((one, at, all) => {
+    const process = trail.processOf(one);
+    const isLastOfProcess = all[at + 1] !== undefined && trail.processOf(all[at + 1]!) !== process;
+    return !(isLastOfProcess && process?.end && !process.hasFailed);
+  });
+
 /** Longer than a session timeout and a rebalance of common clients. */
 const stillFetchingUs = secondsToMicros(65);
 
@@ -276,14 +284,14 @@ function isAdvancing(
     );
   const owner = ownerOf(reader, log.partition);
   const isWorking =
-    !onlyPolls && trail.deliveries.length === 1 && (owner?.workedUs ?? -1) > recentUs;
+    !onlyPolls && unexplainedIn(trail).length === 1 && (owner?.workedUs ?? -1) > recentUs;
   const position = (offset: Offset): boolean => offset > 0 && (reached?.atUs ?? -1) > recentUs;
   return position(record.offset) || (isWorking && !hasFetchedSince(owner!, log.partition, trail));
 }
 
 /** A consumer that fetches other partitions but not this one has stopped reading it. */
 function hasFetchedSince(owner: KafkaProcess, partition: string, trail: RecordTrail): boolean {
-  const sinceUs = trail.deliveries[0]!.atUs + silentUs;
+  const sinceUs = trail.deliveries.at(-1)!.atUs + silentUs;
   const others = [...owner.positions.keys()].filter((one) => one !== partition);
   return others.some((one) => owner.positionOf(one)!.atUs > sinceUs);
 }

@@ -22,6 +22,7 @@ export function stepInWords(step: ServiceStep): string {
 
 export function relationOf(step: ServiceStep): string {
   if (step.isOfLibrary) return libraryCommitInWords(step);
+  if (step.isAmongOthers) return '; a control shows that the failure needs a fault at this time';
   if (step.isNeeded) return '; a control shows that the failure needs this fault';
   const isWaiting = step.isFromStack && step.did !== 'next-send' && step.did !== 'stack';
   return recordRelationOf(step) + (isWaiting ? ', while its code is in a call' : '');
@@ -29,10 +30,10 @@ export function relationOf(step: ServiceStep): string {
 
 function libraryCommitInWords(step: ServiceStep): string {
   const { by, everyMs } = step;
-  const every = everyMs === undefined ? '' : `every ${seconds(everyMs)}`;
+  const every = everyMs === undefined ? '' : `, as it does every ${seconds(everyMs)}`;
   if (by === 'library')
-    return `${recordRelationOf(step)}; its client library makes this commit${every && `, on a timer (${every})`}`;
-  return `${every && `, as it does ${every}`}; its code waits in no commit call then`;
+    return `${recordRelationOf(step)}; its client library makes this commit${every}`;
+  return `${every}; its code waits in no commit call then`;
 }
 
 function recordRelationOf({ isMatch, batch, isOfOther, doneFor }: ServiceStep): string {

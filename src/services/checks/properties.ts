@@ -88,7 +88,7 @@ export const flowAtLeastOnce = serviceProperty({
   ) =>
     `${c.id} never reached ${c.to}${others(c.count)}: ` +
     `${c.service} ${lossInWords(c.cause, c.release)}` +
-    (c.storedIn && !c.endedBy ? '' : stateInWords(c)) +
+    stateInWords(c, c.storedIn !== undefined) +
     (c.storedIn
       ? `. The record was still in ${c.storedIn} after a wait of ${seconds(c.waitedMs!)}. If a ` +
         'service takes it from there later, raise catchUpWithinMs'

@@ -90,10 +90,12 @@ export type StoryStep<Facts = { readonly did: string }> = Facts & {
   readonly isOfLibrary?: true;
   /** For a commit: the client library made it, because the service's code did not. */
   readonly by?: 'library';
-  /** For a commit: the process commits at this interval, whatever it receives. */
+  /** For a commit: the usual time between two commits of the process. */
   readonly everyMs?: number;
   /** A control has shown that the failure needs this fault. */
   readonly isNeeded?: true;
+  /** With `isNeeded`: the needed fault may be another one that began at the same time. */
+  readonly isAmongOthers?: true;
   /** With this step, the real process with this incarnation gave the record up. */
   readonly releasedBy?: number;
   /** With `releasedBy`: the record's write was rolled back while that process still ran. */

@@ -48,6 +48,7 @@ type Notes = Pick<
   | 'isOfLibrary'
   | 'by'
   | 'isNeeded'
+  | 'isAmongOthers'
   | 'releasedBy'
   | 'isAfterRollback'
 >;

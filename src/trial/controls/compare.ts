@@ -4,7 +4,7 @@ import { lacksOfServices } from '../../services/checks/works.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { controlOf } from './control.ts';
-import { guessBehind, hasGuesses, recursIn } from './guesses.ts';
+import { guessBehind, hasGuesses, lagsIn, recursIn } from './guesses.ts';
 import type { TrialStart } from './rerun.ts';
 
 /** With `explains`, a failure gets a control even if its verdict does not depend on one. */
@@ -42,8 +42,10 @@ export async function compared(
   );
   const counted = failures().filter((one) => !guessed.has(one));
   const recurs = counted.some((one) => recursIn(control, one));
-  const isKnown =
-    recurs || (counted.length > 0 && !(control.facts.unfinished ?? control.facts.unchecked));
+  const isUnclear =
+    Boolean(control.facts.unfinished ?? control.facts.unchecked) ||
+    counted.some((one) => lagsIn(control, one));
+  const isKnown = recurs || (counted.length > 0 && !isUnclear);
   const { facts, measured } = done;
   return {
     ...done,

@@ -3,6 +3,7 @@
 import { addressOfUrl } from '../../dependencies/registry.ts';
 import type { BaseViolation } from '../../harness/check/check.ts';
 import {
+  serviceKeepsUp,
   serviceMakesProgress,
   serviceRuns,
   serviceStops,
@@ -29,6 +30,17 @@ export const recursIn = (
       [property, serviceRuns.name, serviceMakesProgress.name].includes(one.property) &&
       one.services.some((service) => services.includes(service)),
   );
+
+/**
+ * A service that fell behind was too slow in the control too, so the faults may not matter. The
+ * control may still pass, because its load ends after the trial's last input.
+ */
+export const lagsIn = (
+  { experiment }: FinishedTrial,
+  { property, services }: Pick<BaseViolation, 'property' | 'services'>,
+): boolean =>
+  (property === serviceMakesProgress.name || property === serviceKeepsUp.name) &&
+  services.some((service) => experiment.services?.lagged.has(service));
 
 /** The guesses that reached the services of a violation in the control; null if none did. */
 export function guessBehind(control: FinishedTrial, violation: BaseViolation): string | null {

@@ -41,7 +41,7 @@ const lostBecause = {
   'acks-zero': 'sent the output with acks=0, so it did not learn that no broker kept it',
   'output-lost': 'sent the output, but the cluster lost it',
   'write-lost': 'wrote the output, but it was not on disk when the machine that stores it failed',
-  'copy-lost': 'put the record into a table or queue, which lost it before any service read it',
+  'copy-lost': 'had not received the record when the table or queue that held it lost it',
   'unsynced-file': '% before it had synced the file that held the record',
   'output-aborted': 'did not process the record again after its transaction was aborted',
   'output-open': 'never committed the transaction that has the output',

@@ -75,7 +75,7 @@ function notReceived(
   { story, journey }: StoryBuilder,
   { effect }: Hop,
   service: string,
-): Pick<LossStory, 'cause'> & LastState & { service?: string } {
+): Pick<LossStory, 'cause'> & LastState {
   const { given, id } = journey;
   const { context } = given;
   const position = positionOf(effect);
@@ -86,21 +86,24 @@ function notReceived(
   }
   const { call: insert, item } = effect;
   if (insert?.addsTo === undefined) return { cause: item?.end.source.causeOfLoss ?? 'unobserved' };
+  const poll = callsIn(context).all.find(
+    (one) => one.service === service && isReadOf(insert, one) && one.origin.atUs > insert.doneUs,
+  );
   if (isLostInStore(given, effect, id)) {
     story.blame(insert.tell(story, id));
     const fault = context
       .disturbances(insert.origin.atUs, context.now())
       .find(({ kind, machines }) => machines.includes(insert.server) && destroysStore.test(kind));
+    // A service that polled before the loss may have skipped the record. Only a control can tell.
+    const hasPolled = poll !== undefined && poll.origin.atUs < (fault?.fromUs ?? Infinity);
+    if (hasPolled) poll.tell(story, id);
     if (fault !== undefined) story.fault(fault, insert.server);
-    return { service: insert.service, cause: 'copy-lost', ...removals['row-lost'] };
+    return { cause: 'copy-lost', ...removals['row-lost'], ...(hasPolled && { isUntested: true }) };
   }
   const overtaking = insert.tellOvertaking?.(story, id);
   story.blame(overtaking);
   if (overtaking !== undefined)
     return { cause: 'committed-out-of-order', state: 'stored', endedBy: 'later-read' };
-  const poll = callsIn(context).all.find(
-    (one) => one.service === service && isReadOf(insert, one) && one.origin.atUs > insert.doneUs,
-  );
   poll?.tell(story, id);
   const untilUs = Math.min(poll?.doneUs ?? Infinity, context.now());
   const from = { ...(poll ?? insert).origin, atUs: insert.origin.atUs };

@@ -40,7 +40,7 @@ const ends = {
 export type RecordState = keyof typeof states;
 export type StateEnd = keyof typeof ends;
 
-/** Results of earlier releases have neither, and neither has a record that cannot be followed. */
+/** All fields are missing in results of earlier releases, and if a record cannot be followed. */
 export type LastState = {
   readonly state?: RecordState;
   /** Missing if nothing is known to have ended that state. */
@@ -49,9 +49,16 @@ export type LastState = {
   readonly isUntested?: boolean;
 };
 
-/** A sentence with the full stop before it; empty without a state. */
-export function stateInWords({ state, endedBy, isUntested }: LastState): string {
+/**
+ * A sentence with the full stop before it; empty without a state. `hasCopy`: a table, key or file
+ * still has the record, or at least its id.
+ */
+export function stateInWords({ state, endedBy, isUntested }: LastState, hasCopy: boolean): string {
   if (state === undefined) return '';
+  if (hasCopy)
+    return endedBy && !isUntested
+      ? `. One copy was lost while ${states[state]}, when ${ends[endedBy]}`
+      : '';
   if (endedBy === undefined) return `. It was last seen while ${states[state]}`;
   return isUntested
     ? `. It was last seen while ${states[state]}, before ${ends[endedBy]}`
