@@ -57,7 +57,7 @@ export interface DraftFlow {
   /** Null if the input is a request. */
   readonly consumer: { readonly service: string; readonly topic: string } | null;
   /** A guess is only a name in the service's code or variables. */
-  deadLetter?: { readonly topic: string; readonly isGuess: boolean };
+  deadLetter?: { readonly topic: string; readonly isGuess: boolean; readonly malformedTo?: string };
 }
 
 export interface DraftTopic {

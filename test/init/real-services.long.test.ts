@@ -12,9 +12,13 @@ const summary = ({ services }) =>
   services.map(({ name, cwd, command }) => `${name} in ${cwd}: ${command.join(' ')}`);
 
 it.each([
-  ['import asyncpg', 1],
-  ['import asyncpg\nfrom scripts import (\n  prepare,\n)', 0],
-])('for a Python service with %j, loads %i files that a script reads', (imports, count) => {
+  ['loads a schema that only an unused script reads', 'import asyncpg', 1],
+  [
+    'leaves out a schema that an imported script reads',
+    'import asyncpg\nfrom scripts import (\n  prepare,\n)',
+    0,
+  ],
+])('for a Python service, %s', (_, imports, count) => {
   const { servers } = read({
     'compose.yml': JSON.stringify({ services: { db: { image: 'postgres:17' } } }),
     'requirements.txt': 'aiokafka\nasyncpg',

@@ -12,6 +12,8 @@ const literal = /(?<=[}'"`])[\w.-]{0,100}(dlq|dlt|dead[-_.]?letters?\b)[\w.-]{0,
 /** The name of a variable or an injection token. */
 const identifier = /^[A-Z]+(_[A-Z]+)+$/;
 
+const usualName = /(dlq|dlt|dead[-_.]?letters?)$/i;
+
 /** Long enough for a few retries. */
 const watchSeconds = 15;
 
@@ -31,6 +33,7 @@ export function addDeadLetters(session: Session): void {
 
 /**
  * Replaces each guess with the topic to which the service moves a malformed record, if it does.
+ * A guess with a usual name, such as `orders.dlq`, stays a guess if the record went elsewhere.
  * Such a record may stop a service, so `session` is a new one, with a copy of the draft.
  */
 export async function observeDeadLetters(draft: Draft, session: Session): Promise<void> {
@@ -55,19 +58,26 @@ export async function observeDeadLetters(draft: Draft, session: Session): Promis
     await createTopics(session);
   }
   for (const flow of flows) {
-    // Takes the last topic that got the malformed record, because retry topics come first.
+    const guess = flow.deadLetter!.topic;
     // A topic to which the service also writes its normal output does not count.
-    const topic = history.observed
+    const reached = history.observed
       .of('produce')
-      .findLast(
+      .filter(
         ({ machine, topic, records }) =>
           machine === flow.consumer!.service &&
           topic !== flow.consumer!.topic &&
-          (topic === flow.deadLetter!.topic || !draft.writes.includes(topic)) &&
+          (topic === guess || !draft.writes.includes(topic)) &&
           records.some(({ value }) => value?.includes(malformed(flow))),
-      )?.topic;
+      )
+      .map(({ topic }) => topic);
+    // Retry topics come before the dead-letter topic, and an alert may follow it.
+    const topic = reached.includes(guess) ? guess : reached.at(-1);
     if (topic === undefined) continue;
-    flow.deadLetter = { topic, isGuess: false };
+    // A service can have one topic for malformed records, and another for those that failed.
+    flow.deadLetter =
+      topic !== guess && usualName.test(guess)
+        ? { topic: guess, isGuess: true, malformedTo: topic }
+        : { topic, isGuess: false };
     if (!draft.topics.some(({ name }) => name === topic))
       draft.topics.push({ name: topic, partitions: null });
   }

@@ -236,13 +236,14 @@ function flowLines(flow: DraftFlow): string[] {
   const { from, to, id, isOrdered, isShared, deadLetter } = flow;
   // A dead letter may wrap its input in any way, so each of its words may be the id.
   const words = new Slot('(record) => record.value.match(/[\\w@.-]+/g)');
+  const went = deadLetter?.malformedTo ? `went to ${deadLetter.malformedTo}` : 'did not go there';
   const lines = [
     `from: ${from},`,
     `to: ${to},`,
     `id: ${id},`,
     ...fields({ order: isOrdered ? 'per-key' : undefined }),
     ...(deadLetter?.isGuess
-      ? [todo('This topic is a guess: a malformed record did not go there. Check deadLetter.')]
+      ? [todo(`This topic is a guess: a malformed record ${went}. Check deadLetter.`)]
       : []),
     ...fields({
       deadLetter: deadLetter && { topic: deadLetter.topic, id: words },

@@ -59,6 +59,18 @@ it('writes the dead-letter topic that a malformed record goes to, and not a metr
   expect(code, output).toBe(0);
 });
 
+it.each([
+  ['in place of it', "send('carts.invalid', text)", /went to carts.invalid.*\s+deadLetter/],
+  ['after it', "send('carts.dlq', text).then(() => send('alerts', text))", /^(?!.*is a guess)/s],
+])('keeps a dead-letter topic if a malformed record goes to another %s', async (_, call, note) => {
+  const each = `const text = message.value;
+    try { JSON.parse(text); } catch { return ${call}; }
+    await send('bills', text).catch(() => send('carts.dlq', text));`;
+  const { written } = await init(consumer(each));
+  expect(written).toContain("deadLetter: { topic: 'carts.dlq'");
+  expect(written).toMatch(note);
+});
+
 it('follows the records that a service makes up, and only forwards', async () => {
   const each = "await send('bills', 'Paid: ' + message.value);";
   const { stdout, code, output } = await init(`${consumer(each)}
