@@ -87,6 +87,18 @@ it.each([
   expect(read(protocol, chunks)).toMatchObject({ unread: [why], passed });
 });
 
+it.each([
+  ['reads HTTP', get, []],
+  ['reports TLS', tlsHello, ['an HTTP tunnel']],
+])('%s in a tunnel, however the bytes are split', (_, sent, unread) => {
+  const chunks = [
+    ['sent', 'CONNECT a:1 HTTP/1.1\r\n\r\n'],
+    ['received', 'HTTP/1.1 200 OK\r\n\r\n'],
+    ['sent', sent],
+  ];
+  for (const parts of everySplit(chunks)) expect(read('http', parts).unread).toEqual(unread);
+});
+
 it('reads a Redis list that starts with "message" as pushed only after a subscription', () => {
   const message = encode('message', 'a', 'x');
   const chunks = [

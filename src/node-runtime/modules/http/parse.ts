@@ -86,7 +86,7 @@ export class MessageParser {
     this.#parser = parser;
   }
 
-  /** Whether it reads a body that only the end of the connection ends. */
+  /** Whether it reads a body that lasts until the connection closes. */
   get readsUntilClose(): boolean {
     return (this.#parser as unknown as LineReader).state === 'BODY_RAW';
   }

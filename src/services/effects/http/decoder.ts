@@ -21,6 +21,8 @@ import { otherProtocol } from './other-protocols.ts';
 
 export const otherBytes = 'a protocol that Ordeal does not read';
 
+const tunnelBytes = 'an HTTP tunnel';
+
 export interface HttpExchange {
   readonly method: string;
   readonly target: string;
@@ -108,8 +110,10 @@ export class HttpDecoder {
     if (found !== undefined) return this.#begin(found, before, first.length, bytes);
     const state = this.#state;
     if (state.is === 'other') return asOther(state.protocol.request(bytes));
-    if (state.is === 'unread') return { ...opaque(bytes), unread: state.bytes };
-    if (mayBecomeRequestLine(before + first)) this.#line = before + first;
+    const isPartial = mayBecomeRequestLine(before + first);
+    if (state.is === 'unread' && !(isPartial && state.bytes === tunnelBytes))
+      return { ...opaque(bytes), unread: state.bytes };
+    if (isPartial) this.#line = before + first;
     else if (state.is === 'new') return asOther(this.#beginOther(bytes).request(bytes));
     // Some clients send an empty line after a body.
     else if (first.trim() !== '') throw new Unreadable('a malformed HTTP request line');
@@ -187,8 +191,10 @@ export class HttpDecoder {
     const { message, status, exchange } = this.#response!;
     const part = message.read(bytes, from);
     if (part.isEnd) this.#response = undefined;
-    if (part.isEnd && (status === 101 || isTunnel(exchange, status)))
-      this.#stop(status === 101 ? 'another protocol after an HTTP upgrade' : 'an HTTP tunnel');
+    if (part.isEnd && status === 101) this.#stop('another protocol after an HTTP upgrade');
+    // A request that has already begun shows that the tunnel carries HTTP.
+    if (part.isEnd && isTunnel(exchange, status) && this.#awaited.length + this.#line.length === 0)
+      this.#stop(tunnelBytes);
     const record: DecodedFrame['record'] = (log) =>
       exchange?.call?.onReceived(log, status, message, part);
     return { length: part.length, id: null, exchange, record };
