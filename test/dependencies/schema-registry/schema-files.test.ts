@@ -59,7 +59,7 @@ describe('Protobuf', () => {
   it.each(['local', 'export'])(
     'accepts a message named %s as the type of a field',
     async (name) => {
-      const codec = await withFields(`message ${name} { int32 n = 1; } ${name} a = 1;`);
+      const codec = await withFields(`message ${name} { int32 n = 1; } /**/ ${name} a = 1;`);
       expect(codec.decode(codec.encode({ a: { n: 2 } }))).toBe('{"a":{"n":2}}');
     },
   );
@@ -85,6 +85,7 @@ describe('Protobuf', () => {
     ['repeated B', [{}, { m: 1 }], 'A.a.1.m is not a field: use n'],
     ['repeated int32', [null], 'A.a.0 must be int32, not null'],
     ['map<int32, int32>', { x: 1 }, 'a key of A.a must be int32, not "x"'],
+    ['bytes', 'hello world', 'A.a must be bytes or base64'],
     ['uint64', -1n, 'A.a must be uint64, not -1'],
     ['A', cycle, 'is nested more than 100 deep'],
   ])('names the field of type %s that does not fit', async (type, a, message) => {

@@ -38,7 +38,7 @@ function setFeatures({ nestedArray }: Namespace): void {
 }
 
 /** Edition 2024 made keywords of these names. protobufjs rejects them as types in any edition. */
-const keywordAsType = /(?<=(?:^|[;{}])[ \t]*)(local|export)(?=\s+\w+\s*=)/gm;
+const keywordAsType = /(?<=(?:^|[;{}]|\*\/)[ \t]*)(local|export)(?=\s+\w+\s*=)/gm;
 const typeSuffix = '__asType';
 
 function restoreTypes({ nestedArray }: Namespace): void {

@@ -174,7 +174,7 @@ function readScalar(type: string, value: unknown, path: string): unknown {
   // Text keeps all digits of a bigint, a Long or a number of a load file.
   const given = /\d$/.test(type) && typeof value !== 'number' ? String(value) : value;
   // The library would read the line breaks in base64 as data.
-  const json = type === 'bytes' && typeof given === 'string' ? given.replace(/\s/g, '') : given;
+  const json = type === 'bytes' && typeof given === 'string' ? given.replace(/[\r\n]/g, '') : given;
   try {
     if (json !== null) return Object(protojson.fromJson(holder, { value: json })).value;
   } catch {
