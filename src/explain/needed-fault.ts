@@ -9,7 +9,7 @@ import type { Disturbance } from '../services/faults/disturbance.ts';
 import type { FaultReport } from '../trial/run/result.ts';
 import type { Controls } from './controls.ts';
 
-/** Two controls try the last fault before the violation. Five more can bisect 32 faults. */
+/** One control with the last fault before the violation, one without it, and five for 32 faults. */
 const mostControls = 7;
 
 /** Each fault that took effect, in order of time. The two faults of a pair count separately. */

@@ -39,9 +39,9 @@ async function storyOf(machines, script, more = {}) {
 }
 
 it.each([
-  ['skipped the record before', 'window pay 1', 4_500, 'left-in-store', false],
-  ['would have read the record after', 'stack pay', 2_500, 'copy-lost', true],
-])('tells of a worker that %s Redis crashed', async (_, worker, atMs, cause, hasLink) => {
+  ['a worker that had skipped the record', 'window pay 1', 4_500, 'left-in-store', false],
+  ['the crash if the worker would have read the record', 'stack pay', 2_500, 'copy-lost', true],
+])('after a crash of Redis, blames %s', async (_, worker, atMs, cause, hasLink) => {
   const machines = { cache: redis(), billing: stage('orders push'), last: stage(worker) };
   const more = { expect: paid, load: { count: 20 } };
   const { about, text } = await storyOf(machines, [crash('cache', atMs)], more);
@@ -61,6 +61,11 @@ it('does not say that a service that is always too slow needs a fault to fail', 
   ]);
   expect(about.cause).toBe('too-slow');
   expect(text).not.toMatch(/needs (a|this) fault/);
+});
+
+it('calls a record redelivered if the service itself exits with code 0 each time', async () => {
+  const billing = { ...stage('orders payOrExit'), catchUpWithinMs: 100_000 };
+  expect((await storyOf({ billing }, [])).about.cause).toBe('redelivered');
 });
 
 it.each([

@@ -60,7 +60,7 @@ export const commitCall = new RegExp(`(?<!db|tx|conn\\w*)\\.${commits}\\(`, 'i')
 
 /**
  * Wider than `commitCall`: it also matches a plain function, and a method that is passed as a
- * callback. Only an object named exactly `db`, `tx` or the like is left out, and `auto.commit`.
+ * callback. It leaves out only `auto.commit`, and objects named exactly `db`, `tx` or the like.
  */
 export const possibleCommitCall = new RegExp(
   `(?<!\\b(db|tx|conn|connection|auto))(\\.|::)${commits}\\b|(?<![.\\w])${commits}\\(`,

@@ -57,7 +57,7 @@ export function growthOf<S extends LagSample>(samples: readonly S[]): [S, S] | n
 
 /**
  * `loadEndUs`: a batch that is fetched after it is no longer full, so its lag says nothing.
- * `onLag` is also called if the reader caught up only because a limited load had ended.
+ * It calls `onLag` if the lag grew, even if the reader caught up after the end of a limited load.
  */
 export function checkLag(
   context: KafkaContext,

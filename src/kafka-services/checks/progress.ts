@@ -8,8 +8,10 @@ import type { Micros, Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import { captured } from '../../services/checks/findings.ts';
+import { roundingUs } from '../../services/faults/disturbance.ts';
 import { isOfCluster } from '../../services/faults/reach.ts';
 import { callsOfStuck } from '../../services/story/calls.ts';
+import { endsProcess } from '../../services/story/interruption.ts';
 import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
@@ -190,7 +192,7 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
   const nowUs = context.now();
   // Faults explain early deliveries, so the story follows the last one that ran its course.
   const isFetching = nowUs - (deliveries.at(-1)?.atUs ?? -nowUs) < stillFetchingUs;
-  const isRepeating = unexplainedIn(trail).length > 1 && isFetching;
+  const isRepeating = unexplainedIn(context, trail).length > 1 && isFetching;
   const delivery = deliveries.at(isRepeating ? -2 : -1);
   const untilUs = isRepeating ? deliveries.at(-1)!.atUs : nowUs;
   const receiver =
@@ -255,12 +257,16 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
   return 'stopped-reading';
 }
 
-/** The deliveries of the record, without those that a stop or a kill of their process cut short. */
-const unexplainedIn = (trail: RecordTrail): RecordTrail['deliveries'] =>
+/** The deliveries of the record, without those after which an injected fault ended the process. */
+const unexplainedIn = (context: KafkaContext, trail: RecordTrail): RecordTrail['deliveries'] =>
   trail.deliveries.filter((one, at, all) => {
-    const process = trail.processOf(one);
-    const isLastOfProcess = all[at + 1] !== undefined && trail.processOf(all[at + 1]!) !== process;
-    return !(isLastOfProcess && process?.end && !process.hasFailed);
+    const receiver = trail.processOf(one);
+    const isLastOfProcess = all[at + 1] !== undefined && trail.processOf(all[at + 1]!) !== receiver;
+    if (!isLastOfProcess || !receiver?.end || receiver.hasFailed) return true;
+    const endUs = receiver.sigtermUs ?? receiver.end.atUs;
+    return !context
+      .disturbances(endUs - roundingUs, endUs)
+      .some(({ kind, machines }) => machines.includes(receiver.machine) && endsProcess.test(kind));
   });
 
 /** Longer than a session timeout and a rebalance of common clients. */
@@ -284,7 +290,7 @@ function isAdvancing(
     );
   const owner = ownerOf(reader, log.partition);
   const isWorking =
-    !onlyPolls && unexplainedIn(trail).length === 1 && (owner?.workedUs ?? -1) > recentUs;
+    !onlyPolls && unexplainedIn(context, trail).length === 1 && (owner?.workedUs ?? -1) > recentUs;
   const position = (offset: Offset): boolean => offset > 0 && (reached?.atUs ?? -1) > recentUs;
   return position(record.offset) || (isWorking && !hasFetchedSince(owner!, log.partition, trail));
 }

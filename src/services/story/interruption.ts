@@ -6,7 +6,7 @@ import type { EventOrigin } from '../effects/effects.ts';
 import type { StoryStep } from './steps.ts';
 import type { Story } from './story.ts';
 
-const endsProcess = /crash|restart|power-loss|sigterm/;
+export const endsProcess = /crash|restart|power-loss|sigterm/;
 
 /** Adds the last fault on one of `machines` in this span, except one that ends the caller. */
 export function tellFault(

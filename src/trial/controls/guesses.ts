@@ -32,8 +32,8 @@ export const recursIn = (
   );
 
 /**
- * A service that fell behind was too slow in the control too, so the faults may not matter. The
- * control may still pass, because its load ends after the trial's last input.
+ * Whether a service that fell behind in the trial also fell behind in this control. The control may
+ * still pass, because its load ends after the trial's last input.
  */
 export const lagsIn = (
   { experiment }: FinishedTrial,

@@ -41,7 +41,7 @@ const lostBecause = {
   'acks-zero': 'sent the output with acks=0, so it did not learn that no broker kept it',
   'output-lost': 'sent the output, but the cluster lost it',
   'write-lost': 'wrote the output, but it was not on disk when the machine that stores it failed',
-  'copy-lost': 'had not received the record when the table or queue that held it lost it',
+  'copy-lost': 'had not yet taken the record from its table or queue',
   'unsynced-file': '% before it had synced the file that held the record',
   'output-aborted': 'did not process the record again after its transaction was aborted',
   'output-open': 'never committed the transaction that has the output',
