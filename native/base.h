@@ -32,6 +32,9 @@ static inline void *resize(void *memory, size_t size) {
 
 #define NEW(type) ((type *)memset(resize(NULL, sizeof(type)), 0, sizeof(type)))
 
+/* A variable that is part of an image: see snapshot/snapshot.h. It must hold no pointer. */
+#define KEPT __attribute__((section("kept")))
+
 static inline char *copy_text(const char *text) {
   return memcpy(resize(NULL, strlen(text) + 1), text, strlen(text) + 1);
 }

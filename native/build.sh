@@ -13,7 +13,9 @@ cd "$work"
 ${CC:-cc} -D_GNU_SOURCE -O2 -fPIC -shared -nostdlib -s -fno-stack-protector \
   -fno-asynchronous-unwind-tables -T "$native/vdso/vdso.ld" \
   -Wl,--hash-style=both,--build-id=none,-soname,linux-vdso.so.1 -o vdso.so "$native/vdso/vdso.c"
+${CC:-cc} -O2 -fPIC -shared -nostdlib -s -fno-stack-protector -fvisibility=hidden -Wall -Wextra \
+  -Wl,--build-id=none,-z,noexecstack -o agent.so "$native/agent/agent.c"
 ${CC:-cc} -D_GNU_SOURCE -std=gnu11 -O2 -fno-strict-aliasing -Wall -Wextra -Wshadow "$@" \
   -o supervisor "$native"/*.c "$native"/calls/*.c "$native"/disk/*.c \
-  "$native"/files/*.c "$native"/network/*.c
+  "$native"/files/*.c "$native"/network/*.c "$native"/snapshot/*.c
 mv -f supervisor "$output"

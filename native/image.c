@@ -74,12 +74,17 @@ void prepare_image(Thread *t) {
   edit_auxiliary_vector(t);
 }
 
+/* The address of a syscall instruction that every process has. */
+u64 syscall_site(void) {
+  const char *instruction = memmem(vdso_start, VDSO_BYTES, SYSCALL, sizeof SYSCALL - 1);
+  return VDSO_ADDRESS + (instruction - vdso_start);
+}
+
 /* A fault while SIGSEGV is blocked makes the kernel unblock it and drop its handler. */
 static void restore_segv_action(Thread *t) {
   const Process *p = t->process;
   if (p->segv_action[0] == (u64)SIG_DFL || catches(t, SIGSEGV)) return;
-  const char *instruction = memmem(vdso_start, VDSO_BYTES, SYSCALL, sizeof SYSCALL - 1);
-  u64 site = VDSO_ADDRESS + (instruction - vdso_start), mask = 0;
+  u64 site = syscall_site(), mask = 0;
   memcpy(page->scratch, p->segv_action, sizeof p->segv_action);
   inject(t, site, (Request){SYS_rt_sigaction, {SIGSEGV, SCRATCH_ADDRESS, 0, sizeof mask}});
   ptrace(PTRACE_GETSIGMASK, t->tid, sizeof mask, &mask);

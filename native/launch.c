@@ -30,12 +30,17 @@ static void set_limit(int resource, rlim_t wanted, bool is_hard) {
   setrlimit(resource, &limit);
 }
 
-static _Noreturn void become_program(char **words, char **variables, int output) {
+void raise_descriptor_limit(void) { set_limit(RLIMIT_NOFILE, RLIM_INFINITY, false); }
+
+static _Noreturn void become_program(char **words, char **variables, int output,
+                                     void (*inherit)(void)) {
   dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
   dup2(output, STDOUT_FILENO);
   dup2(output, STDERR_FILENO);
-  syscall(SYS_close_range, 3, ~0U, 0);
+  if (inherit) inherit();
+  else syscall(SYS_close_range, 3, ~0U, 0);
   setsid();
+  sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
   set_limit(RLIMIT_CORE, 0, true);
   set_limit(RLIMIT_NOFILE, 1 << 16, true);
@@ -49,24 +54,23 @@ static _Noreturn void become_program(char **words, char **variables, int output)
   _exit(CANNOT_EXECUTE);
 }
 
-/* The process is stopped before its execve. */
-Process *launch(char **words, char **variables) {
+/* The process is stopped before its execve. `inherit`, if given, arranges its descriptors. */
+Process *launch(char **words, char **variables, void (*inherit)(void)) {
   int output[2], gate[2];
   if (pipe(output) || pipe(gate)) fail("pipe");
   if (personality(ADDR_NO_RANDOMIZE) < 0) fail("turn off address randomization");
-  sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
-  set_limit(RLIMIT_NOFILE, RLIM_INFINITY, false);
+  raise_descriptor_limit();
   pid_t pid = fork();
   if (pid < 0) fail("fork");
   if (pid == 0) {
     close(gate[1]);
     if (read(gate[0], &(char){0}, 1) < 0) _exit(CANNOT_EXECUTE);
-    become_program(words, variables, output[1]);
+    become_program(words, variables, output[1], inherit);
   }
   long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
                  PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD;
   if (ptrace(PTRACE_SEIZE, pid, 0, options) || ptrace(PTRACE_INTERRUPT, pid, 0, 0)) fail("ptrace");
-  waitpid(pid, NULL, __WALL);
+  TEMP_FAILURE_RETRY(waitpid(pid, NULL, __WALL));
   close(gate[0]);
   close(gate[1]);
   close(output[1]);

@@ -53,6 +53,16 @@ typedef enum {
   M_FLUSH,   /* to the supervisor, which responds with M_IDLE and runs no thread */
   M_PATH,    /* bytes: a path that a call has named */
   M_STALL,   /* to the supervisor, bytes: Stalls. From it, id: a thread that it has stalled */
+  /* For snapshot/snapshot.h. The id of M_LAUNCH and M_SAVE selects a folder of M_DEFER. */
+  M_DEFER,   /* before M_START, which then starts no program. texts: two folders for images */
+  M_LAUNCH,  /* text: the image to restore, or empty to start the command */
+  M_SAVE,    /* text: a new image. From the supervisor, value: a SaveResult; bytes: the reason */
+  M_RELEASE, /* the start-up ends. id: the seed from now on; value: as for M_WALL */
+  M_VERSION, /* id: 1 for a listing; text: a path. From the supervisor, value: whether it exists;
+                bytes: 16 digits and the path */
+  M_TOUCHED, /* bytes: a FileCall with D_ATTRIBUTES */
+  M_CLIENT,  /* a thread that creates a Kafka client waits for M_RELEASE */
+  M_UNREPEATABLE, /* the program has changed a file in a way that no edit can repeat */
 } MessageType;
 
 /* If a mount with MAY_BIND fails, its source is bound instead. */

@@ -1,12 +1,13 @@
 /* Usage: supervisor INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h.
  * `supervisor --calls` lists the system calls with their classes. */
-#include "disk/disk.h"
-#include "network/network.h"
+#include "snapshot/snapshot.h"
 
 /* The program may get this far ahead of the simulation, which saves round trips. */
 #define LEAD (500 * US)
 /* As often as Linux looks for dirty pages. */
 #define STORES_EVERY (5 * SECOND)
+/* The supervisor is process 1. */
+#define FIRST_PROCESS 2
 
 static const char *text_at(const char *texts, int index) {
   while (index-- > 0) texts += strlen(texts) + 1;
@@ -18,13 +19,14 @@ static void add_text(Buffer *list, const char *text) {
   append(list, &copy, sizeof copy);
 }
 
-static Process *set_up(void) {
+static void set_up(void) {
   static Buffer words, variables;
   Message m;
   const char *texts;
   while ((texts = read_message(&m)) && m.type != M_START) {
     if (m.type == M_MOUNT)
       add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), m.id);
+    else if (m.type == M_DEFER) defer_launch(texts);
     else if (m.type == M_USER) set_user(m.id, (gid_t)m.value);
     else if (m.type == M_ADDRESS) own_ip = (uint32_t)m.value;
     else if (m.type != M_TRACE) add_text(m.type == M_WORD ? &words : &variables, texts);
@@ -40,7 +42,8 @@ static Process *set_up(void) {
   set_trial_start((Nanos)m.value * US, strtol(text_at(texts, 3), NULL, 10) * US);
   create_page();
   open_udp();
-  return launch((char **)words.bytes, (char **)variables.bytes);
+  if (is_starting_up()) await_launch((char **)words.bytes, (char **)variables.bytes);
+  else launch((char **)words.bytes, (char **)variables.bytes, NULL);
 }
 
 static void run(Nanos from) {
@@ -52,6 +55,7 @@ static void run(Nanos from) {
   }
   Nanos next = run_until(from + LEAD);
   report_closed_listeners();
+  report_touched();
   if (exit_code >= 0) emit(M_EXIT, 0, exit_code, NULL, 0);
   emit(M_IDLE, (int)((page->now - from) / US), next == NEVER ? -1 : (next + US - 1) / US, NULL, 0);
   if (trace) fflush(trace);
@@ -75,7 +79,8 @@ int main(int count, char **words) {
   }
   open_link(words[1], words[2]);
   enter_namespaces();
-  Process *program = set_up();
+  sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
+  set_up();
   signal(SIGPIPE, SIG_IGN);
   start_watchdog();
   Message m;
@@ -85,7 +90,7 @@ int main(int count, char **words) {
     case M_WALL: set_wall_offset((Nanos)m.value * US); break;
     case M_DNS: respond_to_query(&m, bytes); break;
     case M_ACCEPT: accept_from_simulation(m.id, (int)m.value, m.length ? bytes : NULL); break;
-    case M_SIGNAL: send_signal(m.id ? m.id : program->pid, (int)m.value); break;
+    case M_SIGNAL: send_signal(m.id ? m.id : FIRST_PROCESS, (int)m.value); break;
     case M_MAPPING: report_mappings(); break;
     case M_EXECUTE: execute_in(m.id, bytes, m.length); break;
     case M_HOLD: hold_writes(); break;
@@ -93,6 +98,10 @@ int main(int count, char **words) {
     case M_DISK: set_disk_mode((int)m.value); break;
     case M_PERMIT: permit(m.id, (int)m.value); break;
     case M_EDIT: edit_file(bytes); break;
+    case M_LAUNCH:
+    case M_SAVE:
+    case M_RELEASE:
+    case M_VERSION: start_up_message(&m, bytes); break;
     case M_FLUSH:
       emit(M_IDLE, 0, 0, NULL, 0);
       flush_link();

@@ -18,7 +18,7 @@
 #define MOST_EMITTED_BYTES (1 << 20)
 
 FILE *trace;
-static u64 choices;
+static KEPT u64 choices;
 static Thread *preferred;
 static bool is_yielding;
 
@@ -132,6 +132,14 @@ static Thread *choose(int ready) {
   u64 skipped = random_next(&choices) % ready;
   for (t = threads; !can_run(t) || skipped-- > 0;) t = t->next;
   return t;
+}
+
+/* Runs one slice. No deadline and no descriptor wakes a thread. Returns false if none is ready. */
+bool run_ready_thread(void) {
+  int ready = 0;
+  for (const Thread *t = threads; t; t = t->next) ready += can_run(t);
+  if (ready > 0) run_slice(choose(ready));
+  return ready > 0;
 }
 
 /* Runs until the clock passes `limit`, or all threads wait for the simulation. Returns when the

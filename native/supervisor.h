@@ -106,13 +106,15 @@ bool drop_capabilities(void);
 
 /* launch.c */
 void set_user(uid_t user, gid_t group);
-Process *launch(char **words, char **variables);
+void raise_descriptor_limit(void);
+Process *launch(char **words, char **variables, void (*inherit)(void));
 
 /* threads.c */
 /* In the order of creation. Those that are GONE stay until `forget_gone_threads`. */
 extern Thread *threads;
 /* Of the first process; -1 while it runs. */
 extern int exit_code;
+Thread *add_thread(pid_t tid, Process *process);
 Thread *add_process(pid_t pid, Process *parent);
 void forget_gone_threads(void);
 void release_awaited(Thread *t);
@@ -128,6 +130,7 @@ extern FILE *trace;
 void seed_scheduler(u64 seed);
 void prefer(Thread *t);
 void yield_to_simulation(void);
+bool run_ready_thread(void);
 Nanos run_until(Nanos limit);
 
 /* stalls.c */
@@ -176,11 +179,13 @@ int borrow(const Thread *t, u64 fd);
 const char *read_proc(const Thread *t, const char *name);
 long perform(Thread *t, const Request *instead);
 void perform_exec(Thread *t, const Request *instead);
+void return_to_call(Thread *t);
 long attempt(Thread *t, Request request);
 long inject(Thread *t, u64 site, Request request);
 
 /* image.c */
 void create_page(void);
+u64 syscall_site(void);
 void prepare_image(Thread *t);
 bool emulate_instruction(Thread *t);
 

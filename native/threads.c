@@ -8,7 +8,7 @@ int exit_code = -1;
 static pid_t early_child;
 static bool has_new_ends;
 
-static Thread *add_thread(pid_t tid, Process *process) {
+Thread *add_thread(pid_t tid, Process *process) {
   Thread **last = &threads;
   while (*last) last = &(*last)->next;
   *last = NEW(Thread);

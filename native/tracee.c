@@ -85,16 +85,21 @@ void perform_exec(Thread *t, const Request *instead) {
   ptrace(PTRACE_SETREGS, t->tid, 0, &t->regs);
 }
 
-/* Like `perform`, but afterwards the thread is stopped before its own call again. */
-long attempt(Thread *t, Request request) {
-  u64 mask = swap_mask(t, ~0UL);
-  long result = perform(t, &request);
+/* Makes the thread begin the call in its `regs` again, and stop there. */
+void return_to_call(Thread *t) {
   Registers again = t->regs;
   again.rax = again.orig_rax;
   again.rip -= SYSCALL_INSTRUCTION_BYTES;
   ptrace(PTRACE_SETREGS, t->tid, 0, &again);
   for (int status = 0; status != ENDED && status >> 16 != PTRACE_EVENT_SECCOMP;)
     status = next_stop(t, PTRACE_CONT);
+}
+
+/* Like `perform`, but afterwards the thread is stopped before its own call again. */
+long attempt(Thread *t, Request request) {
+  u64 mask = swap_mask(t, ~0UL);
+  long result = perform(t, &request);
+  return_to_call(t);
   swap_mask(t, mask);
   return result;
 }

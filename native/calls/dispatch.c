@@ -1,5 +1,6 @@
 /* Hands a stopped call to its handler, and gives the thread a result. */
-#include "calls.h"
+#include "../agent/agent.h"
+#include "../snapshot/snapshot.h"
 
 static SystemCall call_of(long number) {
   return number >= 0 && number < MOST_CALLS ? system_calls[number] : (SystemCall){0};
@@ -22,6 +23,7 @@ Progress dispatch(Thread *t) {
   SystemCall call = call_of(number_of(t));
   if (t->call.continuation) return t->call.continuation(t);
   if (call.handler) return call.handler(t);
+  if (number_of(t) == AGENT_CALL) return on_agent_call(t);
   /* The program may have a filter of its own. */
   return call.class == PASSED ? DONE : refuse(t);
 }

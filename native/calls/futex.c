@@ -78,7 +78,7 @@ static long requeue(const Thread *t) {
 }
 
 static Progress wait_on(Thread *t, uint32_t bits, bool is_absolute) {
-  static u64 turns;
+  static KEPT u64 turns;
   if (!t->call.is_retry) {
     Nanos time = read_time(t, arg(t, 3), 1);
     long error = time < 0 ? -EINVAL : compare(t, arg(t, 2));

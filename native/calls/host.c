@@ -9,7 +9,7 @@
 #define MEMORY_BYTES (8L << 30)
 #define CLOCK_TICK (10 * MS)
 
-static u64 entropy;
+static KEPT u64 entropy;
 
 void seed_entropy(u64 seed) { entropy = seed; }
 

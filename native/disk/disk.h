@@ -22,7 +22,8 @@ typedef enum {
   D_SYNC_ALL,
   D_READ,
   D_CLOSE,
-  D_ZERO, /* only in M_EDIT */
+  D_ZERO,       /* only in M_EDIT */
+  D_ATTRIBUTES, /* only in M_TOUCHED and M_EDIT. position: its time in nanoseconds, or -1 */
 } FileCallKind;
 
 /* The bytes of M_ASK, M_CHANGED and M_EDIT. The path and the source's path follow, as texts. */
@@ -43,6 +44,8 @@ extern int disk_mode;
 void set_disk_mode(int mode);
 FileCall file_call(FileCallKind kind, int own);
 bool is_on_disk(const FileCall *call, const char *path);
+void emit_call(MessageType type, pid_t tid, const FileCall *call, const char *path,
+               const char *source);
 bool is_permitted(Thread *t, const FileCall *call, const char *path, const char *source);
 Progress wait_or_fail(Thread *t);
 void permit(pid_t tid, int error);

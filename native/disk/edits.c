@@ -34,6 +34,17 @@ static bool edit_content(const FileCall *call, const char *path, const char *dat
   return futimens(fd, (struct timespec[]){before.st_atim, before.st_mtim}) == 0;
 }
 
+static bool set_attributes(const FileCall *call, const char *path) {
+  struct timespec times[] = {{0, UTIME_OMIT}, {call->position / SECOND, call->position % SECOND}};
+  SCOPED_FD own = open(path, O_PATH | O_NOFOLLOW);
+  FileCall now = file_call(D_ATTRIBUTES, own);
+  /* A folder of the host may refuse any change, even one to what it has. */
+  if ((now.user != call->user || now.group != call->group) && chown(path, call->user, call->group))
+    return false;
+  if (now.mode != call->mode && chmod(path, call->mode & ALLPERMS)) return false;
+  return call->position < 0 || utimensat(AT_FDCWD, path, times, 0) == 0;
+}
+
 static bool report_content(const char *path) {
   SCOPED_FD own = open(path, O_PATH | O_NOFOLLOW);
   FileCall call = file_call(D_READ, own);
@@ -47,6 +58,7 @@ static bool edit(const FileCall *call, const char *path, const char *source) {
   case D_LINK: return link(source, path) == 0;
   case D_RENAME: return rename(source, path) == 0;
   case D_REMOVE: return nftw(path, remove_one, OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS) == 0;
+  case D_ATTRIBUTES: return set_attributes(call, path);
   case D_READ: return report_content(path);
   default: return edit_content(call, path, source + strlen(source) + 1);
   }

@@ -39,8 +39,8 @@ bool is_on_disk(const FileCall *call, const char *path) {
   return disk_mode & ASKS && *path == '/' && (call->mode == 0 || call->links > 0);
 }
 
-static void emit_call(MessageType type, pid_t tid, const FileCall *call, const char *path,
-                      const char *source) {
+void emit_call(MessageType type, pid_t tid, const FileCall *call, const char *path,
+               const char *source) {
   static Buffer all;
   all.length = 0;
   append(&all, call, sizeof *call);

@@ -1,6 +1,6 @@
 /* The calls that change a file or a folder. The kernel makes the change, and its times move here.
  */
-#include "../disk/disk.h"
+#include "../snapshot/snapshot.h"
 #include <sys/un.h>
 
 /* What a call changes, and which of its arguments name the file. For RENAME, that is the target. */
@@ -117,6 +117,9 @@ static Progress change_entry(Thread *t, const Change *change, const Path *path, 
   if (!perform_on_entry(t, change->kind == CREATE, path, before)) return DONE;
   SCOPED_FD created = change->kind == CREATE ? find_file(t, path, O_NOFOLLOW) : -1;
   if (created >= 0) call = file_call(D_CREATE, created);
+  bool is_special = created >= 0 && !S_ISREG(call.mode) && !S_ISDIR(call.mode);
+  if (is_special || call.kind == D_LINK || call.kind == D_EXCHANGE || S_ISDIR(call.source_mode))
+    note_unrepeatable();
   report_change(t->tid, &call, name, source_name);
   SCOPED_FD source_parent = change->kind == RENAME ? find_parent(t, &from) : -1;
   touch_content(source_parent);
@@ -135,6 +138,7 @@ Progress on_change(Thread *t) {
   switch (change->kind) {
   case CONTENT: return fstat(own, &file) || !S_ISREG(file.st_mode) ? DONE : change_content(t, own);
   case ATTRIBUTES:
+    if (strstr(call_name(number_of(t)), "xattr")) note_unrepeatable();
     if (perform(t, NULL) == 0) touch_attributes(own);
     break;
   case TIMES:
@@ -151,6 +155,8 @@ Progress on_path_bind(Thread *t) {
   Path path = {.folder = AT_FDCWD};
   peek(t, arg(t, 1), &address, LEAST((socklen_t)arg(t, 2), sizeof address));
   memcpy(path.text, address.sun_path, sizeof address.sun_path);
-  if (address.sun_family == AF_UNIX && *path.text) perform_on_entry(t, true, &path, -1);
+  if (address.sun_family != AF_UNIX || !*path.text) return DONE;
+  note_unrepeatable();
+  perform_on_entry(t, true, &path, -1);
   return DONE;
 }

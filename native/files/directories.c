@@ -2,7 +2,7 @@
  * Lists a directory in the order of a hash of the names, which is the same on every file system.
  * The file position is the next hash, so entries can be removed between two calls.
  */
-#include "files.h"
+#include "../snapshot/snapshot.h"
 #include <dirent.h>
 
 #define END_POSITION (1 << 30)
@@ -54,6 +54,11 @@ Progress on_getdents(Thread *t) {
   t->call.is_free = true;
   if (position < 0 || fstat(own, &folder) || !S_ISDIR(folder.st_mode)) return DONE;
   if (position >= END_POSITION) return respond(t, 0);
+  if (is_starting_up()) {
+    char path[PATH_MAX];
+    name_of(own, path);
+    note_path(path, true);
+  }
   size_t count, room = (unsigned)arg(t, 2);
   Entry **entries = entries_from(own, position, &count);
   result.length = 0;

@@ -39,6 +39,7 @@ void restore_mapped_times(void);
 void set_trial_start(Nanos real_time, Nanos date);
 Nanos from_timespec(struct timespec time);
 bool is_stamped(const struct stat *file);
+bool is_from_before_trial(const struct stat *file);
 bool has_fixed_time(const char *path);
 void show_times(struct stat *file, Inode *inode);
 void set_modified(int own, Nanos time);

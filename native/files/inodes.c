@@ -32,7 +32,7 @@ Inode *inode_of(int own) {
 
 /* Inodes are numbered in the order in which the program first sees them. */
 u64 visible_number(Inode *inode) {
-  static u64 count;
+  static KEPT u64 count;
   if (inode->number == 0) inode->number = ++count;
   return inode->number;
 }

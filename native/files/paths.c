@@ -1,12 +1,14 @@
 /* Finds the files that a thread's call names. */
-#include "../disk/disk.h"
+#include "../snapshot/snapshot.h"
 #include <libgen.h>
 
 static void report_path(const Thread *t, const Path *path) {
   char folder[PATH_MAX] = "", whole[2 * PATH_MAX];
   SCOPED_FD own = *path->text == '/' ? -1 : find_file(t, &(Path){.folder = path->folder}, 0);
   name_of(own, folder);
-  emit(M_PATH, 0, 0, whole, snprintf(whole, sizeof whole, "%s/%s", folder, path->text));
+  int length = snprintf(whole, sizeof whole, "%s%s%s", folder, *folder ? "/" : "", path->text);
+  if (disk_mode & REPORTS_PATHS) emit(M_PATH, 0, 0, whole, length);
+  note_path(whole, false);
 }
 
 /* A call without a path, or with a null pointer for it, gets an empty text. */
@@ -14,7 +16,7 @@ void read_path(const Thread *t, int folder_at, int text_at, Path *path) {
   path->folder = folder_at == NO_ARGUMENT ? AT_FDCWD : (int)arg(t, folder_at);
   path->text[0] = 0;
   if (text_at != NO_ARGUMENT) peek_text(t, arg(t, text_at), path->text, sizeof path->text);
-  if (disk_mode & REPORTS_PATHS && *path->text) report_path(t, path);
+  if ((disk_mode & REPORTS_PATHS || is_starting_up()) && *path->text) report_path(t, path);
 }
 
 /* Returns a descriptor that only identifies the file, or -1. An empty text means `folder`. */

@@ -3,7 +3,7 @@
  * file, to the millisecond. It so survives a restart, and other machines that share the file see
  * it.
  */
-#include "files.h"
+#include "../snapshot/snapshot.h"
 
 /* A stamp has these nanoseconds after its millisecond. That tells it from a time of the kernel. */
 #define STAMP_MARK 271828
@@ -32,6 +32,10 @@ Nanos from_timespec(struct timespec time) {
 }
 
 bool is_stamped(const struct stat *file) { return file->st_mtim.tv_nsec % MS == STAMP_MARK; }
+
+bool is_from_before_trial(const struct stat *file) {
+  return !is_stamped(file) && from_timespec(file->st_mtim) < trial_start;
+}
 
 /* A file of the host keeps its time, because build tools decide by it what is out of date. */
 static Nanos time_before_trial(const struct stat *file, const Inode *inode) {
@@ -66,6 +70,7 @@ void touch_attributes(int own) {
   if (fstat(own, &file)) return;
   Inode *inode = inode_for(&file);
   show_times(&file, inode);
+  note_touched(own);
   page->now += US;
   inode->changed = clock_value(CLOCK_REALTIME);
 }

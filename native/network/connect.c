@@ -41,19 +41,23 @@ int transfer_error(Socket *s, int own, short direction) {
   return s->error && unread == 0 ? take_error(s, own) : 0;
 }
 
-/* Its buffer is filled, so that it is not writable until the simulation has opened the connection.
- */
-static void connect_outside(Socket *s, int own) {
+/* Fills its buffer, and returns with how many bytes. */
+size_t make_unwritable(int own) {
   static const char filler[1 << 14];
-  static int last_id;
-  int end = connect_to_supervisor(own);
   size_t filled = 0;
   while (is_ready(own, POLLOUT)) {
     long sent = send(own, filler, sizeof filler, MSG_DONTWAIT);
     if (sent < 0) fail("send");
     filled += sent;
   }
-  add_relay(++last_id, end, s, filled);
+  return filled;
+}
+
+/* It is not writable until the simulation has opened the connection. */
+static void connect_outside(Socket *s, int own) {
+  static KEPT int last_id;
+  int end = connect_to_supervisor(own);
+  add_relay(++last_id, end, s, make_unwritable(own));
   char ip[INET6_ADDRSTRLEN];
   if (IN6_IS_ADDR_V4MAPPED(&s->peer.ip))
     inet_ntop(AF_INET, &s->peer.ip.s6_addr32[3], ip, sizeof ip);

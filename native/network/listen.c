@@ -23,7 +23,7 @@ void report_closed_listeners(void) {
 }
 
 int free_port(void) {
-  static unsigned count;
+  static KEPT unsigned count;
   for (int left = FREE_PORTS; left > 0; left--) {
     int port = FIRST_FREE_PORT + (int)(count++ % FREE_PORTS);
     const Socket *s = bound;
@@ -60,6 +60,12 @@ static void take_port(Socket *s, int own) {
   s->name = bind_unix(own);
   s->next = bound;
   bound = s;
+}
+
+/* For a socket of an image. */
+void bind_again(Socket *s, int own) {
+  take_port(s, own);
+  if (s->state == LISTENING && listen(own, MOST_WAITING)) fail("listen");
 }
 
 Progress on_bind(Thread *t) {

@@ -59,12 +59,14 @@ void mark_unreadable(int own);
 
 /* connect.c */
 Handler on_socket, on_connect;
+size_t make_unwritable(int own);
 int take_error(Socket *s, int own);
 int transfer_error(Socket *s, int own, short direction);
 
 /* listen.c */
 Handler on_bind, on_listen, on_accept;
 int free_port(void);
+void bind_again(Socket *s, int own);
 bool connect_inside(int own, Socket *client);
 void accept_from_simulation(int id, int port, const void *peer_ip);
 void report_closed_listeners(void);
@@ -79,6 +81,7 @@ void report_timeouts(const Socket *s);
 /* In place of an id, for a connection that stays within the machine. */
 #define LOCAL_ID INT_MIN
 int connection_of(const Socket *s);
+bool is_at_rest(const Socket *s);
 void join_relays(const Socket *a, const Socket *b);
 void serve_local_relays(void);
 void before_write(const Inode *inode, int own);

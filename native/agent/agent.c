@@ -1,0 +1,146 @@
+/*
+ * A JVM loads this agent if its start-up is memoised. It uses no C library, so it suits every JVM.
+ *
+ * - A Kafka client sets its deadlines by the wall clock, which jumps when the start-up ends. So the
+ *   thread that creates the first client waits for that end.
+ * - Each process that is restored from one image would draw the same random values. So the
+ *   generators of the JDK get new seeds, even one whose seed the program has chosen.
+ */
+#include "agent.h"
+#include "jvmti.h"
+#include <asm/unistd.h>
+#include <stdbool.h>
+
+#define ATOMIC "java/util/concurrent/atomic/AtomicLong"
+/* The constructor of each client loads it. Shading changes only the start of the name. */
+#define CLIENT_CLASS "/kafka/clients/NetworkClient;"
+
+static void call(long number, long first, long second) {
+  __asm__ volatile("syscall"
+                   : "+a"(number)
+                   : "D"(first), "S"(second), "d"(0L)
+                   : "rcx", "r11", "memory");
+}
+
+static int64_t new_seed(void) {
+  int64_t seed = 0;
+  call(__NR_getrandom, (long)&seed, sizeof seed);
+  return seed;
+}
+
+/* This and the next return NULL for what the JDK lacks. */
+static Handle find_class(Table java, const char *name) {
+  Handle found = FIND_CLASS(java, name);
+  CLEAR_EXCEPTION(java);
+  return found;
+}
+
+static Handle find_field(Table java, const char *owner, const char *name, const char *type) {
+  Handle class = find_class(java, owner);
+  Handle found = class ? FIND_FIELD(java, class, name, type) : NULL;
+  CLEAR_EXCEPTION(java);
+  return found;
+}
+
+static void reseed_field(Table java, Handle object, const char *owner, const char *name) {
+  Handle field = find_field(java, owner, name, "J");
+  if (field && object) SET_LONG(java, object, field, new_seed());
+}
+
+/* That static AtomicLong supplies the seeds of new generators. */
+static void reseed_source(Table java, const char *owner, const char *name) {
+  Handle class = find_class(java, owner);
+  Handle field = class ? FIND_STATIC(java, class, name, "L" ATOMIC ";") : NULL;
+  CLEAR_EXCEPTION(java);
+  if (field) reseed_field(java, GET_STATIC(java, class, field), ATOMIC, "value");
+}
+
+static int add_tag(int64_t class_tag, int64_t size, int64_t *tag, void *argument) {
+  (void)class_tag, (void)size;
+  *tag = (int64_t)argument;
+  return CONTINUE_ITERATION;
+}
+
+/* Returns how many there are. */
+static int instances_of(Table tool, Handle class, Handle **all) {
+  static int64_t tag;
+  int count = 0;
+  VISIT_INSTANCES(tool, class, TAGGED_OR_NOT, add_tag, (void *)++tag);
+  TAGGED_OBJECTS(tool, 1, &tag, &count, all, NULL);
+  return count;
+}
+
+/* NativePRNG reads the supervisor's bytes, and its setSeed would write to the host's device. */
+static bool is_native(Table java, Handle generator) {
+  const char *secure = "java/security/SecureRandom";
+  Handle field = find_field(java, secure, "secureRandomSpi", "Ljava/security/SecureRandomSpi;");
+  Handle native = find_class(java, "sun/security/provider/NativePRNG");
+  return field && native && IS_INSTANCE(java, generator, find_class(java, secure)) &&
+         IS_INSTANCE(java, GET_OBJECT(java, generator, field), native);
+}
+
+static void reseed(Table tool, Table java) {
+  const char *local = "java/util/concurrent/ThreadLocalRandom";
+  const char *splittable = "java/util/SplittableRandom";
+  Handle *all = NULL, random = find_class(java, "java/util/Random");
+  int count = 0;
+  reseed_source(java, local, "seeder");
+  reseed_source(java, splittable, "defaultGen");
+  ALL_THREADS(tool, &count, &all);
+  while (count-- > 0) reseed_field(java, all[count], "java/lang/Thread", "threadLocalRandomSeed");
+  for (count = instances_of(tool, find_class(java, splittable), &all); count-- > 0;)
+    reseed_field(java, all[count], splittable, "seed");
+  for (count = instances_of(tool, random, &all); count-- > 0;) {
+    if (IS_INSTANCE(java, all[count], find_class(java, local)) || is_native(java, all[count]))
+      continue;
+    CALL_VOID(java, all[count], FIND_METHOD(java, random, "setSeed", "(J)V"), new_seed());
+    CLEAR_EXCEPTION(java);
+  }
+}
+
+static void await_new_seed(Table tool, Table java, void *argument) {
+  (void)argument;
+  call(AGENT_CALL, AWAIT_NEW_SEED, 0);
+  SET_EVENT(tool, false, EVENT_CLASS_LOAD);
+  reseed(tool, java);
+  call(AGENT_CALL, HAS_RESEEDED, 0);
+}
+
+static bool is_client(const char *name) {
+  for (; *name; name++) {
+    const char *rest = name, *wanted = CLIENT_CLASS;
+    while (*wanted && *rest == *wanted) rest++, wanted++;
+    if (!*wanted) return true;
+  }
+  return false;
+}
+
+static void on_class_load(Table tool, Table java, Handle thread, Handle class) {
+  (void)java, (void)thread;
+  char *name = NULL;
+  if (CLASS_NAME(tool, class, &name, NULL)) return;
+  if (is_client(name)) call(AGENT_CALL, AWAIT_CLOCK, 0);
+  DEALLOCATE(tool, name);
+}
+
+static void on_vm_init(Table tool, Table java, Handle first) {
+  (void)first;
+  Handle class = find_class(java, "java/lang/Thread");
+  Handle constructor = FIND_METHOD(java, class, "<init>", "(Ljava/lang/String;)V");
+  Handle thread = NEW_OBJECT(java, class, constructor, NEW_STRING(java, "ordeal-reseed"));
+  SET_EVENT(tool, true, EVENT_CLASS_LOAD);
+  RUN_THREAD(tool, thread, await_new_seed, NULL, NORMAL_PRIORITY);
+}
+
+__attribute__((visibility("default"))) int Agent_OnLoad(Table vm, char *options, void *reserved) {
+  static const uint32_t capabilities[4] = {CAN_TAG_OBJECTS};
+  static const Function callbacks[] = {(Function)on_vm_init, [EVENT_CLASS_LOAD - EVENT_VM_INIT] =
+                                                                 (Function)on_class_load};
+  (void)options, (void)reserved;
+  Table tool = NULL;
+  /* If the JVM has no JVMTI, the supervisor sees no agent, and writes no image. */
+  if (GET_ENV(vm, &tool, JVMTI_1_2) || ADD_CAPABILITIES(tool, capabilities)) return 0;
+  SET_CALLBACKS(tool, callbacks, sizeof callbacks);
+  SET_EVENT(tool, true, EVENT_VM_INIT);
+  return 0;
+}
