@@ -25,7 +25,8 @@ export function effectLines(records: readonly TrialResult[]): string {
         const met = new Set(same.flatMap(({ faults }) => faults));
         const applicable = [...new Set(same.flatMap((one) => one.applicable ?? one.faults))];
         const missing = applicable.filter((one) => !met.has(one));
-        return { name: printable(name), cells: applicable.length, applicable, missing };
+        const isSampled = same.every((one) => one.isSampled);
+        return { name: printable(name), cells: applicable.length, applicable, missing, isSampled };
       })
       .sort((a, b) => b.missing.length - a.missing.length || (a.name < b.name ? -1 : 1));
     const cells = rows.reduce((sum, row) => sum + row.cells, 0);
@@ -47,6 +48,12 @@ export function effectLines(records: readonly TrialResult[]): string {
     const unmet = rows.flatMap(({ missing }) => missing).filter(isPair).length;
     if (pairs > unmet)
       lines.push(`two faults at once: ${pairs - unmet} of ${pairs} combinations\n`);
+    const reads = rows.filter(({ isSampled }) => isSampled);
+    const met = reads.filter((row) => row.cells > 0).length;
+    if (reads.length > 0)
+      lines.push(
+        `reads at start-up: ${met} of ${reads.length} met a fault. The first ${rounds.length} seeds only sample them\n`,
+      );
     lines.push(recoveryLine(runs));
     const head = `faults aimed at the effects of ${scenario}: ${covered} of ${cells} pairs of an effect and a fault`;
     return cells === 0 ? '' : `${head}\n${lines.join('')}\n`;

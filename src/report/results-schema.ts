@@ -194,6 +194,7 @@ const run = z.looseObject({
         faults: z.array(z.string()),
         place: z.string().optional(),
         applicable: z.array(z.string()).optional(),
+        isSampled: z.boolean().optional(),
       }),
     )
     .optional()

@@ -13,7 +13,13 @@ import { type Announce, ArmedFault } from '../explore/armed.ts';
 import type { FaultPoints } from '../explore/fault-points.ts';
 import { type EffectAction, effectActions, holdsWrite, isHang } from '../explore/point.ts';
 import { type KnownEffect, knownEffectSchema, mostKnownEffects } from './baseline.ts';
-import { effectFaultFields, isDueAt, repeatsAt, type Seen } from './effect-faults.ts';
+import {
+  effectFaultFields,
+  isDueAt,
+  isStartUpRead,
+  repeatsAt,
+  type Seen,
+} from './effect-faults.ts';
 import { needsWork, partsOf } from './table.ts';
 
 export const eachEffectFields = {
@@ -25,6 +31,8 @@ export const eachEffectFields = {
   choice: effectFaultFields.choice,
   /** Whether it restarts the service to reach the effects that a process has only once. */
   once: z.boolean().default(false),
+  /** Whether each action meets only one of the reads that the service makes only at start-up. */
+  samplesStartUp: z.boolean().optional(),
   /** The effects that the service has without faults. It waits for each of them. */
   effects: z.array(knownEffectSchema).max(mostKnownEffects).optional(),
 };
@@ -295,10 +303,17 @@ export class EachEffect {
       return (
         (this.isOver || isHang(action) === this.#isAtHangs) &&
         isDueAt(action, seen) &&
+        this.#isInSample(seen, nth) &&
         own.length < mostMisses &&
         own.every(({ armed }) => armed.actedOn === null)
       );
     });
+  }
+
+  #isInSample(seen: Seen, nth: number): boolean {
+    if (!this.fault.samplesStartUp || !isStartUpRead(seen)) return true;
+    const reads = this.#points.effects.seenOn([...this.#machines.keys()]).filter(isStartUpRead);
+    return reads[(this.fault.choice + nth) % reads.length] === seen;
   }
 
   #pending(): Seen[] {

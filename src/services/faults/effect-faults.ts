@@ -41,6 +41,8 @@ export interface EffectCoverage {
   readonly faults: readonly string[];
   /** The faults that the first ten seeds give it. Missing in the results of earlier releases. */
   readonly applicable?: readonly string[];
+  /** It only reads, and only at start-up. The first ten seeds give faults to a sample of these. */
+  readonly isSampled?: boolean;
 }
 
 interface Actor {
@@ -67,7 +69,15 @@ export interface Seen extends Effect {
   isSteady: boolean;
   /** Whether it repeats without faults, if that is known. `isRepeated` also counts retries. */
   isKnownWork?: boolean;
+  /** A process has had it when it was ready. */
+  isAfterStartUp?: boolean;
 }
+
+/** A framework makes dozens of these, and a fault at one usually costs another start. */
+export const isStartUpRead = (seen: Seen): boolean =>
+  onlyReads(seen) &&
+  seen.by.size > 0 &&
+  !(seen.isAfterStartUp || seen.isRepeated || seen.isKnownWork);
 
 /** Whether the first ten seeds give this action to this effect. */
 export const isDueAt = (action: EffectAction, seen: Seen): boolean =>
@@ -120,13 +130,20 @@ export class EffectFaults {
       ...this.armed.map((armed) => ({ armed, seen: armed.chosen?.seen })),
       ...this.each.flatMap(({ tries }) => tries),
     ].filter(({ armed }) => armed.actedOn !== null);
-    return [...this.#seen.values()].map((seen) => ({
-      service: seen.service,
-      operation: seen.operation,
-      ...(seen.place && { place: seen.place }),
-      faults: acted.filter((one) => one.seen === seen).map(({ armed }) => armed.action),
-      applicable: tableActions(without).filter((action) => isDueAt(action, seen)),
-    }));
+    return [...this.#seen.values()].map((seen) => {
+      const faults = acted.filter((one) => one.seen === seen).map(({ armed }) => armed.action);
+      const isSampled = isStartUpRead(seen);
+      return {
+        service: seen.service,
+        operation: seen.operation,
+        ...(seen.place && { place: seen.place }),
+        faults,
+        applicable: tableActions(without).filter(
+          (action) => isDueAt(action, seen) && (!isSampled || faults.includes(action)),
+        ),
+        ...(isSampled && { isSampled }),
+      };
+    });
   }
 
   started(actor: Actor): void {
@@ -240,6 +257,7 @@ export class EffectFaults {
       this.#seen.get(keyOf(service, effect, place)) ??
       this.#seen.get(keyOf(service, effect, withoutChain(place))) ??
       this.#seenAs(service, effect);
+    if (actor.isReady) seen.isAfterStartUp = true;
     if (actor.isStartingInRealTime) return seen;
     // An idle consumer fetches too.
     const isWork = !this.#isStarting(actor) && effect.effect !== 'fetch';

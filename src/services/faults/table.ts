@@ -62,7 +62,11 @@ export const needsWork = (action: EffectAction): boolean => isPair(action) || is
 
 /** `once`: it restarts the service to reach the effects of start-up and shutdown too. */
 export type Round =
-  | { readonly actions: readonly TableAction[]; readonly once: boolean }
+  | {
+      readonly actions: readonly TableAction[];
+      readonly once: boolean;
+      readonly samplesStartUp?: boolean;
+    }
   /** A seed of full size. It uses these parts of the mix, or its own choice if there are none. */
   | { readonly parts: readonly PartName[] };
 

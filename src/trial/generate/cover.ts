@@ -56,9 +56,9 @@ export function roundOf(
   const round = (/^[1-9]\d?$/.test(seed) && rounds[Number(seed) - 1]) || drawn();
   if ('parts' in round) return round;
   const actions = round.actions.filter((action) => allowed.includes(action));
-  return actions.length === 0
-    ? { parts: [] }
-    : { actions, once: round.once && !without.includes('deploys') };
+  const once = round.once && !without.includes('deploys');
+  const sample = once && rounds.includes(round) && { samplesStartUp: true };
+  return actions.length === 0 ? { parts: [] } : { actions, once, ...sample };
 }
 
 export function faultsOfRound(
