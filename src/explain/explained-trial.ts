@@ -23,7 +23,10 @@ export const runTrial = async (
   scenario: Scenario,
   seed: string,
   options: KafkaOptions = {},
-): Promise<TrialOutcome> => withStories(await finishTrial(scenario, seed, options), options);
+): Promise<TrialOutcome> =>
+  withStories(await finishTrial(scenario, seed, { ...options, ...telling }), options);
+
+const telling: KafkaOptions = { withStories: (done) => withStories(done).result };
 
 export function withStories(done: FinishedTrial, options: KafkaOptions = {}): TrialOutcome {
   const outcome = outcomeOf(done);
@@ -51,7 +54,7 @@ export async function runLocated(
 ): Promise<TrialOutcome> {
   // A trial in real time cannot be run again, so its only run records the source lines.
   const options = given.isRealTime ? { ...given, callSites: true } : given;
-  const done = await finishRegression(scenario, seed, options);
+  const done = await finishRegression(scenario, seed, { ...options, ...telling });
   const { survey, ...bare } = withStories(done, options);
   const outcome = survey && !bare.result.regression ? { ...bare, survey } : bare;
   const { result } = outcome;
@@ -80,6 +83,7 @@ export async function runLocated(
     trace: more?.trace ?? null,
     callSites: true,
     brokerChecks: true,
+    isConfirmed: () => true,
     // The server runs again only if it has run, to show whether its responses repeat.
     ...(servers &&
       outcome.responses && {

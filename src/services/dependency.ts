@@ -7,6 +7,7 @@
 import * as z from 'zod';
 import type { Program } from '../host/host.ts';
 import type { RandomStream } from '../host/random.ts';
+import type { ResponseMask } from './commands/snapshots.ts';
 import type { ServiceContext } from './context.ts';
 import type { EventOrigin, Exchange } from './effects/effects.ts';
 import type { Protocol } from './effects/protocol.ts';
@@ -43,6 +44,8 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   readonly delays?: readonly MixedFault[];
   /** Splits one connection into requests, which become fault points. Default: HTTP. */
   protocol?(): Protocol;
+  /** Set by Ordeal's own dependencies, for a service that starts from a snapshot. */
+  responseMask?(): ResponseMask;
   /** Reads what services asked of the machine `server`, for stories. Default: HTTP. */
   calls?(
     server: string,
@@ -115,6 +118,8 @@ export interface DependencyTrialMembers<Context extends ServiceContext> {
   wrote?(peer: string, write: DependencyWrite): void;
   /** The wall time at which the trial starts, in milliseconds since 1970. */
   readonly startMs?: number;
+  /** The machine's wall time in milliseconds, as a database is to store it now. */
+  storedMs?(wallMs: number): number;
   /** Whether a fault drops the response to this commit of `client`. */
   losesCommitResponse(client: string): boolean;
   /** How long a fault delays this commit of `client`. */

@@ -33,6 +33,7 @@ export function mockDependencyTrial(
     servers: undefined,
     queries: context.queries,
     startMs: world.network.kernel.wallStartMs,
+    storedMs: (wallMs) => wallMs,
     originOf: (peer) => ({ machine: peer.split(':')[0]!, incarnation: 1, atUs: context.now() }),
     wrote() {},
     losesCommitResponse: () => false,

@@ -40,6 +40,7 @@ const readingOrder: readonly string[] = [
   'guides/simulate-your-service',
   'guides/databases',
   'guides/real-processes',
+  'guides/java',
   'guides/servers',
   'guides/debug',
   'guides/fix-bugs',

@@ -109,7 +109,7 @@ export class Database implements RunningDependency {
     const directory = new DataDirectory(host.disk, 'data');
     const files = await directory.open(this.#image);
     const engine = await startEngine({
-      ...surroundingsOf(host),
+      ...surroundingsOf(host, this.#trial),
       maxConnections: mostConnections + this.#checks.size + 1,
       prepare(fs) {
         install(fs, files);
@@ -231,7 +231,10 @@ export class Database implements RunningDependency {
   }
 }
 
-function surroundingsOf(host: Host): Omit<StartOptions, 'prepare' | 'maxConnections'> {
+function surroundingsOf(
+  host: Host,
+  trial: DependencyTrial,
+): Omit<StartOptions, 'prepare' | 'maxConnections'> {
   const random = host.random.stream('postgres');
   let [wallMs, nowUs] = [0, 0];
   return {
@@ -239,7 +242,7 @@ function surroundingsOf(host: Host): Omit<StartOptions, 'prepare' | 'maxConnecti
     // Two transactions never have the same timestamp, also within one virtual millisecond.
     nowMs() {
       const before = wallMs;
-      wallMs = host.clock.wallMs();
+      wallMs = trial.storedMs?.(host.clock.wallMs()) ?? host.clock.wallMs();
       nowUs = Math.max(wallMs * 1000, wallMs < before ? 0 : nowUs + 2);
       return nowUs / 1000;
     },

@@ -6,6 +6,7 @@ import { storedCalls } from '../../services/effects/table/table.ts';
 import { userInfo } from '../../services/servers/login.ts';
 import type { RealOptions, RealServerMachine } from '../../services/servers/real-option.ts';
 import { failingStatements } from '../sql/statements.ts';
+import { CancelKeys } from './cancel-keys.ts';
 import { type PostgresOptions, settingsOf } from './options.ts';
 import { postgresProtocol } from './protocol.ts';
 import { realPostgres } from './real/command.ts';
@@ -38,6 +39,7 @@ export function postgres(
     watches: 'sql',
     delays: [300, 1_500].map((holdMs) => ({ kind: 'slow-commit', holdMs, durationMs: 4_000 })),
     ...decodedBy(postgresProtocol, storedCalls),
+    responseMask: () => new CancelKeys(),
     failingOperations: (context, service) => failingStatements(context, service, 'postgres'),
     env: (host, { user = 'postgres', password = 'postgres', database = 'postgres' } = {}) => ({
       DATABASE_URL: `postgres://${userInfo(user, password)}${pathOf(host, database)}`,

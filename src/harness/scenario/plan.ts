@@ -58,7 +58,7 @@ export const planVersion = 5;
 
 /** The oldest format from 3 on that has the plan's fields, so that earlier releases still read it. */
 export function versionOfPlan(plan: BasePlan): number {
-  if (['fileSystem', 'disksOf', 'hostPath'].some((field) => field in plan)) return 5;
+  if (['fileSystem', 'disksOf', 'hostPath', 'snapshots'].some((field) => field in plan)) return 5;
   if (plan.faults.some(isOfFormat5)) return 5;
   const hasEffects = plan.faults.some((one) => one.kind === 'at-each-effect' && 'effects' in one);
   const { cluster, topics, workload } = plan as {
@@ -79,6 +79,7 @@ const actionOfFormat5 = /-during-|crash-twice|no-response|silent-connection/;
 const isOfFormat5 = (fault: BaseFault): boolean =>
   'afterRecovery' in fault ||
   'mixPart' in fault ||
+  'samplesStartUp' in fault ||
   (fault.kind === 'burst' && 'inputs' in fault) ||
   ('actions' in fault && actionOfFormat5.test(String(fault.actions)));
 

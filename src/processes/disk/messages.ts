@@ -2,7 +2,7 @@
 
 export const fileCallKinds = [
   ...(['write', 'resize', 'create', 'link', 'remove', 'rename', 'exchange'] as const),
-  ...(['sync', 'sync-all', 'read', 'close', 'zero'] as const),
+  ...(['sync', 'sync-all', 'read', 'close', 'zero', 'attributes'] as const),
 ];
 
 /** The flags of the message `disk`. */
@@ -72,6 +72,7 @@ export function bytesOfEdit(edit: Edit): Buffer {
   header.writeUInt32LE(edit.mode ?? 0, 32);
   header.writeUInt32LE(edit.user ?? 0, 36);
   header.writeUInt32LE(edit.group ?? 0, 40);
+  header.writeUInt32LE(edit.sourceMode ?? 0, 48);
   header.writeUInt32LE(fileCallKinds.indexOf(kind), 52);
   return Buffer.concat([header, Buffer.from(`${path}\0${source}\0`, 'latin1'), bytes]);
 }

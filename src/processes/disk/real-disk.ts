@@ -11,7 +11,7 @@ import { scratchPath } from '../../services/commands/fields.ts';
 import type { FileWatcher } from '../../services/commands/runner.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { isWithin } from '../files/root.ts';
-import type { Link, Message, Send } from '../virtual/link.ts';
+import type { Message, ProgramLink, Send } from '../virtual/link.ts';
 import type { Sandbox } from '../virtual/sandbox.ts';
 import type { Edit, FileCall, Piece } from './messages.ts';
 import {
@@ -32,7 +32,7 @@ export interface DiskParts {
   readonly sandbox: Sandbox;
   readonly watcher: FileWatcher | undefined;
   /** That of the running process. */
-  link(): Link | null | undefined;
+  link(): ProgramLink | null | undefined;
   onWipe(): void;
   /** A loss has spared this file, which others share. */
   onSpared(path: string): void;

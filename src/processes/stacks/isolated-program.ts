@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
-import type { Link, Message, Send } from '../virtual/link.ts';
+import type { Message, ProgramLink, Send } from '../virtual/link.ts';
 
 /** The start of a file that a process has mapped. */
 export interface Mapping {
@@ -17,11 +17,11 @@ const mostCharacters = 32 << 20;
 
 export class IsolatedProgram {
   readonly send: Send;
-  readonly #link: Link;
+  readonly #link: ProgramLink;
   #nextUs: Micros = 0;
   #hasEnded = false;
 
-  constructor(link: Link) {
+  constructor(link: ProgramLink) {
     this.#link = link;
     this.send = link.send;
   }

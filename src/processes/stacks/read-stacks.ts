@@ -6,7 +6,7 @@ import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { Stacks, UserStack } from '../../services/commands/stacks.ts';
 import type { InstanceFiles } from '../files/instance-files.ts';
 import { isReadable } from '../files/root.ts';
-import type { Link } from '../virtual/link.ts';
+import type { ProgramLink } from '../virtual/link.ts';
 import { go } from './go.ts';
 import { IsolatedProgram } from './isolated-program.ts';
 import { jvm, stacksAtWrites } from './jvm.ts';
@@ -21,7 +21,11 @@ const runtimes = [jvm, python, node, go];
 const mostColumns = 200;
 
 /** The program cannot go on afterwards. */
-export function readStacks(link: Link, files: InstanceFiles, followsDelivery: boolean): Stacks {
+export function readStacks(
+  link: ProgramLink,
+  files: InstanceFiles,
+  followsDelivery: boolean,
+): Stacks {
   if (followsDelivery) link.send('hold', 0);
   else link.dropUnsent();
   link.send('disk', 0);

@@ -14,6 +14,8 @@ import type { Sandbox } from './sandbox.ts';
 
 const [folder, name] = ['/ordeal/classes', 'service.jsa'];
 const leastVersion = 17;
+/** The JVM archives no class of a jar inside a jar. The end of a jar lists its entries. */
+const [nestedJars, directoryBytes] = ['BOOT-INF/lib/', 1 << 20];
 /** With these, the user has chosen, or the JVM would warn and use no archive. */
 const excludes = /-Xshare|Archive|AOT|agent|module|--add-|bootclasspath|class\.loader/;
 
@@ -27,6 +29,7 @@ export function withClassArchive(launch: Launch, { files, host }: Sandbox): Laun
   const all = [...options, env.JAVA_TOOL_OPTIONS, env.JDK_JAVA_OPTIONS].join(' ');
   const isBuilt = isWithin(jar, fixedProject) && existsSync(files.onHost(jar));
   if (!isBuilt || versionOf(java) < leastVersion || excludes.test(all)) return launch;
+  if (readFileSync(files.onHost(jar)).includes(nestedJars, -directoryBytes)) return launch;
   const start = [
     ...options.filter((one) => /^-X(X:[+-]|X:TieredStop|m[sx])/.test(one)),
     ...[`-XX:ArchiveClassesAtExit={{scratch}}/${name}`, '-jar', jar],

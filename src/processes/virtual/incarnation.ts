@@ -1,13 +1,14 @@
 /** One start of a machine's command on the virtual clock. */
 
 import { StringDecoder } from 'node:string_decoder';
+import type { Micros } from '../../base/ids.ts';
 import type { Host, RunningProgram } from '../../host/host.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { RealDisk } from '../disk/real-disk.ts';
 import { exitReason, LineReader } from '../output.ts';
 import type { Addresses } from './addresses.ts';
 import { Connections } from './connections.ts';
-import type { Link, Message } from './link.ts';
+import type { Message, ProgramLink } from './link.ts';
 import { Listeners, type Readiness } from './listeners.ts';
 import { MachineState } from './machine-state.ts';
 import { Stepper } from './stepper.ts';
@@ -18,11 +19,13 @@ export interface IncarnationParts {
   readonly disk: RealDisk;
   readonly server: Readiness | undefined;
   /** The commands that are still to run, in order. The last one is the machine's own. */
-  readonly steps: ((seed: number) => Link)[];
+  readonly steps: ((seed: number) => ProgramLink)[];
+  /** How long a start that is due now must still wait. */
+  startDelayUs(): Micros;
   /** From the moment at which its stacks are wanted, it no longer runs. */
   isFrozen(): boolean;
   /** Called before a frozen program is ended. */
-  readStacks(link: Link): void;
+  readStacks(link: ProgramLink): void;
   onEnd(): void;
   onPreempted(): void;
   onRefused(call: string): void;
@@ -57,7 +60,12 @@ export class VirtualIncarnation implements RunningProgram {
     this.listeners = new Listeners(host, parts.addresses, this.connections, parts.server);
     const random = host.random.stream('start');
     const fromUs = leastStartUs << random.int(isFirst ? firstDoublings : laterDoublings);
-    host.timers.after(fromUs + random.int(fromUs), () => this.#isStopping || this.#launch());
+    const launch = (): unknown => this.#isStopping || this.#launch();
+    host.timers.after(fromUs + random.int(fromUs), () => {
+      const delayUs = parts.startDelayUs();
+      if (delayUs > 0) host.timers.after(delayUs, launch);
+      else launch();
+    });
   }
 
   stop(): void {
@@ -66,7 +74,7 @@ export class VirtualIncarnation implements RunningProgram {
     else this.#exit(128 + sigterm);
   }
 
-  get link(): Link | null | undefined {
+  get link(): ProgramLink | null | undefined {
     return this.#stepper?.link;
   }
 

@@ -15,6 +15,8 @@ export const messageTypes = [
   ...(['unsupported', 'failure', 'idle', 'mapping', 'execute', 'hold'] as const),
   ...(['disk', 'ask', 'permit', 'begin', 'old', 'new', 'changed'] as const),
   ...(['edit', 'flush', 'path', 'stall'] as const),
+  ...(['defer', 'launch', 'save', 'release', 'version'] as const),
+  ...(['touched', 'client', 'unrepeatable'] as const),
 ];
 
 export interface Message {
@@ -25,6 +27,12 @@ export interface Message {
 }
 
 export type Send = (type: Message['type'], id: number, value?: number, bytes?: Uint8Array) => void;
+
+/** What the simulation needs of a supervised program. */
+export type ProgramLink = Pick<
+  Link,
+  'nowUs' | 'hasUnsent' | 'dropUnsent' | 'send' | 'run' | 'edit' | 'close'
+>;
 
 const headerBytes = 24;
 const noBytes = Buffer.alloc(0);
@@ -93,10 +101,15 @@ export class Link {
   edit(edits: readonly Uint8Array[]): Message[] {
     const unsent = this.#hasStarted ? this.#unsent.splice(0) : [];
     for (const bytes of edits) this.send('edit', 0, 0, bytes);
-    this.send('flush', 0);
-    const messages = this.#exchange();
+    const messages = this.flush();
     this.#unsent = unsent;
     return messages;
+  }
+
+  /** Delivers the unsent messages, and returns the responses. No thread runs. */
+  flush(): Message[] {
+    this.send('flush', 0);
+    return this.#exchange();
   }
 
   #exchange(): Message[] {

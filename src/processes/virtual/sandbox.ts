@@ -71,7 +71,8 @@ export class Sandbox {
     return own.slice(inBytes(root.path).length);
   }
 
-  start(launch: Launch, seed: number): Link {
+  /** With `imageFolders`, the supervisor waits for the message `launch`. */
+  start(launch: Launch, seed: number, imageFolders?: readonly [string, string]): Link {
     const { workspace, machine, startDateMs, user } = this.#parts;
     const { root, cwd } = this.files;
     const { words, env } = this.host.placed(launch);
@@ -87,6 +88,7 @@ export class Sandbox {
     for (const word of words) link.send('word', 0, 0, texts(word));
     for (const name of Object.keys(env).sort())
       link.send('variable', 0, 0, texts(`${name}=${env[name]}`));
+    if (imageFolders) link.send('defer', 0, 0, texts(...imageFolders));
     const traces = process.env.ORDEAL_SUPERVISOR_TRACES;
     if (traces) link.send('trace', 0, 0, texts(join(traces, `${machine}.${seed}`)));
     link.send(

@@ -3,7 +3,7 @@
 import type { Micros } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import type { Timer } from '../../host/timers.ts';
-import type { Link, Message, Send } from './link.ts';
+import type { Message, ProgramLink, Send } from './link.ts';
 import type { MachineState } from './machine-state.ts';
 
 /** The wall clock has whole milliseconds, so a smaller change is no jump. */
@@ -11,7 +11,7 @@ const leastJumpUs = 2_000;
 
 export class Stepper {
   readonly #host: Host;
-  readonly #link: Link;
+  readonly #link: ProgramLink;
   readonly #onMessage: (message: Message) => void;
   readonly #isFrozen: () => boolean;
   readonly #startUs: Micros;
@@ -24,7 +24,7 @@ export class Stepper {
   /** While `isFrozen`, the program does not run, and messages collect in its link. */
   constructor(
     host: Host,
-    link: Link,
+    link: ProgramLink,
     onMessage: (message: Message) => void,
     isFrozen = (): boolean => false,
     machine?: MachineState,
@@ -44,7 +44,7 @@ export class Stepper {
   };
 
   /** Null once the program has ended. */
-  get link(): Link | null {
+  get link(): ProgramLink | null {
     return this.#state === 'closed' ? null : this.#link;
   }
 

@@ -11,6 +11,7 @@ import type {
   CommandRunner,
   RunningCommand,
 } from '../../services/commands/runner.ts';
+import { canUseSnapshots } from '../../services/commands/snapshots.ts';
 import type { StackRequest } from '../../services/commands/stacks.ts';
 import type { Toolchain } from '../../services/commands/toolchain.ts';
 import type { Wiring } from '../../services/commands/wiring.ts';
@@ -21,6 +22,7 @@ import { empty, type Root } from '../files/root.ts';
 import { SharedFiles } from '../files/shared-files.ts';
 import { checkCommands, launchesOf, mapTexts } from '../launch.ts';
 import { loopback, Ports } from '../ports.ts';
+import { SnapshotLauncher } from '../snapshots/launch.ts';
 import { readStacks } from '../stacks/read-stacks.ts';
 import { toolchainOf } from '../toolchain/record.ts';
 import { giveTo, otherUserOf } from '../user.ts';
@@ -31,6 +33,7 @@ import type { Peer } from './connections.ts';
 import { type IncarnationParts, VirtualIncarnation } from './incarnation.ts';
 import { OutsideCalls } from './outside-calls.ts';
 import { prepareFromCache } from './prepared.ts';
+import { withQuickCompiler } from './quick-compiler.ts';
 import { fill, Sandbox } from './sandbox.ts';
 
 /** A replay for stacks goes on for this long, so that the bytes of a delivery reach the link. */
@@ -53,6 +56,7 @@ export class VirtualProcesses implements CommandRunner {
   readonly #outside: OutsideCalls;
   readonly #ports = new Ports();
   readonly #running = new Map<string, VirtualIncarnation>();
+  readonly #launchers = new Map<string, SnapshotLauncher>();
   readonly #setUps: Root[] = [];
   #wiring!: Wiring;
   #workspace: Workspace | undefined;
@@ -120,6 +124,14 @@ export class VirtualProcesses implements CommandRunner {
     return this.#outside.overheadUs;
   }
 
+  get isAtFirstSnapshot(): boolean {
+    return [...this.#launchers.values()].some(({ isAtFirstStart }) => isAtFirstStart);
+  }
+
+  get snapshots(): Map<string, string | undefined> {
+    return new Map([...this.#launchers].map(([name, { whyNot }]) => [name, whyNot]));
+  }
+
   strain(): null {
     return null;
   }
@@ -178,14 +190,24 @@ export class VirtualProcesses implements CommandRunner {
         (result) => (result === false ? 'server.ready did not succeed' : null),
         (error: unknown) => `server.ready threw ${String(error)}`,
       );
+    const isJavaService = canUseSnapshots(settings) && !given.ignoresShell;
     const wired = launches
-      .map((launch) => (launch === launches.at(-1) ? withClassArchive(launch, sandbox) : launch))
+      .map((launch) => (isJavaService ? withQuickCompiler(launch) : launch))
+      .map((launch, at) =>
+        at === launches.length - 1 ? withClassArchive(launch, sandbox) : launch,
+      )
       .map((launch) => mapTexts(addresses.wired(launch), fill));
+    const sharesFiles = usesHostFiles || this.#sharedFiles !== undefined;
+    const snapshots =
+      given.snapshots && !sharesFiles
+        ? new SnapshotLauncher(sandbox, sandboxParts, given.snapshots.newMasks)
+        : undefined;
+    if (snapshots) this.#launchers.set(name, snapshots);
     const steps: IncarnationParts['steps'] = [];
     const setUp = (isPrepared: boolean): void => {
       steps.length = 0;
       for (const launch of wired.slice(Number(isPrepared)))
-        steps.push((seed) => sandbox.start(launch, seed));
+        steps.push((seed) => (snapshots ?? sandbox).start(launch, seed));
     };
     setUp(wired.length > 1 && !given.files && prepareFromCache(sandboxParts, wired[0]!, scratch));
     const onProblem = (problem: string): void => {
@@ -210,6 +232,7 @@ export class VirtualProcesses implements CommandRunner {
       disk,
       server: server && { port: server.port, check: server.ready && check },
       steps,
+      startDelayUs: () => snapshots?.delayAt(this.#world.now) ?? 0,
       onEnd: () => given.fileWatcher?.onEnd(),
       isFrozen: () =>
         this.wantedStacks?.machine === name && this.#world.now >= this.wantedStacks.atUs,

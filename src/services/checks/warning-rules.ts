@@ -90,6 +90,8 @@ export const warningRules = {
     class: 'not-checked',
     remedy: 'Correct the setting, or remove it',
   },
+  'snapshots-differed': { kind: 'warning', class: 'advice' },
+  'no-snapshot': { kind: 'warning', class: 'advice' },
   'setting-added': { kind: 'warning', class: 'advice' },
   'rejected-by-broker': { kind: 'warning', class: 'advice' },
   'unused-dependency': { kind: 'warning', class: 'advice' },

@@ -7,6 +7,7 @@ import type { Machine } from '../../sim/machine.ts';
 import type { FileRecorder } from '../effects/file-writes.ts';
 import type { OwnMachine } from '../machines/schema.ts';
 import type { RealMachine } from './fields.ts';
+import type { ResponseMask } from './snapshots.ts';
 import type { StackRequest } from './stacks.ts';
 import type { Toolchain } from './toolchain.ts';
 import type { Wiring } from './wiring.ts';
@@ -34,6 +35,8 @@ export interface CommandMachine {
   /** On the virtual clock, its connections to its own name cross the simulated network too. */
   readonly showsOwnTraffic?: boolean;
   readonly fileWatcher?: FileWatcher;
+  /** Set if it is to start from snapshots. Each process gets new masks. */
+  readonly snapshots?: { newMasks(): ResponseMask[] } | undefined;
   onOutput(line: string, incarnation: number): void;
 }
 
@@ -73,6 +76,10 @@ export interface CommandRunner {
   readonly hiddenPaths?: { readonly found: ReadonlyMap<string, string> };
   /** By instance, a file that a power loss has spared, because others share it. */
   readonly sparedFiles?: ReadonlyMap<string, string>;
+  /** The instances that began with snapshots, each with the reason if it went on without them. */
+  readonly snapshots?: ReadonlyMap<string, string | undefined>;
+  /** Whether the first start-up of such an instance is under way. */
+  readonly isAtFirstSnapshot?: boolean;
   /** On the virtual clock, the trial ends at that moment, because reading disturbs the process. */
   wantedStacks?: StackRequest | undefined;
   /** Throws InvalidInputError if a process could reach a local server. The first call counts. */

@@ -1,8 +1,9 @@
 /** Starts the dependencies of a scenario before its services, and waits for them at the end. */
 
-import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { microsToMs, msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { noteDiskLimits, noteUnseenFiles } from '../commands/disks.ts';
+import { beatUs } from '../commands/snapshots.ts';
 import { timeLimit } from '../commands/time-limit.ts';
 import type { DependencyTrial } from '../dependency.ts';
 import { servingHttp } from '../effects/http/serving.ts';
@@ -29,6 +30,8 @@ export async function startDependencies(
       name,
       context,
       servers: trial.servers,
+      storedMs: (wallMs) =>
+        trial.commands?.isAtFirstSnapshot ? wallMs - (wallMs % microsToMs(beatUs)) : wallMs,
       startMs: world.network.kernel.wallStartMs,
       queries: context.queries.filter(
         ({ kind, database = name }) =>

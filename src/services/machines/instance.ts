@@ -11,7 +11,9 @@ import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/assertions.ts';
 import { noteRefusal } from '../checks/works.ts';
 import { ServiceFiles } from '../commands/files.ts';
+import { canUseSnapshots } from '../commands/snapshots.ts';
 import { refusingTls } from '../commands/tls.ts';
+import { kindsOf } from '../dependency.ts';
 import { probeOf } from '../effects/code-log.ts';
 import { readingConnections } from '../effects/decoding/connection.ts';
 import { type ProcessEvent, recorded } from '../effects/effects.ts';
@@ -240,6 +242,13 @@ export class Instance {
         INSTANCE: String(instance),
       },
       fileWatcher: this.#files,
+      snapshots:
+        trial.scenario.snapshots && canUseSnapshots(this.#settings)
+          ? {
+              newMasks: () =>
+                kindsOf(services.context).flatMap((one) => one.responseMask?.() ?? []),
+            }
+          : undefined,
       onOutput(line, incarnation) {
         trial.history.processes.said(machine.name, line);
         processes.of({ machine: machine.name, incarnation })!.printed(line, now());

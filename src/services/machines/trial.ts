@@ -23,6 +23,7 @@ export interface ServiceTrial
   readonly scenario: HasMachines &
     Record<'load' | 'expect', readonly unknown[]> & {
       readonly sharedFiles?: boolean | undefined;
+      readonly snapshots?: boolean | undefined;
       readonly fileSystem?: FileSystem | undefined;
     };
   readonly arena: {

@@ -36,7 +36,11 @@ export async function advisedTrial(
     const line = `${scenario.name} seed ${seed} violates ${property}. Finding its cause and line…`;
     if (result.verdict === 'fail' && known.length === 0) writeSync(2, `${printable(line)}\n`);
   };
-  const options = { ...given, onVerdict };
+  const isConfirmed = (result: TrialResult): boolean => {
+    const violations = [failureOf(result, scenario.mayBreak)!];
+    return known.some((one) => breaks({ violations }, one));
+  };
+  const options = { ...given, onVerdict, isConfirmed };
   // The first seed finds a plain bug, so it records everything and is printed without a replay.
   if (
     seed === '1' &&

@@ -29,7 +29,8 @@ export async function withBaseline(trial: TrialStart, plan: Plan): Promise<Plan>
   const key = keyOf(scenario);
   if (!baselines.has(key)) {
     const phases = { ...plan.phases!, chaosMs: scenario.phases.chaosMs };
-    const whole = { ...plan, seed: 'baseline', phases };
+    const mode = plan.snapshots !== undefined && { snapshots: scenario.snapshots ?? true };
+    const whole = { ...plan, seed: 'baseline', phases, ...mode };
     const done = await rerun(trial, {
       scenario: withoutOwnChecks(scenario),
       seed: whole.seed,

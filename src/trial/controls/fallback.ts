@@ -108,7 +108,8 @@ async function worksWithoutFaults(trial: TrialStart): Promise<boolean> {
 export function withFallbackWarnings(scenario: Scenario, done: FinishedTrial): FinishedTrial {
   const added = new Warnings();
   for (const [field, value] of Object.entries(environmentOf(done.experiment.plan))) {
-    if (field in environmentOf(scenario) || field === 'fileSystem') continue;
+    if (field in environmentOf(scenario) || field === 'fileSystem' || field === 'snapshots')
+      continue;
     const message = `the trial ran with ${field}: ${JSON.stringify(value)}, which Ordeal adds to the plan if real processes do not work without it. If that is right for your services, set it in the scenario`;
     added.add('setting-added', field, message, 1, String(value));
   }

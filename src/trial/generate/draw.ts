@@ -1,5 +1,6 @@
 /** Generates a plan from a seed: the configuration of a swarm, activities, faults, delay points. */
 
+import { hashOfText } from '../../base/digest.ts';
 import { drawOne } from '../../base/draw.ts';
 import type { RandomSource, RandomStream } from '../../host/random.ts';
 import type { Guarantees } from '../../kafka-suite/config/guarantees.ts';
@@ -21,6 +22,7 @@ import {
   withTransactions,
 } from '../../kafka-suite/swarm/transactions.ts';
 import { drawWatchedHandOvers } from '../../kafka-suite/swarm/watched-hand-overs.ts';
+import { canUseSnapshots } from '../../services/commands/snapshots.ts';
 import { environmentOf } from '../scenario/environment.ts';
 import { castOf } from '../scenario/machines.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
@@ -88,6 +90,7 @@ export function drawPlan(
     ...(hasCluster(scenario) && { cluster, topics }),
     phases,
     network,
+    ...(!isRealTime && snapshotsOf(scenario, seed)),
     ...environmentOf(scenario),
     workload,
     faults: [...faults.script, ...strikes].sort((a, b) => a.atMs - b.atMs),
@@ -95,6 +98,12 @@ export function drawPlan(
     ...(limp.length > 0 ? { limp } : {}),
     ...(holds ? { points: points() } : {}),
   };
+}
+
+/** One seed in ten starts for real, because restored processes share what a start-up has drawn. */
+function snapshotsOf({ machines }: Scenario, seed: string): Pick<Plan, 'snapshots'> {
+  if (!Object.values(machines).some(canUseSnapshots)) return {};
+  return { snapshots: (/^\d+$/.test(seed) ? Number(seed.at(-1)) : hashOfText(seed) % 10) !== 0 };
 }
 
 const rackAware = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';

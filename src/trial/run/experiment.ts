@@ -39,6 +39,10 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly replayWith?: (result: TrialResult) => Pick<TrialOptions, 'trace'> | null;
   /** Called with the verdict on real processes, before the trials that explain it. */
   readonly onVerdict?: (result: TrialResult) => void;
+  /** Whether such a failure with snapshots needs no trial with real starts. */
+  readonly isConfirmed?: (result: TrialResult) => boolean;
+  /** The result with its stories, which show the faults that such a trial needs. */
+  readonly withStories?: (done: FinishedTrial) => TrialResult;
   /** For a control: no fault begins from this time on. Until then, the run is the same. */
   readonly noFaultFromUs?: number;
   /** For a control: from this time on, a power loss spares the unsynced writes of services. */

@@ -2,6 +2,7 @@
 
 import type { Facts } from '../../harness/run/verdict.ts';
 import { type Warning, Warnings } from '../../services/checks/warnings.ts';
+import { canUseSnapshots } from '../../services/commands/snapshots.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import type { Experiment, KafkaOptions } from './experiment.ts';
 
@@ -13,6 +14,9 @@ export function settingWarnings(
 ): Warning[] {
   const warnings = new Warnings();
   noteIdleFields(warnings, experiment, options);
+  for (const [machine, why] of experiment.commands?.snapshots ?? [])
+    if (why)
+      warnings.add('no-snapshot', machine, `each start of ${machine} is slow, because ${why}`);
   if (facts.violations?.length) noteStrictDisks(warnings, experiment);
   if (facts.violations?.length || facts.unfinished || facts.unchecked)
     for (const [service, message] of experiment.commands?.hiddenPaths?.found ?? [])
@@ -34,6 +38,8 @@ function noteIdleFields(
     warnings.add('setting-without-effect', field, `${field} has no effect, because ${why}`);
   if (scenario.fileSystem === 'ext4' && !commands && instancesOf(scenario).size === 0)
     noteIdle('fileSystem', 'simulated brokers always get posix');
+  if (scenario.snapshots && !Object.values(scenario.machines).some(canUseSnapshots))
+    noteIdle('snapshots', 'no service has a command that begins with java');
   if (scenario.hostPath && !commands) noteIdle('hostPath', 'no machine has a command');
 }
 

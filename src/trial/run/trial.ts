@@ -16,6 +16,8 @@ import { foundIn, notChecked } from '../checks/not-checked.ts';
 import { needsBaseline, withBaseline } from '../controls/baseline.ts';
 import { compared } from '../controls/compare.ts';
 import { withFallback, withFallbackWarnings } from '../controls/fallback.ts';
+import { withRealStarts } from '../controls/real-starts.ts';
+import type { TrialStart } from '../controls/rerun.ts';
 import { isCovered } from '../generate/cover.ts';
 import { drawPlan } from '../generate/draw.ts';
 import type { Plan } from '../scenario/plan.ts';
@@ -59,11 +61,12 @@ export async function finishTrial(
   seed: string,
   options: KafkaOptions,
 ): Promise<FinishedTrial> {
-  return withFallbackWarnings(
-    scenario,
-    await withFallback({ scenario, seed, options, run: controlled }),
-  );
+  const done = await withRealStarts({ scenario, seed, options, run: inEnvironment });
+  return withFallbackWarnings(scenario, done);
 }
+
+const inEnvironment: TrialStart['run'] = (scenario, seed, options) =>
+  withFallback({ scenario, seed, options, run: controlled });
 
 /** Runs the trial with its baseline and its control, where it needs them. */
 async function controlled(

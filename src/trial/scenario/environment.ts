@@ -29,6 +29,11 @@ export const environmentFields = {
    * a new name is durable only after a sync of its directory. Default: `ext4`.
    */
   fileSystem: z.enum(['ext4', 'posix']).optional(),
+  /**
+   * Whether a service whose command is `java` starts from a snapshot of its start-up. By default, all
+   * seeds but every tenth do that, and their plans say so.
+   */
+  snapshots: z.boolean().optional(),
 };
 
 export type Environment = z.output<z.ZodObject<typeof environmentFields>>;
@@ -39,9 +44,11 @@ export const environmentOf = ({
   sharedFiles,
   hostPath,
   fileSystem,
+  snapshots,
 }: Environment): Environment => ({
   ...(startDate !== undefined && { startDate }),
   ...(sharedFiles !== undefined && { sharedFiles }),
   ...(hostPath !== undefined && { hostPath }),
   ...(fileSystem !== undefined && { fileSystem }),
+  ...(snapshots !== undefined && { snapshots }),
 });

@@ -1,0 +1,90 @@
+/** Starts the JVM of one instance, from a snapshot where that is possible. */
+
+import { readFileSync, statSync } from 'node:fs';
+import { release } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { hashOfText } from '../../base/digest.ts';
+import type { Micros } from '../../base/ids.ts';
+import { firstStartsEveryUs, type ResponseMask } from '../../services/commands/snapshots.ts';
+import type { Launch } from '../../services/commands/wiring.ts';
+import { supervisorPath } from '../virtual/executable.ts';
+import type { ProgramLink } from '../virtual/link.ts';
+import type { Sandbox, SandboxParts } from '../virtual/sandbox.ts';
+import { packageFile } from '../workspace.ts';
+import { SnapshotCache, snapshotFolder } from './cache.ts';
+import { Leftovers } from './files.ts';
+import { StartUp } from './start-up.ts';
+import { hashOf } from './step.ts';
+
+/**
+ * native/snapshot/start-up.c writes the agent. Without the second flag, the JVM would map its
+ * counters to a file, which the next start would find.
+ */
+const flags = ['-agentpath:/ordeal/generated/agent.so', '-XX:+PerfDisableSharedMem'];
+
+export class SnapshotLauncher {
+  /** Once this is set, the instance starts without snapshots. */
+  whyNot: string | undefined;
+  /** Whether its first process is starting up. */
+  isAtFirstStart = false;
+  readonly #sandbox: Sandbox;
+  readonly #parts: SandboxParts;
+  readonly #newMasks: () => ResponseMask[];
+  readonly #leftovers = new Leftovers();
+  #starts = 0;
+
+  constructor(sandbox: Sandbox, parts: SandboxParts, newMasks: () => ResponseMask[]) {
+    this.#sandbox = sandbox;
+    this.#parts = parts;
+    this.#newMasks = newMasks;
+  }
+
+  /** How long the next start must wait, at that time of the trial. */
+  delayAt(nowUs: Micros): Micros {
+    return this.#starts > 0 ? 0 : firstStartsEveryUs - (nowUs % firstStartsEveryUs);
+  }
+
+  start(given: Launch, seed: number): ProgramLink {
+    const sandbox = this.#sandbox;
+    if (this.whyNot !== undefined) return sandbox.start(given, seed);
+    const { machine, startDateMs, user, workspace } = this.#parts;
+    const launch = { ...given, words: given.words.toSpliced(1, 0, ...flags) };
+    const cache = new SnapshotCache(snapshotFolder());
+    const spareFolder = workspace.numberedFolder();
+    const facts = [machine, startDateMs, user, sandbox.files.cwd, sandbox.host.placed(launch)];
+    this.isAtFirstStart = this.#starts++ === 0;
+    return new StartUp({
+      identity: hashOf(JSON.stringify([hostIdentity(), facts])),
+      cache,
+      spareFolder,
+      wallUs: startDateMs * 1000 + firstStartsEveryUs,
+      startSupervisor: () =>
+        sandbox.start(launch, hashOfText(machine) >>> 1, [cache.folder ?? '', spareFolder]),
+      seed,
+      masks: this.#newMasks(),
+      leftovers: this.#leftovers,
+      onEnd: (whyNoImage) => {
+        this.isAtFirstStart = false;
+        this.whyNot ??= whyNoImage;
+      },
+    });
+  }
+}
+
+let ofHost: string | undefined;
+
+/** An image has this processor's registers, and fits only this kernel and this build of Ordeal. */
+function hostIdentity(): string {
+  ofHost ??= JSON.stringify([
+    release(),
+    process.getuid!(),
+    process.getgid!(),
+    readFileSync('/proc/cpuinfo', 'utf8')
+      .match(/^(model name|flags)\s*:.*/gm)
+      ?.slice(0, 2),
+    readFileSync(packageFile('package.json'), 'utf8'),
+    hashOf(readFileSync(supervisorPath(), 'latin1')),
+    statSync(fileURLToPath(import.meta.url)).mtimeMs,
+  ]);
+  return ofHost;
+}

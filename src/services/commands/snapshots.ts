@@ -1,0 +1,27 @@
+/** What a trial knows of snapshots, from which a JVM starts. `processes/snapshots` makes them. */
+
+import type { OwnMachine } from '../machines/schema.ts';
+
+/** The requests of a memoised start-up leave at multiples of this time. */
+export const beatUs = 20_000;
+/**
+ * An instance first starts at a multiple of this time. With the beat, a migration then stores the
+ * same times in each seed, and later starts read the same bytes.
+ */
+export const firstStartsEveryUs = 5_000_000;
+
+/**
+ * Replaces a value that a server draws for each connection, such as a key, so that one stored
+ * start-up fits every start. It serves one process, and sees all connections that it opens.
+ */
+export interface ResponseMask {
+  /** Only during the start-up. Returns what the program gets. */
+  received(connection: number, bytes: Buffer): Buffer;
+  /** Returns what the server gets. */
+  sent(connection: number, bytes: Buffer): Buffer;
+}
+
+/** Other programs start quickly, and a server or a set-up program seldom starts again. */
+export function canUseSnapshots({ command, server, setUp, realTime }: OwnMachine): boolean {
+  return /(^|\/)java$/.test(command?.[0] ?? '') && !server && !setUp && !realTime;
+}
