@@ -63,6 +63,9 @@ typedef enum {
   M_TOUCHED, /* bytes: a FileCall with D_ATTRIBUTES */
   M_CLIENT,  /* a thread that creates a Kafka client waits for M_RELEASE */
   M_UNREPEATABLE, /* the program has changed a file in a way that no edit can repeat */
+  /* To launcher.c. texts: the input and the output of a new supervisor. */
+  M_FIFOS,
+  M_FORK,
 } MessageType;
 
 /* If a mount with MAY_BIND fails, its source is bound instead. */

@@ -1,4 +1,4 @@
-/* Usage: supervisor INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h.
+/* Usage: supervisor [--launcher] INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h.
  * `supervisor --calls` lists the system calls with their classes. */
 #include "snapshot/snapshot.h"
 
@@ -73,11 +73,13 @@ int main(int count, char **words) {
     print_calls();
     return 0;
   }
-  if (count != 3) {
+  bool is_launcher = count == 4 && strcmp(words[1], "--launcher") == 0;
+  if (count != 3 && !is_launcher) {
     fputs("Ordeal starts this program to run a process on its virtual clock.\n", stderr);
     return 64;
   }
-  open_link(words[1], words[2]);
+  open_link(words[count - 2], words[count - 1]);
+  if (is_launcher) serve_as_launcher();
   enter_namespaces();
   sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
   set_up();

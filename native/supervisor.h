@@ -104,6 +104,9 @@ void add_mount(const char *source, const char *target, const char *type, const c
 void enter_root(const char *root, const char *directory, const char *host_name);
 bool drop_capabilities(void);
 
+/* launcher.c */
+void serve_as_launcher(void);
+
 /* launch.c */
 void set_user(uid_t user, gid_t group);
 void raise_descriptor_limit(void);

@@ -40,6 +40,7 @@ export class Workspace {
     },
   );
   readonly #cleaned = new Promise((done) => this.#cleaner.on('exit', done).on('error', done));
+  readonly #closers: (() => unknown)[] = [];
   #numbered = 0;
 
   constructor() {
@@ -66,7 +67,12 @@ export class Workspace {
     return () => send('-');
   }
 
+  beforeClose(call: () => unknown): void {
+    this.#closers.push(call);
+  }
+
   async close(): Promise<void> {
+    for (const call of this.#closers.splice(0)) call();
     this.#cleaner.stdin.end();
     await this.#cleaned;
   }

@@ -1,10 +1,7 @@
 /** One supervisor process. Every call blocks, so virtual time stands still while it works. */
 
-import { execFileSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { findProgram } from '../launch.ts';
-import { supervisorPath } from './executable.ts';
 
 /** native/link.h has the same order, and describes each. */
 export const messageTypes = [
@@ -16,7 +13,7 @@ export const messageTypes = [
   ...(['disk', 'ask', 'permit', 'begin', 'old', 'new', 'changed'] as const),
   ...(['edit', 'flush', 'path', 'stall'] as const),
   ...(['defer', 'launch', 'save', 'release', 'version'] as const),
-  ...(['touched', 'client', 'unrepeatable'] as const),
+  ...(['touched', 'client', 'unrepeatable', 'fifos', 'fork'] as const),
 ];
 
 export interface Message {
@@ -27,6 +24,12 @@ export interface Message {
 }
 
 export type Send = (type: Message['type'], id: number, value?: number, bytes?: Uint8Array) => void;
+
+/** Starts a supervisor that reads the FIFO `to`, and writes `from`. */
+export interface Starter {
+  makeFifos(to: string, from: string): void;
+  start(to: string, from: string): void;
+}
 
 /** What the simulation needs of a supervised program. */
 export type ProgramLink = Pick<
@@ -49,22 +52,13 @@ export class Link {
   #hasStarted = false;
 
   /** `folder` must be empty. The supervisor and its processes end when this process does. */
-  constructor(folder: string, prefix: readonly string[] = []) {
+  constructor(folder: string, starter: Starter) {
     const [to, from] = [join(folder, 'to'), join(folder, 'from')];
-    execFileSync(findProgram('mkfifo', '/', `/usr/bin:${process.env.PATH}`) ?? 'mkfifo', [
-      to,
-      from,
-    ]);
+    starter.makeFifos(to, from);
     // Until the supervisor has opened it, only this mode does not block.
     const early = openSync(to, 'r+');
     try {
-      const [program, ...args] = [...prefix, supervisorPath(), to, from];
-      const child = spawn(program!, args, {
-        detached: true,
-        stdio: ['ignore', 'ignore', 'inherit'],
-      });
-      child.on('error', () => {}).unref();
-      if (child.pid === undefined) throw new Error(`${supervisorPath()} could not be started`);
+      starter.start(to, from);
       this.#input = openSync(from, 'r');
       this.#output = openSync(to, 'w');
     } finally {

@@ -13,7 +13,8 @@ import { FixedHost, userOf } from '../toolchain/fixed-host.ts';
 import type { User } from '../user.ts';
 import { cachePath, type Workspace } from '../workspace.ts';
 import { bytesOfIp, ownPort } from './addresses.ts';
-import { Link } from './link.ts';
+import { startSupervisor } from './launcher.ts';
+import type { Link } from './link.ts';
 import { addSystemFiles, addUser } from './system-files.ts';
 
 export const fill = (text: string): string =>
@@ -76,7 +77,7 @@ export class Sandbox {
     const { workspace, machine, startDateMs, user } = this.#parts;
     const { root, cwd } = this.files;
     const { words, env } = this.host.placed(launch);
-    const link = new Link(workspace.numberedFolder(), root.shared?.prefix);
+    const link = startSupervisor(workspace, root.shared?.prefix);
     for (const mount of root.mounts) {
       const flags = (mount.isFile ? 1 : 0) | (mount.isReadOnly ? 2 : 0) | (mount.mayFail ? 4 : 0);
       link.send('mount', flags, 0, texts(mount.source, mount.target, ...root.argumentsOf(mount)));
