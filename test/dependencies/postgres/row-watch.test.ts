@@ -11,7 +11,7 @@ async function watching(queries) {
     create view v as select id, "N" from t where "N" > 1;
     create function total() returns bigint language plpgsql as 'begin return count(*) from t; end'`);
   const watched = queries.map((sql) => new WatchedQuery(sql, undefined));
-  const watches = watched.map((one) => new RowWatch(one));
+  const watches = watched.map((one, at) => new RowWatch(one, at));
   const pagesRead = () => {
     b.query('');
     return kernel.memory.word(kernel.addressOf('pgBufferUsage'));

@@ -19,7 +19,7 @@ export class DatabaseChecks {
     this.#trial = trial;
     this.#checks = [
       ...invariants.map((one) => new InvariantCheck(trial, one)),
-      ...trial.queries.map((one) => new RowWatch(one)),
+      ...trial.queries.map((one, at) => new RowWatch(one, at)),
     ];
   }
 
