@@ -14,8 +14,12 @@
  *                (default: 1)
  *   --pairs N    with --against: how often each side is measured (default: 5)
  *   --checkout D with --against: keeps the checkout of C in directory D, and reuses it
+ *   --scenario F with --against: measures only the CPU of Ordeal's own process, for the scenario
+ *                file F and the plans of --plan
+ *   --plan P     a plan that commit C has saved; it can be repeated
  */
 import { fork } from 'node:child_process';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { engineFlags } from '../src/sweep/workers/engine-flags.ts';
@@ -130,6 +134,8 @@ async function main(): Promise<void> {
       against: { type: 'string' },
       pairs: { type: 'string', default: '5' },
       checkout: { type: 'string' },
+      scenario: { type: 'string' },
+      plan: { type: 'string', multiple: true },
       part: { type: 'string' },
     },
   });
@@ -142,6 +148,9 @@ async function main(): Promise<void> {
     process.send!(rows, () => process.disconnect());
     return;
   }
+  const { scenario, plan: plans } = values;
+  if ((scenario || plans) && !(scenario && plans && values.against && !values.only))
+    usage('--scenario and --plan need each other and --against, and exclude --only');
   const known = Object.keys(values.against === undefined ? parts : measurements);
   const wanted = values.only?.split(',') ?? known;
   const unknown = wanted.find((name) => !known.includes(name));
@@ -155,7 +164,11 @@ async function main(): Promise<void> {
       resolveCommit(values.against) ??
       usage(`--against: "${values.against}" is not a commit: see git log`);
     console.log(`${runtime()}, against ${commit.slice(0, 8)}`);
-    return compare(commit, wanted, { pairs, seeds, checkout: values.checkout });
+    const saved =
+      scenario && plans
+        ? { scenario: resolve(scenario), plans: plans.map((one) => resolve(one)) }
+        : undefined;
+    return compare(commit, wanted, { pairs, seeds, checkout: values.checkout, saved });
   }
   console.log(`${runtime()}; a target stands beside its number`);
   for (const [name, part] of Object.entries(parts)) {
@@ -172,7 +185,7 @@ function usage(message: string): never {
 /** Runs one part in a new process of this very file. */
 function apart(part: string, quick: boolean, seeds: number): Promise<BenchRow[]> {
   const args = [partFlag, part, '--seeds', String(seeds), ...(quick ? ['--quick'] : [])];
-  return new Promise((resolve, reject) => {
+  return new Promise((done, reject) => {
     let rows: BenchRow[] | null = null;
     const child = fork(fileURLToPath(import.meta.url), args, engineFlags());
     child.on('message', (message) => {
@@ -180,7 +193,7 @@ function apart(part: string, quick: boolean, seeds: number): Promise<BenchRow[]>
     });
     child.on('exit', (code) => {
       if (rows === null) reject(new Error(`the part ${part} ended with ${code ?? 'a signal'}`));
-      else resolve(rows);
+      else done(rows);
     });
   });
 }

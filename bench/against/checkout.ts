@@ -51,11 +51,12 @@ interface Trials {
   /** Of all threads. */
   readonly cpuS: number;
   /** The seeds that violated a property. */
-  readonly failed: readonly number[];
+  readonly failed: readonly (number | string)[];
 }
 
 export interface TrialRunner {
-  run(seeds: readonly number[]): Promise<Trials>;
+  /** A text is the path of a plan. */
+  run(seeds: readonly (number | string)[]): Promise<Trials>;
   stop(): void;
 }
 

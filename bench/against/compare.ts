@@ -6,10 +6,10 @@ import { join, resolve } from 'node:path';
 import { packageRoot } from '../../src/sweep/self.ts';
 import { print } from '../row.ts';
 import { checkOut, timeCommand } from './checkout.ts';
-import { type Comparison, measurements } from './measurements.ts';
+import { type Comparison, measurements, savedPlans } from './measurements.ts';
 import { installProject } from './project.ts';
 
-interface Options extends Pick<Comparison, 'pairs' | 'seeds'> {
+interface Options extends Pick<Comparison, 'pairs' | 'seeds' | 'saved'> {
   /** Where the other commit's checkout is kept between runs. */
   readonly checkout: string | undefined;
 }
@@ -23,7 +23,7 @@ export function resolveCommit(name: string): string | null {
 export async function compare(
   commit: string,
   wanted: readonly string[],
-  { pairs, seeds, checkout }: Options,
+  { pairs, seeds, checkout, saved }: Options,
 ): Promise<void> {
   const temporary = mkdtempSync(join(tmpdir(), 'ordeal-against-'));
   const other = resolve(checkout ?? join(temporary, 'checkout'));
@@ -43,8 +43,9 @@ export async function compare(
   try {
     checkOut(commit, other);
     await warmUp(checkouts);
-    for (const name of wanted)
-      print(name, await measurements[name]!({ checkouts, projects, pairs, seeds }));
+    const comparison = { checkouts, projects, pairs, seeds, saved };
+    if (saved) print('saved plans', await savedPlans(comparison));
+    else for (const name of wanted) print(name, await measurements[name]!(comparison));
   } finally {
     rmSync(temporary, { recursive: true, force: true });
   }

@@ -12,6 +12,8 @@ export interface Comparison {
   readonly pairs: number;
   /** The trials of each side in one pair. */
   readonly seeds: number;
+  /** Absolute paths: a scenario file, and plans that both sides can read. */
+  readonly saved?: { readonly scenario: string; readonly plans: readonly string[] } | undefined;
 }
 
 type Measurement = (comparison: Comparison) => Promise<BenchRow[]>;
@@ -34,6 +36,16 @@ export const measurements: Readonly<Record<string, Measurement>> = {
       timeCommand(checkouts[side]!, ['shrink', 'acks-one-loses-writes', '--seed', '1']),
     ),
 };
+
+/** Ordeal's own process, without the real processes that it starts, from a cold start. */
+export const savedPlans: Measurement = ({ checkouts, pairs, saved }) =>
+  inPairs(pairs, 's of CPU in its own process', (side) =>
+    withRunners([checkouts[side]!], saved!.scenario.replace(/\.ts$/, ''), async ([runner]) => {
+      const { cpuS, failed } = await runner!.run(saved!.plans);
+      if (failed.length > 0) console.log(`${failed} fail in ${checkouts[side]}`);
+      return cpuS;
+    }),
+  );
 
 /** As on a user's first run, Ordeal's cache is empty. */
 function installed(words: readonly string[], exitCode: number): Measurement {
