@@ -25,7 +25,7 @@ const flags = ['-agentpath:/ordeal/generated/agent.so', '-XX:+PerfDisableSharedM
 export class SnapshotLauncher {
   /** Once this is set, the instance starts without snapshots. */
   whyNot: string | undefined;
-  /** Whether its first process is starting up. */
+  /** Whether its first process is starting up, or is waiting for its time to start. */
   isAtFirstStart = false;
   readonly #sandbox: Sandbox;
   readonly #parts: SandboxParts;
@@ -37,6 +37,11 @@ export class SnapshotLauncher {
     this.#sandbox = sandbox;
     this.#parts = parts;
     this.#newMasks = newMasks;
+  }
+
+  /** Call it when the machine begins a process, and when that has ended. */
+  setRunning(isRunning: boolean): void {
+    this.isAtFirstStart = isRunning && this.#starts === 0;
   }
 
   /** How long the next start must wait, at that time of the trial. */
@@ -52,7 +57,7 @@ export class SnapshotLauncher {
     const cache = new SnapshotCache(snapshotFolder());
     const spareFolder = workspace.numberedFolder();
     const facts = [machine, startDateMs, user, sandbox.files.cwd, sandbox.host.placed(launch)];
-    this.isAtFirstStart = this.#starts++ === 0;
+    this.#starts++;
     return new StartUp({
       identity: hashOf(JSON.stringify([hostIdentity(), facts])),
       cache,

@@ -83,7 +83,6 @@ export class StartUp implements ProgramLink {
   }
 
   close(): Message[] {
-    if (this.#phase !== 'running') this.#parts.onEnd(undefined);
     return this.#memo.close();
   }
 

@@ -106,6 +106,7 @@ export class VirtualProcesses implements CommandRunner {
         const { incarnation } = machine;
         for (const [file, text] of Object.entries(given.files ?? {}))
           writeFileSync(join(this.machines[name]!.scratch, file), fill(text));
+        this.#launchers.get(name)?.setRunning(true);
         const started = new VirtualIncarnation(host, parts, starts++ === 0, (line) => {
           host.log('info', line);
           onOutput(line, incarnation);
@@ -233,7 +234,10 @@ export class VirtualProcesses implements CommandRunner {
       server: server && { port: server.port, check: server.ready && check },
       steps,
       startDelayUs: () => snapshots?.delayAt(this.#world.now) ?? 0,
-      onEnd: () => given.fileWatcher?.onEnd(),
+      onEnd() {
+        snapshots?.setRunning(false);
+        given.fileWatcher?.onEnd();
+      },
       isFrozen: () =>
         this.wantedStacks?.machine === name && this.#world.now >= this.wantedStacks.atUs,
       readStacks: (link) => {

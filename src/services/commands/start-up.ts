@@ -26,6 +26,14 @@ export const isAnyStarting = ({ processes, machines }: ServiceContext): boolean 
       end === null && !isReady && !hasEffect && !machines[service]!.mayIdle,
   );
 
+/** The first start from a snapshot waits for its time, which must not shorten the warm-up. */
+export async function awaitFirstSnapshots(trial: ServiceTrial): Promise<void> {
+  const { commands, world } = trial;
+  if (!commands?.snapshots?.size) return;
+  await trial.runUntil(world.now + 1);
+  await pollWhile(trial, () => commands.isAtFirstSnapshot === true, startsWithinUs);
+}
+
 /** Call it before the load, and after the last fault. Throws Inconclusive. */
 export async function awaitCommands(trial: ServiceTrial, context: ServiceContext): Promise<void> {
   if (trial.commands === null) return;

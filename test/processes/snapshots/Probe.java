@@ -1,0 +1,75 @@
+import java.io.*;
+import java.net.*;
+import java.nio.ByteBuffer;
+import java.nio.channels.*;
+import java.nio.file.*;
+import java.security.SecureRandom;
+import java.util.*;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Starts as a framework does, creates a Kafka client, and then tells the driver what it sees. */
+public class Probe {
+  static boolean has(String feature) {
+    return List.of(System.getenv("FEATURES").split(",")).contains(feature);
+  }
+
+  public static void main(String[] args) throws Exception {
+    Map<String, Object> seen = new TreeMap<>();
+    seen.put("drawnAtStart", UUID.randomUUID());
+    seen.put("startedMs", System.currentTimeMillis());
+    Map<String, Random> generators = Map.of("held", new Random(), "secure", new SecureRandom(),
+        "drbg", SecureRandom.getInstance("DRBG"), "local", ThreadLocalRandom.current());
+    generators.values().forEach(Random::nextInt);
+    SplittableRandom splittable = new SplittableRandom();
+    Math.random();
+
+    Path temporary = Files.createTempDirectory(Path.of("/tmp"), "probe");
+    Files.writeString(temporary.resolve("note"), "abcdef");
+    temporary.resolve("note").toFile().setExecutable(true);
+    FileChannel note = FileChannel.open(temporary.resolve("note"), StandardOpenOption.READ, StandardOpenOption.WRITE);
+    note.position(2).lock();
+    Object inode = Files.getAttribute(temporary.resolve("note"), "unix:ino");
+    Path journal = Path.of(System.getenv("DATA"), "journal");
+    seen.put("recovered", Files.exists(journal) ? Files.readString(journal) : "");
+    seen.put("listed", has("list") ? new File(System.getenv("DATA")).list().length : 0);
+    DatagramSocket udp = has("udp") ? new DatagramSocket() : null;
+    Pipe pipe = Pipe.open();
+    Selector selector = Selector.open();
+    pipe.source().configureBlocking(false).register(selector, SelectionKey.OP_READ);
+    ServerSocket server = new ServerSocket(8080);
+
+    Socket driver = new Socket("driver", 7000);
+    PrintStream out = new PrintStream(driver.getOutputStream(), false);
+    BufferedReader in = new BufferedReader(new InputStreamReader(driver.getInputStream()));
+    out.print("settings\n");
+    seen.put("settings", in.readLine());
+
+    long deadlineMs = new org.apache.kafka.clients.NetworkClient().deadlineMs;
+    Thread.sleep(500);
+    seen.put("hasTimedOut", System.currentTimeMillis() > deadlineMs);
+    seen.put("nowMs", System.currentTimeMillis());
+    generators.forEach((name, one) -> seen.put(name, one.nextLong()));
+    seen.put("splittable", splittable.nextLong());
+    seen.put("math", Math.random());
+    seen.put("uuid", UUID.randomUUID());
+    Thread thread = new Thread(() -> seen.put("ofNewThread", ThreadLocalRandom.current().nextLong()));
+    thread.start();
+    thread.join();
+    ByteBuffer rest = ByteBuffer.allocate(9);
+    int length = note.read(rest);
+    seen.put("note", new String(rest.array(), 0, length) + Files.isExecutable(temporary.resolve("note")));
+    seen.put("hasInode", inode.equals(Files.getAttribute(temporary.resolve("note"), "unix:ino")));
+    String tryLock = "import fcntl, sys; fcntl.lockf(open(sys.argv[1], 'r+'), fcntl.LOCK_EX | fcntl.LOCK_NB)";
+    seen.put("isLocked", new ProcessBuilder("/usr/bin/python3", "-S", "-c", tryLock, temporary + "/note").start().waitFor() != 0);
+    pipe.sink().write(ByteBuffer.allocate(1));
+    seen.put("selected", selector.select(100));
+    new Socket("localhost", 8080).close();
+    server.accept().close();
+    seen.put("temporaries", new File("/tmp").list((folder, name) -> name.startsWith("probe")).length);
+    if (has("journal")) Files.writeString(journal, seen.get("recovered") + "x");
+    if (has("list")) Files.createTempFile(journal.getParent(), "spool", "");
+    out.print(seen + "\n");
+    Thread.sleep(Long.MAX_VALUE);
+    if (udp != null) udp.close();
+  }
+}

@@ -1,0 +1,153 @@
+import { execFileSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { trial } from '../../../src/index.ts';
+import { findProgram } from '../../../src/processes/launch.ts';
+import { hasSupervisor } from '../kit.ts';
+
+const folder = fs.mkdtempSync(join(tmpdir(), 'ordeal-snapshots-'));
+const [cwd, cache] = [join(folder, 'project'), join(folder, 'cache/ordeal/snapshots')];
+const images = () =>
+  fs
+    .readdirSync(cache)
+    .map((name) => join(cache, name))
+    .filter((path) => fs.statSync(path).size > 1 << 20);
+
+const fault = (kind, atMs) => ({ kind, target: 'probe', atMs, durationMs: 100 });
+
+/** `check` gets what the earlier processes and the newest one have seen. */
+async function run({ features = '', seed = '1', settings = () => 'a', check, ...fields } = {}) {
+  let seen = [];
+  const program = (host, { report, always }) => {
+    seen = [];
+    report('started');
+    const onLine = (connection, line) => {
+      if (line === 'settings') return connection.write(Buffer.from(`${settings(seen)}\n`));
+      const pairs = line
+        .slice(1, -1)
+        .split(', ')
+        .map((one) => one.split('='));
+      seen.push({ ...Object.fromEntries(pairs), atMs: host.clock.wallMs() });
+      if (check) always('the check of the test', check(seen));
+    };
+    const accept = (connection) => {
+      let rest = '';
+      const onData = (bytes) => {
+        const lines = (rest + Buffer.from(bytes)).split('\n');
+        rest = lines.pop();
+        for (const line of lines) onLine(connection, line);
+      };
+      return { onData, onClose() {} };
+    };
+    host.network.listen(7000, accept, () => {});
+    return { stop: () => host.exit(0, 'done') };
+  };
+  // DRBG lists that folder for entropy, so the probe's own temporary files go elsewhere.
+  const command = ['java', '-Djava.io.tmpdir=/ordeal/tmp', 'Probe'];
+  const env = { DATA: '{{scratch}}', FEATURES: features };
+  const { result, plan } = await trial(
+    {
+      name: 'probe',
+      description: 'What a restored process sees.',
+      cluster: false,
+      sharedFiles: false,
+      machines: {
+        driver: { program },
+        probe: { command, cwd, env, mayIdle: true },
+      },
+      phases: { warmUpMs: 2_000, chaosMs: 60_000, calmMs: 0 },
+      faults: {
+        script: [fault('crash', 1_000), fault('crash', 21_000), fault('power-loss', 41_000)],
+      },
+      ...fields,
+    },
+    { seed },
+  );
+  const distinct = (name) => new Set(seen.map((one) => one[name])).size;
+  const warned = (rule) => result.warnings?.find((one) => one.rule === rule)?.message;
+  return { result, plan, seen, distinct, warned };
+}
+
+describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapshots', () => {
+  beforeAll(() => {
+    vi.stubEnv('XDG_CACHE_HOME', join(folder, 'cache'));
+    execFileSync('javac', ['-d', cwd, 'Probe.java', 'NetworkClient.java'], {
+      cwd: import.meta.dirname,
+    });
+  });
+  afterAll(() => {
+    vi.unstubAllEnvs();
+    fs.rmSync(folder, { recursive: true });
+  });
+
+  it('is restored with its files, locks, pipes and sockets, and new random values', async () => {
+    const { result, plan, seen, distinct } = await run();
+    expect([result.verdict, plan.snapshots, seen.length]).toEqual(['pass', true, 4]);
+    expect([distinct('drawnAtStart'), distinct('startedMs')]).toEqual([1, 1]);
+    for (const name of 'held secure drbg local splittable math uuid ofNewThread'.split(' '))
+      expect(distinct(name), name).toBe(4);
+    for (const one of seen) {
+      const same = { note: 'cdeftrue', hasInode: 'true', isLocked: 'true', selected: '1' };
+      expect(one).toMatchObject({ ...same, hasTimedOut: 'false' });
+      expect(Math.abs(one.atMs - one.nowMs)).toBeLessThan(200);
+    }
+    expect(seen.slice(0, 3).map(({ temporaries }) => temporaries)).toEqual(['1', '2', '3']);
+    expect(fs.statSync(cache).mode & 0o777).toBe(0o700);
+  });
+
+  it('has one digest with a cold, a warm, a damaged and an unusable cache', async () => {
+    fs.rmSync(cache, { recursive: true, force: true });
+    const digests = [(await run()).result.digest];
+    const made = images().map((path) => [path, fs.statSync(path).ino]);
+    expect(made.length).toBe(2);
+    digests.push((await run()).result.digest);
+    expect(images().map((path) => [path, fs.statSync(path).ino])).toEqual(made);
+    for (const path of images()) fs.writeFileSync(path, 'damaged', { flag: 'r+' });
+    digests.push((await run()).result.digest);
+    expect(images().map((path) => String(fs.readFileSync(path).subarray(0, 7)))).not.toContain(
+      'damaged',
+    );
+    fs.rmSync(cache, { recursive: true });
+    fs.writeFileSync(cache, '');
+    digests.push((await run()).result.digest);
+    fs.rmSync(cache);
+    expect(new Set(digests).size).toBe(1);
+  });
+
+  it.each([
+    ['a file that an earlier process left', { features: 'journal' }, 'recovered', ['', 'x', 'xx']],
+    ['a folder that it lists', { features: 'list' }, 'listed', ['0', '1', '2']],
+    ['another response', { settings: (seen) => seen.length % 2 }, 'settings', ['0', '1', '0']],
+  ])('starts anew for %s', async (_, given, name, expected) => {
+    const [cold, warm] = [await run(given), await run(given)];
+    expect(cold.seen.slice(0, 3).map((one) => one[name])).toEqual(expected);
+    expect([cold.plan.snapshots, warm.result.digest]).toEqual([true, cold.result.digest]);
+  });
+
+  it('starts for real if it cannot be saved, and says why', async () => {
+    const { result, distinct, warned } = await run({ features: 'udp' });
+    expect([result.verdict, distinct('drawnAtStart')]).toEqual(['pass', 4]);
+    expect(warned('no-snapshot')).toContain('UDP');
+  });
+
+  it.each([{ seed: '10' }, { snapshots: false }])('starts for real with %o', async (given) => {
+    const { plan, distinct } = await run(given);
+    expect([plan.snapshots, distinct('drawnAtStart')]).toEqual([false, 4]);
+  });
+
+  it('passes if only snapshots make it fail, as with an id from the time of its start', async () => {
+    const check = (seen) => new Set(seen.map(({ startedMs }) => startedMs)).size === seen.length;
+    const { result, plan, warned } = await run({ check });
+    expect([result.verdict, plan.snapshots]).toEqual(['pass', false]);
+    expect(warned('snapshots-differed')).toContain('This result is from real starts');
+  });
+
+  it('fails with snapshots if real starts confirm the failure', async () => {
+    const { result, plan, distinct } = await run({ check: (seen) => seen.length < 2 });
+    expect([result.verdict, plan.snapshots]).toEqual(['fail', true]);
+    // The last trial was the one with real starts.
+    expect(distinct('drawnAtStart')).toBeGreaterThan(1);
+  });
+});
