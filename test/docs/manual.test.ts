@@ -6,7 +6,7 @@ import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
 import { builtInWarnings, gapNames } from '../../src/trial/checks/warnings.ts';
-import { anchorsOf, filesIn, guides, pages, read, root, withoutFences } from './pages.ts';
+import { anchorsOf, fencesOf, filesIn, guides, pages, read, root, withoutFences } from './pages.ts';
 
 const written = pages.filter(
   (page) => !page.startsWith('docs/reference/') || guides.includes(page),
@@ -87,6 +87,17 @@ describe('the manual', () => {
     );
     expect(users).toContain('src/harness/run/execute.ts');
     expect(users.filter((file) => !named.includes(file))).toEqual([]);
+  });
+
+  it.each([
+    ['xml', 'pom.xml'],
+    ['kotlin', 'build.gradle.kts'],
+  ])("quotes its %s from the example's %s", (language, file) => {
+    const unindented = (code: string): string => code.replaceAll(/^ +/gm, '');
+    const build = unindented(read(`examples/real-processes/kafka-streams/${file}`));
+    const quotes = fencesOf(read('docs/guides/java.md')).filter((one) => one.language === language);
+    expect(quotes).not.toEqual([]);
+    for (const { code } of quotes) expect(build).toContain(unindented(code));
   });
 
   it('has the plan that the sample report names', () => {
