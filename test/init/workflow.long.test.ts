@@ -3,19 +3,19 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse as parseJson } from 'jsonc-parser';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { draftOf } from '../../src/init/draft.ts';
 import { init, initCommand } from '../../src/init/init.ts';
 import { readProject } from '../../src/init/read/read-project.ts';
-import { workflowFiles } from '../../src/init/write/project-files.ts';
+import { tarballNote, workflowFiles } from '../../src/init/write/project-files.ts';
 
 function projectWith(files) {
   const project = join(mkdtempSync(join(tmpdir(), 'ordeal-workflow-')), 'project');
   onTestFinished(() => rmSync(dirname(project), { recursive: true }));
   for (const [name, text] of Object.entries({ 'package.json': '{}', ...files })) {
     mkdirSync(dirname(join(project, name)), { recursive: true });
-    writeFileSync(join(project, name), text);
+    writeFileSync(join(project, name), text, { mode: 0o755 });
   }
   return project;
 }
@@ -68,6 +68,116 @@ it('keeps a copy of a tarball from outside the project, and says so', () => {
   expect(installs(project)[0]).toBe('npm pkg set devDependencies.ordeal=file:./.github/ordeal.tgz');
   expect(init(project)).toContain('ordeal.tgz. Commit it');
   expect(readFileSync(join(project, '.github/ordeal.tgz'), 'utf8')).toBe('packed');
+});
+
+function withoutPackage(files: Record<string, string>): string {
+  const project = projectWith(files);
+  rmSync(join(project, 'package.json'));
+  return project;
+}
+
+const java = {
+  'src/main/java/App.java': 'class App { static void main(String[] a) {} }',
+};
+const python = { 'main.py': 'import confluent_kafka\nif __name__ == "__main__":\n  pass' };
+const go = {
+  'worker/go.mod': 'module worker\nrequire github.com/twmb/franz-go v1.20.0',
+  'worker/main.go': 'package main\nimport "github.com/twmb/franz-go/pkg/kgo"\nfunc main() {}',
+};
+const jdk = { '../jdk/bin/java': '', '../jdk/release': 'JAVA_VERSION="25.0.2"' };
+const setUpJava = (version: number): object => ({
+  uses: 'actions/setup-java@v5',
+  with: { distribution: 'temurin', 'java-version': version },
+});
+const setUpPython = (version: string): object => ({
+  uses: 'actions/setup-python@v6',
+  with: { 'python-version': version },
+});
+const inRoot = (run: string): object => ({ run, 'working-directory': '.' });
+
+it.each<[string, Record<string, string>, object[]]>([
+  [
+    'Maven',
+    { ...java, ...jdk, 'pom.xml': 'kafka-clients' },
+    [setUpJava(25), inRoot('mvn -DskipTests package')],
+  ],
+  [
+    'Gradle',
+    { ...java, 'build.gradle': 'kafka-clients', gradlew: '' },
+    [setUpJava(21), inRoot('./gradlew assemble')],
+  ],
+  [
+    'Go',
+    go,
+    [
+      { uses: 'actions/setup-go@v6', with: { 'go-version-file': 'worker/go.mod' } },
+      { run: 'go build -o bin/worker ./', 'working-directory': 'worker' },
+    ],
+  ],
+  [
+    'pip',
+    {
+      ...python,
+      'requirements.txt': '',
+      'venv/bin/python3': '',
+      'venv/pyvenv.cfg': 'home = /usr/bin\nversion = 3.10.2',
+    },
+    [
+      setUpPython('3.10'),
+      inRoot('python3 -m venv venv && venv/bin/pip install -r requirements.txt'),
+    ],
+  ],
+  [
+    'uv',
+    { ...python, 'uv.lock': '' },
+    [setUpPython('3.x'), { run: 'pip install uv' }, inRoot('uv sync')],
+  ],
+  [
+    'Pipenv',
+    { ...python, Pipfile: '' },
+    [
+      setUpPython('3.x'),
+      { run: 'pip install pipenv' },
+      inRoot('PIPENV_VENV_IN_PROJECT=1 pipenv install'),
+    ],
+  ],
+])('sets up and builds a project of %s that has no package.json', (_, files, build) => {
+  const project = withoutPackage(files);
+  vi.stubEnv('PATH', join(project, '../jdk/bin'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const [[, text]] = workflowFiles(project, [], draftOf(readProject(project)));
+  const { trials, hunt } = parse(text).jobs;
+  const steps = [
+    { uses: 'actions/setup-node@v6', with: { 'node-version': 24 } },
+    { run: 'npm install --global ./.github/ordeal.tgz' },
+    ...build,
+    { run: 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0' },
+  ];
+  expect(trials.steps.slice(1, -1)).toEqual([
+    ...steps,
+    { run: 'ordeal run --runs 20 --budget 8m' },
+  ]);
+  expect(hunt.steps.slice(1, -3)).toEqual(steps);
+  expect(hunt.steps.at(-2).run).toMatch(/^ordeal hunt /);
+});
+
+it('asks for the tarball of a project without package.json, until it is there', () => {
+  const project = withoutPackage({ '.github/CODEOWNERS': '' });
+  const files = workflowFiles(project, []);
+  expect(tarballNote(project, files)).toContain(".github/ordeal.tgz. Copy Ordeal's tarball there");
+  expect(tarballNote(project, new Map())).toBe('');
+  writeFileSync(join(project, '.github/ordeal.tgz'), 'packed');
+  expect(tarballNote(project, files)).toBe('');
+});
+
+it('installs Ordeal globally unless a package around the project can install it', () => {
+  const project = withoutPackage({ 'a/package.json': '{}', '../package.json': '{}' });
+  expect(installs(project, ['a'])).toEqual([
+    'npm install --global ./.github/ordeal.tgz',
+    'npm install in a',
+  ]);
+  execFileSync('git', ['init', '-q', dirname(project)]);
+  expect([...workflowFiles(project, []).values()][0]).not.toContain('--global');
 });
 
 const read = (project, file) => readFileSync(join(project, file), 'utf8');

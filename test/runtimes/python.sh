@@ -28,8 +28,10 @@ alone=$(mktemp -d)
 trap 'rm -rf "$alone"' EXIT
 cp real/python/*.py real/python/requirements.txt "$alone"
 cd "$alone"
-printed=$(ordeal init --real --scenario-only)
+printed=$(ordeal init --real </dev/null)
 echo "$printed"
 grep -q 'orders -> payments' <<<"$printed"
+grep -q 'npm install --global ./.github/ordeal.tgz' .github/workflows/ordeal.yml
+[ -z "$(grep -l 'npx ordeal' .github/workflows/ordeal.yml AGENTS.md)" ]
 step=$(grep '^  ordeal try ' <<<"$printed")
 sh -c "$step"

@@ -35,11 +35,8 @@ export function extrasOf(
     );
     return { files, question: isThere ? null : `Write ${what} (${paths.join('; ')})?` };
   };
-  // A workflow could not install Ordeal there.
-  if (isElsewhere && manifest === '') {
-    const text = template('AGENTS.md').replaceAll('npx ordeal', 'ordeal');
-    return [offer('a section for coding agents', new Map([['AGENTS.md', text]]))];
-  }
+  const command = isElsewhere && manifest === '' ? 'ordeal' : 'npx ordeal';
+  const section = template('AGENTS.md').replaceAll('npx ordeal', command);
   return [
     offer('a GitHub workflow', workflowFiles(project, folders, draft)),
     ...(test === null
@@ -53,7 +50,7 @@ export function extrasOf(
             step: `${test.command}   # the same scenario as a test`,
           },
         ]),
-    offer('a section for coding agents', new Map([['AGENTS.md', template('AGENTS.md')]])),
+    offer('a section for coding agents', new Map([['AGENTS.md', section]])),
   ];
 }
 

@@ -40,12 +40,13 @@ export function outsidePackage(project: string): OutsidePackage | null {
 
 /**
  * Lines of YAML. `folders` are those of the services, absolute or relative to `project`. `prefix` is
- * the path of `project` in its repository.
+ * the path of `project` in its repository. `isGlobal` installs Ordeal outside the project.
  */
 export function installSteps(
   project: string,
   folders: readonly string[],
   prefix: string,
+  isGlobal: boolean,
 ): string[] {
   const root = resolve(project);
   const outside = outsidePackage(root);
@@ -55,6 +56,12 @@ export function installSteps(
     const { frozen, updating } = installerOf(folder) ?? unlocked;
     const path = JSON.stringify(join(prefix, relative(root, folder)).replaceAll('\\', '/'));
     if (folder !== root) return [`- run: ${frozen}`, `  working-directory: ${path}`];
+    if (isGlobal)
+      return [
+        `# ${keptTarball} is a committed copy of Ordeal's tarball.`,
+        `- run: npm install --global ./${keptTarball}`,
+        ...(installerOf(root) === null ? [] : [`- run: ${frozen}`]),
+      ];
     if (outside === null) return [`- run: ${frozen}`];
     return [
       `- run: npm pkg set ${outside.section}.ordeal=file:./${keptTarball}`,

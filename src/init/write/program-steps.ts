@@ -3,14 +3,18 @@
 import { join, relative } from 'node:path';
 import { signsOf } from '../../dependencies/registry.ts';
 import { type Draft, isLeftOut } from '../draft.ts';
+import { setUpJava, toolchainSteps } from './toolchain-steps.ts';
 
-/** Lines of YAML. `prefix` is the path of the project in its repository. */
-export function programSteps(draft: Draft, prefix: string): string[] {
+/**
+ * Lines of YAML. `prefix` is the path of the project in its repository. Without `withToolchains`,
+ * only Java is set up.
+ */
+export function programSteps(draft: Draft, prefix: string, withToolchains: boolean): string[] {
   const real = draft.services.filter((one) => one.command && !isLeftOut(draft, one));
   const servers = draft.servers.flatMap(
     (one) => signsOf(one)!.declare({}).dependency!.server ?? [],
   );
-  const steps = real.flatMap(({ name, build, command }) => {
+  const steps = real.flatMap(({ name, build, command, cwd }) => {
     if (!build?.command) return `# If ${name} needs a build or a runtime, add that here.`;
     const folder = join(prefix, relative(draft.project.root, build.folder)).replaceAll('\\', '/');
     // It was found in an activated environment.
@@ -18,10 +22,9 @@ export function programSteps(draft: Draft, prefix: string): string[] {
       build.command.includes('.venv') && !command![0]!.includes('/')
         ? ' && echo "$PWD/.venv/bin" >> "$GITHUB_PATH"'
         : '';
+    const java = command![0] === 'java' ? [setUpJava()] : [];
     return [
-      ...(command![0] === 'java'
-        ? ['- uses: actions/setup-java@v5\n  with: { distribution: temurin, java-version: 21 }']
-        : []),
+      ...(withToolchains ? toolchainSteps(build.command, folder, command![0]!, cwd) : java),
       `- run: ${JSON.stringify(build.command + path)}\n  working-directory: ${JSON.stringify(folder)}`,
     ];
   });

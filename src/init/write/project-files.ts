@@ -2,11 +2,11 @@
 
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { foldersAbove } from '../../node-runtime/runtimes/markers.ts';
+import { firstFileIn, foldersAbove } from '../../node-runtime/runtimes/markers.ts';
 import { UsageError } from '../../sweep/exit.ts';
-import { packageRoot } from '../../sweep/self.ts';
+import { isElsewhere, packageRoot } from '../../sweep/self.ts';
 import type { Draft } from '../draft.ts';
-import { isIgnored } from '../read/repository.ts';
+import { isIgnored, isInside } from '../read/repository.ts';
 import { installSteps, keptTarball, outsidePackage } from './install-steps.ts';
 import { programSteps } from './program-steps.ts';
 
@@ -15,15 +15,32 @@ export type Files = Map<string, string | Uint8Array>;
 export const template = (path: string): string =>
   readFileSync(join(packageRoot, 'templates', path), 'utf8');
 
+function repositoryOf(project: string): string {
+  const above = foldersAbove(resolve(project, 'package.json')).find((one) =>
+    existsSync(join(one, '.git')),
+  );
+  return above === undefined || isIgnored(resolve(project)) ? resolve(project) : above;
+}
+
+/** Whether no package of the repository installs Ordeal for `project`. */
+function needsGlobalInstall(project: string): boolean {
+  if (existsSync(join(project, 'package.json'))) return false;
+  const root = repositoryOf(project);
+  return (
+    isElsewhere ||
+    !foldersAbove(resolve(project, 'package.json')).some(
+      (one) => isInside(one, root) && firstFileIn(one, ['package.json', 'deno.json', 'deno.jsonc']),
+    )
+  );
+}
+
 /**
  * The workflow, by its path from `project`. GitHub reads it at the root of the repository. It also
  * installs the packages of `folders`, and needs a copy of a tarball from outside the project.
  */
 export function workflowFiles(project: string, folders: readonly string[], draft?: Draft): Files {
-  const above = foldersAbove(resolve(project, 'package.json')).find((one) =>
-    existsSync(join(one, '.git')),
-  );
-  const root = above === undefined || isIgnored(resolve(project)) ? project : above;
+  const root = repositoryOf(project);
+  const isGlobal = needsGlobalInstall(project);
   const folder = relative(root, project).replaceAll('\\', '/');
   const inFolder = (path: string): string => (folder ? JSON.stringify(`${folder}/${path}`) : path);
   const lock = `, cache: npm${folder && `, cache-dependency-path: ${inFolder('package-lock.json')}`}`;
@@ -33,10 +50,11 @@ export function workflowFiles(project: string, folders: readonly string[], draft
     )
     .replace(/(?<=path: )\w+/g, inFolder)
     .replaceAll(', cache: npm', () => (existsSync(join(project, 'package-lock.json')) ? lock : ''))
+    .replaceAll('npx ordeal', isGlobal ? 'ordeal' : 'npx ordeal')
     .replaceAll('- run: npm ci', () =>
       [
-        ...installSteps(project, folders, folder),
-        ...(draft ? programSteps(draft, folder) : []),
+        ...installSteps(project, folders, folder, isGlobal),
+        ...(draft ? programSteps(draft, folder, isGlobal) : []),
       ].join('\n      '),
     );
   const name = ['ordeal', ...(folder.match(/\w+/g) ?? [])].join('-');
@@ -50,8 +68,14 @@ export function workflowFiles(project: string, folders: readonly string[], draft
 
 /** Empty unless Ordeal is installed from outside the project. */
 export function tarballNote(project: string, files: Files): string {
+  if (![...files.keys()].some((path) => path.endsWith('.yml'))) return '';
+  if (needsGlobalInstall(project) && !existsSync(join(project, keptTarball)))
+    return (
+      `\nThe workflow installs Ordeal from ${keptTarball}. Copy Ordeal's tarball there.\n` +
+      'Commit it (git add -f), and replace it when you upgrade.\n'
+    );
   const outside = outsidePackage(project)?.path;
-  if (outside === undefined || ![...files.keys()].some((path) => path.endsWith('.yml'))) return '';
+  if (outside === undefined) return '';
   return (
     `\nOrdeal is installed from ${outside}, which a fresh checkout does not have.\n` +
     `The workflow installs the tarball ${keptTarball}${files.has(keptTarball) ? '' : ': make it with npm pack'}. ` +
