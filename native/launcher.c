@@ -6,9 +6,9 @@
 
 /* Returns in each new supervisor, with its own link open. */
 void serve_as_launcher(void) {
-  signal(SIGCHLD, SIG_IGN);
   Message m;
   for (const char *input; (input = read_message(&m));) {
+    while (waitpid(-1, NULL, WNOHANG) > 0) continue;
     const char *output = m.length ? input + strlen(input) + 1 : NULL;
     if (m.type == M_FIFOS && output && (mkfifo(input, 0600) || mkfifo(output, 0600))) fail(input);
     if (m.type == M_FLUSH) {
@@ -18,10 +18,13 @@ void serve_as_launcher(void) {
     pid_t child = m.type == M_FORK && output ? fork() : 1;
     if (child < 0) fail("fork");
     if (child > 0) continue;
-    signal(SIGCHLD, SIG_DFL);
     close_link();
     open_link(input, output);
     return;
   }
+  /* Their CPU time then counts as the simulation's. Any that is left ends with the launcher. */
+  close_link();
+  alarm(1);
+  while (wait(NULL) > 0) continue;
   _exit(0);
 }

@@ -1,8 +1,7 @@
 /** Starts the JVM of one instance, from a snapshot where that is possible. */
 
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
-import { fileURLToPath } from 'node:url';
 import { hashOfText } from '../../base/digest.ts';
 import type { Micros } from '../../base/ids.ts';
 import { firstStartsEveryUs, type ResponseMask } from '../../services/commands/snapshots.ts';
@@ -21,6 +20,9 @@ import { hashOf } from './step.ts';
  * counters to a file, which the next start would find.
  */
 const flags = ['-agentpath:/ordeal/generated/agent.so', '-XX:+PerfDisableSharedMem'];
+
+/** Raise it when the stored steps change their format or their meaning. */
+const stepsVersion = 1;
 
 export class SnapshotLauncher {
   /** Once this is set, the instance starts without snapshots. */
@@ -89,7 +91,7 @@ function hostIdentity(): string {
       ?.slice(0, 2),
     readFileSync(packageFile('package.json'), 'utf8'),
     hashOf(readFileSync(supervisorPath(), 'latin1')),
-    statSync(fileURLToPath(import.meta.url)).mtimeMs,
+    stepsVersion,
   ]);
   return ofHost;
 }
