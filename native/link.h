@@ -14,7 +14,7 @@ typedef enum {
   M_START,    /* texts: root, directory, host name, start date, bytecode cache;
                  id: seed; value: the real start */
   /* To the supervisor. */
-  M_RUN,    /* value: the time. The program runs until M_IDLE. */
+  M_RUN,    /* value: the time; id: for how long nothing else happens. It runs until M_IDLE. */
   M_WALL,   /* value: the wall clock at time 0 */
   M_SIGNAL, /* value: the signal; id: the process, or 0 for the first */
   M_ACCEPT, /* id: a new connection, below 0; value: its port; bytes: none, or its peer's IP */

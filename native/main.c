@@ -46,7 +46,8 @@ static void set_up(void) {
   else launch((char **)words.bytes, (char **)variables.bytes, NULL);
 }
 
-static void run(Nanos from) {
+/* Returns when the program next has work, in whole microseconds. */
+static Nanos run_once(Nanos from) {
   static Nanos compared_at;
   if (page->now < from) page->now = from;
   if (page->now - compared_at >= STORES_EVERY) {
@@ -57,7 +58,14 @@ static void run(Nanos from) {
   report_closed_listeners();
   report_touched();
   if (exit_code >= 0) emit(M_EXIT, 0, exit_code, NULL, 0);
-  emit(M_IDLE, (int)((page->now - from) / US), next == NEVER ? -1 : (next + US - 1) / US, NULL, 0);
+  return next == NEVER ? NEVER : (next + US - 1) / US * US;
+}
+
+/* The simulation has no event before `quiet_until`, so a silent program need not wait for it. */
+static void run(Nanos from, Nanos quiet_until) {
+  Nanos next = run_once(from);
+  while (emitted_bytes() == 0 && next < quiet_until) next = run_once(next);
+  emit(M_IDLE, (int)((page->now - from) / US), next == NEVER ? -1 : next / US, NULL, 0);
   if (trace) fflush(trace);
   release_core();
   flush_link();
@@ -88,7 +96,7 @@ int main(int count, char **words) {
   Message m;
   for (const char *bytes; (bytes = read_message(&m));) {
     switch (m.type) {
-    case M_RUN: run((Nanos)m.value * US); break;
+    case M_RUN: run((Nanos)m.value * US, ((Nanos)m.value + m.id) * US); break;
     case M_WALL: set_wall_offset((Nanos)m.value * US); break;
     case M_DNS: respond_to_query(&m, bytes); break;
     case M_ACCEPT: accept_from_simulation(m.id, (int)m.value, m.length ? bytes : NULL); break;

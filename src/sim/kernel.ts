@@ -173,6 +173,11 @@ export class Kernel implements Pumped {
     this.#push(time, event);
   }
 
+  /** Before this time, no other event runs, and the current `run` does not reach its limit. */
+  get quietUntilUs(): Micros {
+    return Math.min(this.#limit, this.nextUs);
+  }
+
   /** Runs all events up to and including `limit`, while `condition` holds after each. */
   async run(limit: Micros, condition: () => boolean = noCondition): Promise<void> {
     if (this.#running) throw new Error('this world is running already');

@@ -69,12 +69,16 @@ export class StartUp implements ProgramLink {
     else this.#inbox = [];
   }
 
-  run(nowUs: Micros): Message[] {
+  run(nowUs: Micros, quietUs: Micros = 0): Message[] {
     this.nowUs = nowUs;
     this.#hasNewInput = false;
     const { isOver, dueUs } = this.#progress;
     const goesOn = this.#phase === 'starting' && !isOver && nowUs <= dueUs + mostLateUs;
-    const messages = this.#guarded(() => (goesOn ? this.#step(nowUs) : this.#release().run(nowUs)));
+    const messages = this.#guarded(() =>
+      goesOn
+        ? this.#step(nowUs)
+        : this.#release().run(nowUs, this.#outbox.length > 0 ? 0 : quietUs),
+    );
     return [...this.#outbox.splice(0), ...messages].map((one) => this.#unmasked(one));
   }
 

@@ -3,6 +3,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { Micros } from '../../base/ids.ts';
 import type { Host, RunningProgram } from '../../host/host.ts';
+import type { Kernel } from '../../sim/kernel.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { RealDisk } from '../disk/real-disk.ts';
 import { exitReason, LineReader } from '../output.ts';
@@ -15,6 +16,7 @@ import { Stepper } from './stepper.ts';
 
 export interface IncarnationParts {
   readonly addresses: Addresses;
+  readonly kernel: Kernel;
   readonly machine: Machine;
   readonly disk: RealDisk;
   readonly server: Readiness | undefined;
@@ -95,7 +97,7 @@ export class VirtualIncarnation implements RunningProgram {
       link,
       (message) => this.#apply(message),
       this.#parts.isFrozen,
-      new MachineState(this.#host, this.#parts.machine, this.#parts.disk),
+      new MachineState(this.#host, this.#parts.machine, this.#parts.disk, this.#parts.kernel),
     );
   }
 

@@ -84,10 +84,13 @@ export class Link {
     this.#unsent.push(header, bytes);
   };
 
-  /** Lets the program run. The last message is `idle`, `unsupported` or `failure`. */
-  run(fromUs: number): Message[] {
+  /**
+   * Lets the program run. While it sends nothing, it may go on for `quietUs`. The last message is
+   * `idle`, `unsupported` or `failure`.
+   */
+  run(fromUs: number, quietUs = 0): Message[] {
     this.nowUs = fromUs;
-    this.send('run', 0, fromUs);
+    this.send('run', quietUs, fromUs);
     return this.#exchange();
   }
 

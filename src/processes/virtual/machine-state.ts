@@ -2,21 +2,32 @@
 
 import type { Micros } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
+import type { Kernel } from '../../sim/kernel.ts';
 import type { Machine, ThreadStalls } from '../../sim/machine.ts';
 import type { RealDisk } from '../disk/real-disk.ts';
 import type { Message, Send } from './link.ts';
+
+const mostQuietUs = 1_000_000;
 
 export class MachineState {
   readonly #host: Host;
   readonly #machine: Machine;
   readonly #disk: RealDisk;
+  readonly #kernel: Kernel;
   #diskMode = 0;
   #stalls: ThreadStalls | undefined;
 
-  constructor(host: Host, machine: Machine, disk: RealDisk) {
+  constructor(host: Host, machine: Machine, disk: RealDisk, kernel: Kernel) {
+    this.#kernel = kernel;
     this.#host = host;
     this.#machine = machine;
     this.#disk = disk;
+  }
+
+  /** For how long the simulation has no other event, so that no input and no fault can come. */
+  get quietUs(): Micros {
+    const quietUs = Math.floor(this.#kernel.quietUntilUs - this.#machine.localNow);
+    return Math.max(0, Math.min(quietUs, mostQuietUs));
   }
 
   /** `nowUs` is by the supervisor's clock. */

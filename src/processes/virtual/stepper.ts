@@ -75,7 +75,7 @@ export class Stepper {
       this.#link.send('wall', 0, offsetUs);
     }
     this.#machine?.beforeRun(this.#link.send, this.#nowUs);
-    const messages = this.#link.run(this.#nowUs);
+    const messages = this.#link.run(this.#nowUs, this.#machine?.quietUs);
     this.#machine?.afterRun(messages);
     const { id: aheadUs, value: nextUs } = messages.at(-1)!;
     if (messages.at(-1)!.type === 'idle') messages.pop();

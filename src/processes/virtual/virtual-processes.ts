@@ -229,6 +229,7 @@ export class VirtualProcesses implements CommandRunner {
     });
     return {
       addresses,
+      kernel: this.#world.network.kernel,
       machine: given.machine,
       disk,
       server: server && { port: server.port, check: server.ready && check },
