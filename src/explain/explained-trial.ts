@@ -62,7 +62,7 @@ export async function runLocated(
   const lacksLines = hasCode && result.violations.some(isOfService) && survey === undefined;
   const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
   if (options.isRealTime) return outcome;
-  if (done.experiment.commands && result.violations.some(isOfService)) options.onVerdict?.(result);
+  options.onVerdict?.(outcome);
   const tested = (told: TrialResult): Promise<TrialResult> =>
     withTests(scenario, done, told).catch((error: Error) =>
       explained(told, failed(scenario.name, 'a control', error)),
@@ -76,6 +76,7 @@ export async function runLocated(
   if (more === null) return outcome;
   const { servers } = options;
   const again = {
+    purpose: 'the replay for its story',
     coverage: null,
     recordDigests: false,
     plan: done.trial.plan,

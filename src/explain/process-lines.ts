@@ -167,6 +167,7 @@ async function stacksAt(
   const commands: KafkaOptions['commands'] = (world) =>
     Object.assign(options.commands!(world), { wantedStacks });
   const unwatched = {
+    purpose: 'a replay for a source line',
     trace: null,
     coverage: null,
     hand: null,

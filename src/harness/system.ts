@@ -13,7 +13,7 @@ import type { Promises } from './check/ledger.ts';
 import type { CheckRunner } from './check/runner.ts';
 import type { BaseFaultReport } from './faults/executor.ts';
 import type { FaultRules } from './faults/rules.ts';
-import type { TrialOptions } from './run/options.ts';
+import type { Backlog, TrialOptions } from './run/options.ts';
 import type { BaseResult } from './run/result.ts';
 import type { BasePlan } from './scenario/plan.ts';
 import type { BaseScenario } from './scenario/scenario.ts';
@@ -121,6 +121,8 @@ export interface Running {
   readonly areFaultsOver?: ((plannedUs?: Micros) => boolean) | undefined;
   /** If present and true, a wait for recovery has run out, and chaos ends. */
   readonly isStuck?: () => boolean;
+  /** The largest one, for progress lines. It is called at any time, and must change nothing. */
+  backlog?(): Backlog | undefined;
 }
 
 export interface Summary {

@@ -8,6 +8,7 @@ import type { Micros } from '../base/ids.ts';
 import { atRisk } from '../base/mark.ts';
 import { secondsToMicros } from '../base/time.ts';
 import { addressOfUrl, builtInEnds, checkRequests } from '../dependencies/registry.ts';
+import type { Backlog } from '../harness/run/options.ts';
 import { serviceRuns } from '../services/checks/properties.ts';
 import type { Warning } from '../services/checks/warnings.ts';
 import { checkWork } from '../services/checks/works.ts';
@@ -166,6 +167,20 @@ export class KafkaServices extends Services<KafkaContext> {
       readersOf(this.context, this.completed).every(hasStarted) &&
       !running.some(({ isJoining }) => isJoining)
     );
+  }
+
+  /** The group whose commits are furthest behind. */
+  get backlog(): Backlog | undefined {
+    const { observer, committedOffset } = this.context;
+    const backlogs = readersOf(this.context, this.completed).flatMap((reader) => {
+      if (reader.isReplaced) return [];
+      const lags = reader.partitions.map((one) => {
+        const committed = reader.group === null ? -1 : committedOffset(reader.group, one);
+        return committed < 0 ? 0 : Math.max(0, observer.topics.endOf(one) - committed);
+      });
+      return { of: nameOfReader(reader), records: lags.reduce((sum, one) => sum + one, 0) };
+    });
+    return backlogs.sort((a, b) => b.records - a.records)[0];
   }
 
   get isLagging(): boolean {

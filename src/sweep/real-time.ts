@@ -35,7 +35,7 @@ export function withRealProcesses(options: KafkaOptions, why: string | null): Ka
       return runner;
     },
     // A trial that waits for its turn at a fixed port has not stalled.
-    watch: (now, end) => options.watch?.(() => now() + runner.waits, end),
+    watch: (now, ...rest) => options.watch?.(() => now() + runner.waits, ...rest),
   };
 }
 
@@ -57,7 +57,8 @@ export async function runWithProcesses<T>(
       latestPumped()?.fail(new Error(why));
     });
     try {
-      const outcome = await run(withRealProcesses({ ...options, today }, null));
+      const onVerdict: KafkaOptions['onVerdict'] = (one) => why ?? options.onVerdict?.(one);
+      const outcome = await run(withRealProcesses({ ...options, today, onVerdict }, null));
       if (why === null) return outcome;
     } catch (error) {
       if (why === null) throw error;

@@ -6,10 +6,10 @@ export interface StatusLine {
   clear(): void;
 }
 
-/** A log gets the first text. The pause before each further one doubles, between these bounds. */
-const [shortestPauseMs, longestPauseMs] = [15_000, 300_000];
+/** A log gets the first text. The pause before each further one doubles, up to `longestPauseMs`. */
+const shortestPauseMs = 15_000;
 
-export function statusLine(): StatusLine {
+export function statusLine(longestPauseMs = 300_000): StatusLine {
   const { stderr } = process;
   const isTerminal = stderr.isTTY === true;
   let pauseMs = shortestPauseMs;

@@ -71,8 +71,8 @@ export async function replay(name: string, flags: ReplayFlags): Promise<number> 
   const ofPlan = flags.plan === undefined ? null : runOfPlan(flags.plan);
   const { strict = false } = flags;
   const pools = [
-    new Workers(1, { strict }),
-    new Workers(1, { strict, atOnce: flags.verify ? 1 : 0 }),
+    new Workers(1, { strict, showsProgress: true }),
+    new Workers(1, { strict, showsProgress: true, atOnce: flags.verify ? 1 : 0 }),
   ] as const;
   return withWorkers(pools, async (interrupted) =>
     replayIn(pools, await describe(pools[0], name, true), seed, flags, ofPlan, interrupted),
@@ -99,7 +99,7 @@ async function replayIn(
   const trial = { scenario: file, seed, planFile: plan, bug };
   if (flags.debug) await runUnderDebugger(trial, interrupted);
   const files = { folder, keeps: 'all', trace, digests } as const;
-  const request = { ...trial, kafka, complete, locates: true, files };
+  const request = { ...trial, kafka, complete, locates: true, announces: true, files };
   const startedMs = performance.now();
   const result = await workers
     .run(request)

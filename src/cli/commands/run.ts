@@ -62,7 +62,7 @@ async function runOnce(
 
   const lock = claimFolder(directory);
   const atOnce = wanted.length * (settings.seeds?.length ?? settings.workers);
-  const pool = { atOnce, strict: settings.strict, keep };
+  const pool = { atOnce, strict: settings.strict, keep, showsProgress: true };
   const workers = new Workers(settings.workers, pool);
   const verifiers = settings.verifies ? new Workers(settings.workers, pool) : null;
   const sweep = async (interrupted: AbortSignal): Promise<number> => {

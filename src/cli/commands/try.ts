@@ -24,7 +24,7 @@ export async function tryCommand(name: string | undefined, flags: TryFlags): Pro
   const scenario = name ?? (await onlyScenario());
   const piped = flags.sample === '-' ? await sampleOf(process.stdin) : undefined;
   const run = ({ keep, outdated }: Round): Promise<number> => {
-    const workers = new Workers(1, { keep });
+    const workers = new Workers(1, { keep, showsProgress: true });
     const print = async (): Promise<number> => {
       const sample = piped ?? (flags.sample && (await sampleOf(createReadStream(flags.sample))));
       await describe(workers, scenario);

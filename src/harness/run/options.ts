@@ -5,14 +5,33 @@ import type { TraceSink } from '../../sim/trace.ts';
 import type { BaseFault } from '../faults/fields.ts';
 import type { BasePlan } from '../scenario/plan.ts';
 import type { BaseCoverage } from '../search/coverage/coverage.ts';
+import type { PhaseName } from '../trace/record.ts';
+
+/** What a running trial is doing, for progress lines. */
+export interface Stage {
+  readonly scenario: string;
+  readonly purpose: string;
+  readonly phase: PhaseName;
+  readonly backlog: Backlog | undefined;
+}
+
+/** The inputs that a consumer has yet to handle. */
+export interface Backlog {
+  readonly of: string;
+  readonly records: number;
+}
+
+/** Called when a trial starts. Only `end` affects the trial, which then throws `reason`. */
+export type Watch = (now: () => Micros, end: (reason: Error) => void, stage: () => Stage) => void;
 
 export interface TrialOptions {
   /** A saved or edited plan in place of the seed's own. */
   readonly plan?: BasePlan | null;
   /** Is told every event and what follows from it. */
   readonly trace?: TraceSink | null;
-  /** Is given a way to ask for virtual time while the trial runs, and one to end it by throwing. */
-  readonly watch?: ((now: () => Micros, end: (reason: Error) => void) => void) | undefined;
+  readonly watch?: Watch | undefined;
+  /** What this run is for, such as `the baseline`. */
+  readonly purpose?: string;
   /**
    * Ends the trial as soon as this property is found broken, with what is known by then; `anything`:
    * as soon as any is that the scenario's clients may not break, and its cause could be seen.

@@ -12,6 +12,7 @@ import { healthStepUs, type Trial } from './trial.ts';
 export async function runPhases(trial: Trial): Promise<void> {
   const { running, scenario, world, faults } = trial;
   const begin = (phase: PhaseName): void => {
+    trial.phase = phase;
     running.onPhase?.(phase);
     world.tell('', () => ({ is: 'phase', phase }));
   };

@@ -20,6 +20,7 @@ import { planOfScenario } from '../scenario/regression.ts';
 import type { BaseScenario } from '../scenario/scenario.ts';
 import { latencyOf } from '../scenario/scenario.ts';
 import type { Running, System, TrialContext } from '../system.ts';
+import type { PhaseName } from '../trace/record.ts';
 import type { TrialOptions } from './options.ts';
 
 /** Ends a trial before its last phase: simulated code threw, or the verdict is already known. */
@@ -45,6 +46,7 @@ export class Trial implements TrialContext {
   readonly isolated = this.checks.isolated;
   readonly running: Running;
   readonly faults: FaultExecutor;
+  phase: PhaseName = 'set-up';
   readonly #times = { chaosUs: -1, healingUs: Infinity, calmUs: Infinity };
   #plan: BasePlan;
   /** For `explain`: the moment at which all faults end and the randomness changes. */
@@ -88,6 +90,12 @@ export class Trial implements TrialContext {
     options.watch?.(
       () => this.world.now,
       (reason) => this.world.end(reason),
+      () => ({
+        scenario: scenario.name,
+        purpose: options.purpose ?? 'the trial',
+        phase: this.phase,
+        backlog: this.running.backlog?.(),
+      }),
     );
   }
 

@@ -111,6 +111,10 @@ export class TopicLogs {
     return this.#logs.find(partition)?.deletedBelowAt(atUs) ?? 0;
   }
 
+  endOf(partition: string): Offset {
+    return this.#logs.find(partition)?.committed.end ?? 0;
+  }
+
   /** The machine that wrote this value at this offset. */
   writerOf(partition: string, offset: Offset, value: Uint8Array | null): string | undefined {
     const isIt = ({ content: { valueBytes } }: LoggedRecord): boolean =>

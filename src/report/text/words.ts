@@ -7,6 +7,7 @@ import { microsToMs } from '../../base/time.ts';
 import { effectInWords } from '../../harness/faults/kind.ts';
 import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
+import { symptoms } from '../../services/checks/symptoms.ts';
 import { propertyOf } from '../../trial/checks/registry.ts';
 import { kindOf } from '../../trial/faults/registry.ts';
 import type { FaultReport, ViolationReport } from '../../trial/run/result.ts';
@@ -28,6 +29,11 @@ export function violationInWords({
 }: Pick<ViolationReport, 'property' | 'about' | 'words'>): string {
   return words?.said ?? propertyOf(property).say(about);
 }
+
+/** The same without a cause that the history alone does not decide. */
+export const symptomOf = (violation: ViolationReport): string =>
+  (violation.words ? undefined : symptoms[violation.property]?.(violation.about as never)) ??
+  violationInWords(violation);
 
 /** What the property means that it is broken. */
 export function propertyInWords({ property, words }: Named): string {

@@ -14,6 +14,7 @@ import {
 import { type LastState, stateInWords } from '../story/flows/state.ts';
 import type { Blamed } from './property.ts';
 import { others, seconds, serviceProperty, times } from './property.ts';
+import { lost, type Overtaken, overtaken, repeated } from './symptoms.ts';
 
 function howItEnded(cause: string): string {
   if (cause === 'liveness-probe') return 'was restarted by its liveness probe';
@@ -86,8 +87,7 @@ export const flowAtLeastOnce = serviceProperty({
     } & Partial<Late> &
       LastState,
   ) =>
-    `${c.id} never reached ${c.to}${others(c.count)}: ` +
-    `${c.service} ${lossInWords(c.cause, c.release)}` +
+    `${lost(c)}: ${c.service} ${lossInWords(c.cause, c.release)}` +
     stateInWords(c, c.storedIn !== undefined) +
     (c.storedIn
       ? `. The record was still in ${c.storedIn} after a wait of ${seconds(c.waitedMs!)}. If a ` +
@@ -103,8 +103,7 @@ export const flowAtMostOnce = serviceProperty({
   sentence: 'an input of a flow has more than one output',
   risk: 'an at-most-once or exactly-once flow has an output',
   say: (c: OfFlow<RepeatCause> & { outputs: number }) =>
-    `${c.id} reached ${c.to} ${times(c.outputs)}${others(c.count)}: ` +
-    `${c.service} ${repeatedBecause[c.cause]}`,
+    `${repeated(c)}: ${c.service} ${repeatedBecause[c.cause]}`,
 });
 
 export const flowOrder = serviceProperty({
@@ -112,9 +111,8 @@ export const flowOrder = serviceProperty({
   headline: 'Outputs are not in the order of their inputs',
   sentence: 'the outputs of a flow are not in the order of their inputs',
   risk: 'a flow with `order` has two outputs of one key or partition',
-  say: (c: OfFlow<ReorderCause> & { overtaker: string; lane: string; isScattered?: boolean }) =>
-    `${c.overtaker} ${c.isScattered ? 'can be read from' : 'reached'} ${c.to} before ${c.id}, the earlier input of ${c.lane}` +
-    `${others(c.count)}: ${c.service} ${reorderedBecause[c.cause]}`,
+  say: (c: OfFlow<ReorderCause> & Overtaken) =>
+    `${overtaken(c)}: ${c.service} ${reorderedBecause[c.cause]}`,
 });
 
 export const flowOutputHasInput = serviceProperty({

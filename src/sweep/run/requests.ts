@@ -57,6 +57,7 @@ export function* requestsOf(
       ...(strict && { strict }),
       ...(complete && { complete }),
       locates: true,
+      announces: true,
       facts: counts ? ['reads', 'reached'] : ['reads'],
       files: { folder: runFolder(directory, name, seed), keeps, digests },
     };

@@ -113,6 +113,8 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
       problems.add(response);
       reports.record(record);
       progress.add(record, totals.failed);
+      if (workers.slow)
+        workers.slow.prefix = `${totals.records.length} done, ${totals.failed} failed; `;
     },
   }).finally(progress.clear);
 

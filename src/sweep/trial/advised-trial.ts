@@ -1,10 +1,8 @@
 /** A trial of a sweep. One replay of a service's failure gives its source lines and its trace. */
 
-import { rmSync, writeSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { traceVersion } from '../../harness/trace/record.ts';
-import { printable } from '../../report/printable.ts';
-import { propertyLabel } from '../../report/text/words.ts';
 import { isCovered } from '../../trial/generate/cover.ts';
 import type { TrialResult } from '../../trial/run/result.ts';
 import { breaks, failureOf, type Signature } from '../../trial/search/shrink/signature.ts';
@@ -31,16 +29,11 @@ export async function advisedTrial(
   given: AnyOptions,
   { known, callSites, traceIn }: Advice,
 ): Promise<TimedTrial> {
-  const onVerdict = (result: TrialResult): void => {
-    const property = propertyLabel(failureOf(result, scenario.mayBreak)!.property);
-    const line = `${scenario.name} seed ${seed} violates ${property}. Finding its cause and line…`;
-    if (result.verdict === 'fail' && known.length === 0) writeSync(2, `${printable(line)}\n`);
-  };
   const isConfirmed = (result: TrialResult): boolean => {
     const violations = [failureOf(result, scenario.mayBreak)!];
     return known.some((one) => breaks({ violations }, one));
   };
-  const options = { ...given, onVerdict, isConfirmed };
+  const options = { ...given, isConfirmed };
   // The first seed finds a plain bug, so it records everything and is printed without a replay.
   if (
     seed === '1' &&

@@ -49,6 +49,8 @@ export interface TrialRequest<F extends Fact = Fact> {
   >;
   /** Whether the failure of a service is run again to find its source lines. */
   readonly locates?: boolean;
+  /** Whether the worker reports a failure before the runs that explain it. */
+  readonly announces?: boolean;
   readonly advice?: Advice;
   /** The number of the event for the fact `eventLines`. */
   readonly traceEvent?: number;

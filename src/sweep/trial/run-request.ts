@@ -1,13 +1,16 @@
 /** The worker's side of a trial request: loads the scenario, runs the trial, saves its files. */
 
 import { join } from 'node:path';
+import type { BaseOutcome } from '../../harness/run/execute.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { recordOf, traceVersion } from '../../harness/trace/record.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { realServers } from '../../processes/lock-step/servers.ts';
+import { propertyLabel, symptomOf } from '../../report/text/words.ts';
 import { traceLine } from '../../report/trace.ts';
 import type { TraceSink } from '../../sim/trace.ts';
 import type { Plan } from '../../trial/scenario/plan.ts';
+import { failureOf } from '../../trial/search/shrink/signature.ts';
 import { apacheKafkaIn } from '../apache-kafka.ts';
 import { redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
@@ -19,7 +22,7 @@ import { readResponses, responsesText } from '../results/responses-file.ts';
 import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
 import { inFile, loadScenario, nameToGive } from '../scenarios.ts';
 import { candidateOptions } from '../shrink/start.ts';
-import type { AnyOptions, AnyScenario } from '../systems.ts';
+import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { anyScenario, checkTrial, isKafka, systemOf } from '../systems.ts';
 import { advisedTrial } from './advised-trial.ts';
 import { type Fact, type FinishedTrial, factsOf, failureIn } from './facts.ts';
@@ -30,12 +33,13 @@ import {
   type TrialRequest,
   type TrialResponse,
 } from './request.ts';
-import { timedTrial, type Watch } from './timed-trial.ts';
+import { timedTrial, type Watch, withoutCredentials } from './timed-trial.ts';
 
 /** Throws a UsageError for an invalid scenario or plan, or a trace that cannot be opened. */
 export async function runRequest<F extends Fact = never>(
   request: TrialRequest<F>,
   watch?: Watch,
+  report?: (verdict: string) => void,
 ): Promise<TrialResponse<F>> {
   const { seed, files, advice, traceEvent, facts = [] } = request;
   const { file, scenario } = await scenarioOf(request);
@@ -47,6 +51,9 @@ export async function runRequest<F extends Fact = never>(
   const options: AnyOptions = {
     plan,
     watch,
+    ...(request.candidate && { purpose: 'a trial of the shrink' }),
+    ...(files?.trace !== undefined && { purpose: 'the replay' }),
+    ...(request.announces && report && { onVerdict: announcer(scenario, report) }),
     coverage,
     today: savedDateOf(request, scenario),
     ...optionsOf(request, scenario, plan),
@@ -76,6 +83,18 @@ export async function runRequest<F extends Fact = never>(
     trace?.close();
   }
 }
+
+/** It reports no cause that a replay or a control may still change. */
+const announcer =
+  (scenario: AnyScenario, report: (verdict: string) => void) =>
+  (outcome: BaseOutcome): void => {
+    if (outcome.result.verdict !== 'fail' || outcome.result.violations.length === 0) return;
+    const { result } = withoutCredentials(outcome as AnyOutcome, redactFor(scenario));
+    const failure = failureOf(result, scenario.mayBreak)!;
+    const property = propertyLabel(failure.property);
+    if (failure.property === result.expected) return;
+    report(`${result.scenario} seed ${result.seed} violates ${property}: ${symptomOf(failure)}`);
+  };
 
 async function scenarioOf({
   scenario: given,

@@ -1,6 +1,5 @@
 /** Runs one trial under the guard, measures its wall time and redacts its credentials. */
 
-import type { Micros } from '../../base/ids.ts';
 import { installGuard, sealProcess, throwIfEscaped } from '../../sim/guard.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { runRecord } from '../../trial/run/result.ts';
@@ -11,8 +10,7 @@ import { hasProcesses, isKafka, runAnyTrial } from '../systems.ts';
 import { freeLargeTrials } from '../workers/engine-flags.ts';
 import { memoryGauge } from '../workers/memory-gauge.ts';
 
-/** Called when a trial starts, with functions that return its virtual time and that end it. */
-export type Watch = (now: () => Micros, end?: (reason: Error) => void) => void;
+export type { Watch } from '../../harness/run/options.ts';
 
 export interface TimedTrial {
   readonly record: RunRecord;
@@ -40,7 +38,7 @@ export async function timedTrial(
   return { record: runRecord(outcome.result, wallMs), outcome };
 }
 
-function withoutCredentials(outcome: AnyOutcome, redact: Redact): AnyOutcome {
+export function withoutCredentials(outcome: AnyOutcome, redact: Redact): AnyOutcome {
   const { result, history, survey } = outcome;
   // Redacting the requests first finds their tokens, which a log line may repeat.
   if (result.verdict !== 'pass' || result.warnings?.length)

@@ -38,20 +38,19 @@ async function serve(
   { task, input }: Request,
   cancelled: AbortSignal,
 ): Promise<Response> {
-  let virtualUs = (): number => -1;
-  const heartbeats = setInterval(
-    () => process.send!({ virtualUs: virtualUs() } satisfies Heartbeat),
-    1000,
-  );
+  let state = (): Heartbeat => ({ virtualUs: -1 });
+  const heartbeats = setInterval(() => process.send!(state()), 1000);
   try {
     const result = await tasks[task](
       input as never,
-      (now, end) => {
-        virtualUs = now;
+      (now, end, stage) => {
+        state = () => ({ virtualUs: now(), stage: stage() });
+        // The trial may block the next heartbeat for long.
+        process.send!(state());
         cancelled.throwIfAborted();
-        cancelled.onabort = () => end?.(cancelled.reason);
+        cancelled.onabort = () => end(cancelled.reason);
       },
-      (progress) => process.send!({ virtualUs: virtualUs(), progress } satisfies Heartbeat),
+      (progress) => process.send!({ ...state(), progress } satisfies Heartbeat),
     );
     return { result };
   } catch (error) {

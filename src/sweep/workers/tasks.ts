@@ -1,5 +1,6 @@
 /** The tasks of a worker process, and the messages between it and its parent. */
 
+import type { Stage } from '../../harness/run/options.ts';
 import type { TrialRequest, TrialResponse } from '../trial/request.ts';
 import type { Watch } from '../trial/timed-trial.ts';
 import type { DescribedScenario } from './described.ts';
@@ -11,7 +12,7 @@ export type Report = (progress: unknown) => void;
 export interface Tasks {
   /** Loads and validates a scenario. */
   describe(nameOrPath: string): Promise<DescribedScenario>;
-  trial(request: TrialRequest, watch: Watch): Promise<TrialResponse>;
+  trial(request: TrialRequest, watch: Watch, report: Report): Promise<TrialResponse>;
   /** Advances the interactive trial of `ordeal play`. */
   play(move: PlayMove): Promise<PlayNews>;
   /** Runs the services of a project for `init`, which knows the shape of a draft. */
@@ -40,9 +41,10 @@ export type Response =
   /** The stack of any other exception. */
   | { readonly error: string };
 
-/** Sent once a second during a task. Virtual time is −1 before a trial begins. */
+/** Sent once a second, and when a trial begins. Virtual time is −1 before a trial begins. */
 export interface Heartbeat {
   /** Set in one that a `Report` has caused. */
   readonly progress?: unknown;
   readonly virtualUs: number;
+  readonly stage?: Stage | undefined;
 }

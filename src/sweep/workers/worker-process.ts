@@ -8,7 +8,7 @@ import { entryFile, workerFlag } from '../self.ts';
 import { engineFlags } from './engine-flags.ts';
 import { Idleness } from './idleness.ts';
 import { sendSignal } from './send-signal.ts';
-import type { Heartbeat, Input, Output, Report, Response, TaskName } from './tasks.ts';
+import type { Heartbeat, Input, Output, Response, TaskName } from './tasks.ts';
 
 /** The worker's process ended before its task did. */
 export class WorkerLost extends Error {
@@ -67,7 +67,7 @@ export class WorkerProcess {
     task: Name,
     input: Input<Name>,
     stallSeconds: number,
-    onProgress?: Report,
+    onHeartbeat?: (heartbeat: Heartbeat) => void,
   ): Promise<Output<Name>> {
     const [child, id] = [this.#child, ++this.#requests];
     return new Promise((resolve, reject) => {
@@ -97,7 +97,7 @@ export class WorkerProcess {
           if ('virtualUs' in message) {
             idle.heard(message.virtualUs !== virtualUs);
             virtualUs = message.virtualUs;
-            if (message.progress !== undefined) onProgress?.(message.progress);
+            onHeartbeat?.(message);
           } else if (message.id === id)
             settle(() => settleBy(message, resolve as (result: unknown) => void, reject));
         },

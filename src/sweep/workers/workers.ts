@@ -1,6 +1,7 @@
 /** A pool of worker processes. Each runs one task at a time, and further tasks wait. */
 
-import type { TrialRunner } from '../trial/request.ts';
+import type { TrialRequest, TrialRunner } from '../trial/request.ts';
+import { SlowTrials } from './slow-trials.ts';
 import { takeWorker } from './spare-workers.ts';
 import type { Input, Output, Report, TaskName } from './tasks.ts';
 import { WorkerLost, type WorkerProcess } from './worker-process.ts';
@@ -11,12 +12,15 @@ interface PoolOptions {
   readonly strict?: boolean | undefined;
   /** Takes the workers at the end, which would otherwise exit. */
   readonly keep?: ((worker: WorkerProcess) => void) | undefined;
+  /** Whether slow trials print their progress and their verdicts. */
+  readonly showsProgress?: boolean;
 }
 
 export class Workers implements TrialRunner {
   readonly count: number;
   /** Makes every trial strict, also those of a shrink or of `--verify`. */
   isStrict: boolean;
+  readonly slow: SlowTrials | null;
   readonly #stallSeconds: number;
   readonly #keep: PoolOptions['keep'];
   #processes: WorkerProcess[];
@@ -31,8 +35,9 @@ export class Workers implements TrialRunner {
    */
   constructor(
     count: number,
-    { atOnce = count, stallSeconds = 30, strict = false, keep }: PoolOptions = {},
+    { atOnce = count, stallSeconds = 30, strict = false, keep, showsProgress }: PoolOptions = {},
   ) {
+    this.slow = showsProgress ? new SlowTrials() : null;
     this.#keep = keep;
     this.isStrict = strict;
     this.count = count;
@@ -98,15 +103,23 @@ export class Workers implements TrialRunner {
     const worker = this.#processes.find((one) => !this.#busy.has(one)) ?? takeWorker();
     if (!this.#processes.includes(worker)) this.#processes.push(worker);
     this.#busy.add(worker);
+    const shown = this.slow?.begin((input as Partial<TrialRequest>).seed);
     try {
       const isStrict = this.isStrict && task === 'trial';
       return await worker.request(
         task,
         isStrict ? ({ ...(input as object), strict: true } as Input<Name>) : input,
         this.#stallSeconds,
-        onProgress,
+        (heartbeat) => {
+          shown?.hear(heartbeat);
+          if (heartbeat.progress !== undefined) onProgress?.(heartbeat.progress);
+        },
       );
+    } catch (error) {
+      if (shown?.verdict) (error as Error).message += ` (it had found that ${shown.verdict})`;
+      throw error;
     } finally {
+      shown?.end();
       this.#busy.delete(worker);
     }
   }

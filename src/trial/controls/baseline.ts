@@ -36,6 +36,7 @@ export async function withBaseline(trial: TrialStart, plan: Plan): Promise<Plan>
       seed: whole.seed,
       options: {
         ...controlOptions(trial, whole),
+        purpose: 'the baseline',
         findsPoints: true,
         shortWait: true,
         strict: true,

@@ -26,7 +26,11 @@ const notInherited: readonly (keyof KafkaOptions)[] = [
 export const controlOptions = (
   trial: TrialStart,
   { limp: _, points: __, ...plan }: Plan,
-): KafkaOptions => ({ ...unwatched(trial), plan: { ...plan, faults: [] } });
+): KafkaOptions => ({
+  ...unwatched(trial),
+  purpose: 'a control without faults',
+  plan: { ...plan, faults: [] },
+});
 
 const unwatched = ({ options: { servers } }: TrialStart): KafkaOptions => ({
   ...Object.fromEntries(notInherited.map((name) => [name, undefined])),
@@ -89,6 +93,6 @@ export function prefixOf(
   const trial = { scenario, seed, options: options as KafkaOptions, run };
   return rerun(trial, {
     scenario: withoutOwnChecks(scenario),
-    options: { ...unwatched(trial), ...times, plan, isNewPlan: false },
+    options: { ...unwatched(trial), ...times, purpose: 'a control', plan, isNewPlan: false },
   });
 }

@@ -45,7 +45,8 @@ async function decided(trial: TrialStart): Promise<FinishedTrial> {
   if (violations.length > 0 && options.isConfirmed?.(told)) return first;
   const real = (more: Change['options']): Promise<FinishedTrial | Error> => {
     const plan = { ...first.experiment.plan, snapshots: false };
-    return rerun(trial, { options: { plan, coverage: null, ...more } });
+    const purpose = 'the confirmation with real starts';
+    return rerun(trial, { options: { purpose, plan, coverage: null, ...more } });
   };
   const recursIn = (other: FinishedTrial | Error): boolean =>
     !(other instanceof Error) && violations.length > 0 && isAmong(first, other, verdict);

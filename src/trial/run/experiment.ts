@@ -1,6 +1,6 @@
 /** The parts of one Kafka trial, as its phases and audits see them. */
 
-import type { Finished } from '../../harness/run/execute.ts';
+import type { BaseOutcome, Finished } from '../../harness/run/execute.ts';
 import type { TrialOptions } from '../../harness/run/options.ts';
 import type { FaultContext } from '../../kafka-services/faults/context.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
@@ -37,8 +37,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly brokerChecks?: boolean;
   /** Called before a failure is replayed for its story. Null skips the replay. */
   readonly replayWith?: (result: TrialResult) => Pick<TrialOptions, 'trace'> | null;
-  /** Called with the verdict on real processes, before the trials that explain it. */
-  readonly onVerdict?: (result: TrialResult) => void;
+  /** Called once the verdict is final, before the trials that explain it. */
+  readonly onVerdict?: (outcome: BaseOutcome) => void;
   /** Whether such a failure with snapshots needs no trial with real starts. */
   readonly isConfirmed?: (result: TrialResult) => boolean;
   /** The result with its stories, which show the faults that such a trial needs. */

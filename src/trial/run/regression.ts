@@ -53,7 +53,8 @@ export async function finishRegression(
   // A crash at another effect can show the bug, but it is not the saved situation.
   const isOnePoint = length === 1 && hasPointFaults(plan);
   for (const other of [...plansAtEffects(plan, whole, survey), ...nearby]) {
-    const done = await rerun(start, { options: { plan: other, coverage: null } });
+    const purpose = 'a variant of the regression';
+    const done = await rerun(start, { options: { purpose, plan: other, coverage: null } });
     if (done instanceof Error) return undecided(`a trial of its situation failed: ${done.message}`);
     trials++;
     const { verdict, faults } = judge(done).result;

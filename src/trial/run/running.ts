@@ -4,6 +4,7 @@ import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { Check } from '../../harness/check/check.ts';
 import type { Promises } from '../../harness/check/ledger.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
+import type { Backlog } from '../../harness/run/options.ts';
 import { healthStepUs } from '../../harness/run/trial.ts';
 import { pointSettings } from '../../harness/scenario/plan.ts';
 import type { Running, Summary, TrialContext } from '../../harness/system.ts';
@@ -73,6 +74,7 @@ export class KafkaRunning implements Running {
   readonly isHopeless: Running['isHopeless'];
   readonly areFaultsOver: Running['areFaultsOver'];
   readonly isStuck = (): boolean => this.experiment.services?.recovery.hasRunOut === true;
+  readonly backlog = (): Backlog | undefined => this.experiment.services?.backlog;
   protected readonly options: KafkaOptions;
   protected readonly shareGroups: ShareGroups | undefined;
   readonly #calm: Calm;

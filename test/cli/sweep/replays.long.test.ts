@@ -1,8 +1,11 @@
 import { mkdirSync, readdirSync } from 'node:fs';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
+import { violationInWords } from '../../../src/report/text/words.ts';
 import { Replays } from '../../../src/sweep/run/replays.ts';
 import { attempt } from '../../../src/sweep/shrink/attempts.ts';
 import { runRequest } from '../../../src/sweep/trial/run-request.ts';
+import { WorkerProcess } from '../../../src/sweep/workers/worker-process.ts';
+import { Workers } from '../../../src/sweep/workers/workers.ts';
 import { capturedAfter } from '../captured.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 
@@ -67,6 +70,33 @@ it('replays each distinct failure once, and keeps two lines apart', async () => 
     attempt({ count: 1, run: runRequest }, { ...smaller, scenario }, plan);
   expect(await tried(one)).not.toBeNull();
   expect(await tried(other)).toBeNull();
+});
+
+it('reports a verdict without its cause before the runs that explain it', async () => {
+  const said = [];
+  const { record } = await runRequest(
+    { scenario: one, seed: '0', locates: true, announces: true },
+    (_now, _end, stage) => said.push(stage().purpose),
+    (verdict) => said.push(verdict),
+  );
+  const [symptom, cause] = violationInWords(record.violations[0]).split(': ');
+  expect(cause).toBeDefined();
+  expect(said).toEqual([
+    'the trial',
+    `twice seed 0 violates flow-at-most-once: ${symptom}`,
+    'the replay for its story',
+  ]);
+});
+
+it('names the verdict of a worker that is lost while it explains it', async () => {
+  const spy = vi.spyOn(WorkerProcess.prototype, 'request').mockImplementation(async (...given) => {
+    given.at(-1)({ virtualUs: 0, progress: 'it fails' });
+    throw new Error('lost');
+  });
+  const workers = new Workers(1, { showsProgress: true });
+  await expect(workers.run({ seed: '5' })).rejects.toThrow('lost (it had found that it fails)');
+  spy.mockRestore();
+  workers.kill();
 });
 
 it('writes one page for a failure, and leaves no trace behind', async () => {
