@@ -1,5 +1,6 @@
 /** A topic as the end of a flow. */
 
+import { growingMap, joined } from '../base/growing.ts';
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
 import type { EndSource, Entry, Item } from '../services/flow/end.ts';
 import { oncePer } from '../services/flow/end.ts';
@@ -20,6 +21,7 @@ export function topicEnd(context: KafkaContext, end: DeclaredEnd): EndSource {
     const record = flowRecordOf(origin, content, offset);
     return { origin, record, sequence: origin.partition, isKeyed: true };
   });
+  const entriesOf = growingMap(entryOf);
   const uncommitted = oncePer((now: Targets) =>
     history.observed.of('produce').flatMap((write) => {
       const fate = write.topic === end.name ? now(write.partition).fateOf(write) : 'committed';
@@ -28,7 +30,7 @@ export function topicEnd(context: KafkaContext, end: DeclaredEnd): EndSource {
   );
   return {
     entries: () =>
-      observer.topics.partitionsOf(end.name).flatMap((one) => logs()(one).records.map(entryOf)),
+      entriesOf(joined(observer.topics.partitionsOf(end.name).map((one) => logs()(one).records))),
     tell: (story, item, id) =>
       tellProduce(story, writeOf(item)!, id, item.record.offset, 'committed'),
     grownUs() {

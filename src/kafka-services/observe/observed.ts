@@ -4,6 +4,7 @@
  * machine and process.
  */
 
+import { ofKind } from '../../base/growing.ts';
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
 import type { DependencyEvent } from '../../dependencies/events.ts';
 import type { Change } from '../../kafka-suite/history/operations.ts';
@@ -137,7 +138,7 @@ export class ObservedHistory {
 
   /** The events of one kind, for example `of('commit')`. */
   of<Is extends ObservedEvent['is']>(kind: Is): ObservedOf<Is>[] {
-    return this.events.filter((event): event is ObservedOf<Is> => event.is === kind);
+    return ofKind(this.events, kind) as ObservedOf<Is>[];
   }
 }
 

@@ -3,7 +3,7 @@
  * comes from the checkers' model of its leader, so reading here costs no virtual time, and records
  * that retention or compaction removed are still known.
  */
-import { appendTo, getOrCreate } from '../../base/collections.ts';
+import { appendTo, getOrCreate, prefixLength } from '../../base/collections.ts';
 import type { Micros, Offset, Uuid } from '../../base/ids.ts';
 import type { LogObservation } from '../../kafka/observation.ts';
 import type { ClusterView } from '../../kafka-suite/model/cluster-view.ts';
@@ -38,6 +38,13 @@ interface Appended {
   readonly records: readonly LoggedRecord[];
 }
 
+/** What a partition's batches hold, in offset order. */
+interface Reading {
+  readonly facts: readonly BatchFact[];
+  readonly kept: readonly { offset: Offset; write: ProduceEvent; fate: WriteFate }[];
+  readonly records: readonly LoggedRecord[];
+}
+
 type BatchAppended = Extract<LogObservation, { kind: 'batch-appended' }>;
 
 /** A leader appends one batch at an offset in each of its epochs. */
@@ -52,6 +59,8 @@ export class TopicLogs {
   /** By partition and offset. Leaders of different epochs can each have a record there. */
   readonly #byOffset = new Map<string, LoggedRecord[]>();
   readonly #wereAppended = new Set<ProduceEvent>();
+  /** By partition, the last reading that later batches cannot change. */
+  readonly #settled = new Map<string, Reading>();
   readonly #createdUs = new Map<string, Micros>();
 
   constructor(logs: ClusterLogs, view: ClusterView) {
@@ -136,15 +145,18 @@ export class TopicLogs {
       .map(({ partition, topicId }) => incarnations.nameOfPartition(partition, topicId));
   }
 
-  /** Takes time in proportion to the size of the partition. */
+  /** It processes only the batches that are new, unless the log was truncated or has moved. */
   read(partition: string): PartitionLog {
     const known = this.#appended.get(partition);
     const facts = this.#batchesOf(partition);
+    const last = this.#settled.get(partition);
+    const before = last?.facts.every((one, at) => one === facts[at]) ? last : undefined;
     const outcomes = new Map<number, WriteFate>();
-    const kept = new Map<Offset, Appended & { fate: WriteFate }>();
+    const added: (Appended & Reading['kept'][number])[] = [];
+    let isSettled = true;
     let firstOpen = Number.POSITIVE_INFINITY;
     // Backwards, because the marker that decides a batch comes after it.
-    for (const fact of facts.toReversed()) {
+    for (const fact of facts.slice(before?.facts.length).reverse()) {
       const { inTransaction = null, producerId = -1 } = fact;
       if (inTransaction !== null && inTransaction !== 'records') {
         outcomes.set(producerId, inTransaction === 'commit' ? 'committed' : 'aborted');
@@ -153,16 +165,20 @@ export class TopicLogs {
       const fate = inTransaction === null ? 'committed' : (outcomes.get(producerId) ?? 'open');
       if (fate === 'open') firstOpen = fact.baseOffset;
       const appended = known?.get(keyOf(fact));
-      if (appended !== undefined) kept.set(fact.baseOffset, { ...appended, fate });
+      if (appended !== undefined) added.push({ offset: fact.baseOffset, fate, ...appended });
+      isSettled &&= appended !== undefined && fate !== 'open';
     }
-    const committed = [...kept.values()].reverse().filter(({ fate }) => fate === 'committed');
-    const records = committed.flatMap((batch) => batch.records);
+    const committed = added.reverse().filter(({ fate }) => fate === 'committed');
+    const kept = (before?.kept ?? []).concat(added);
+    const records = (before?.records ?? []).concat(committed.flatMap((batch) => batch.records));
+    if (isSettled) this.#settled.set(partition, { facts: facts.slice(), kept, records });
     const readableEnd = (records.findLast(({ offset }) => offset < firstOpen)?.offset ?? -1) + 1;
     const start = this.#logs.find(partition)?.deletedBelow ?? 0;
     const fateOf = (write: ProduceEvent): WriteFate => {
       if (write.offset < 0) return 'not-stored';
-      const there = kept.get(write.offset);
-      return there !== undefined && haveSameRecords(there.write, write) ? there.fate : 'lost';
+      const there = kept[prefixLength(kept, ({ offset }) => offset < write.offset)];
+      const isThere = there?.offset === write.offset && haveSameRecords(there.write, write);
+      return isThere ? there.fate : 'lost';
     };
     return { partition, records, readableEnd, start, firstOpen, fateOf };
   }
@@ -177,7 +193,7 @@ export class TopicLogs {
     const held = ({ lastOffset }: BatchFact): boolean =>
       lastOffset >= removedBelow && lastOffset < replica.highWatermark;
     const removed = logs.committed.batches.filter(({ lastOffset }) => lastOffset < removedBelow);
-    return [...removed, ...replica.batches.filter(held)];
+    return removed.concat(replica.batches.filter(held));
   }
 }
 

@@ -1,5 +1,6 @@
 /** What the processes of services did, in order of time. Each dependency adds its own events. */
 
+import { ofKind } from '../../base/growing.ts';
 import type { Micros } from '../../base/ids.ts';
 import type { Cause } from '../../node-runtime/probe/current-site.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
@@ -85,7 +86,7 @@ export class Effects {
   }
 
   of<Event extends ObservedEffect>(kind: Event['is']): Event[] {
-    return this.all.filter((event): event is Event => event.is === kind);
+    return ofKind(this.all, kind) as Event[];
   }
 
   /** The process at the other end of a connection. The site is the line that last wrote to it. */

@@ -116,7 +116,7 @@ export class FlowCheck {
 
   #refreshIds(): void {
     const { from, to } = this.#ends;
-    this.#items.refreshIds(this.#items.at(from), this.#items.at(to.flat()));
+    this.#items.refreshIds(from, to);
   }
 
   /** Whether a required input still lacks an output. */

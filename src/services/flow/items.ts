@@ -3,6 +3,8 @@
  * recovery needs the ids early, so `id` is called again in case it reads state that has changed.
  */
 
+import { sameItems } from '../../base/collections.ts';
+import { addedTo, growingMap, joined } from '../../base/growing.ts';
 import type { ServiceContext } from '../context.ts';
 import { labelOf } from '../story/story.ts';
 import { type Answer, dependsOnItsCalls, skipsFirstCalls } from './call-state.ts';
@@ -10,6 +12,7 @@ import type { End, Entry, Item } from './end.ts';
 import { oncePer } from './end.ts';
 import { nameOfEnds } from './ends.ts';
 import type { FlowRecord, IdOf } from './flow.ts';
+import { byId } from './match.ts';
 
 /** A callback of a flow threw, or returned no id. The message names the record. */
 export class CallbackError extends Error {}
@@ -22,7 +25,9 @@ interface Answers {
 
 export class Items {
   readonly #context: ServiceContext;
-  #known = oncePer((_: End) => new WeakMap<Entry, Item>());
+  #readerOf = oncePer((end: End) => this.#reader(end));
+  /** For `firstsAt`. It is emptied when an id changes. */
+  readonly #firsts = new Map<readonly End[], { items: Item[]; byId: Map<string, Item> }>();
   /** What `id` has returned for each entry. It outlasts `afterLoad`. */
   readonly #answers = oncePer((_: End) => oncePer((__: Entry): Answers => ({})));
   readonly #answersOf = new WeakMap<Item, Answers>();
@@ -40,23 +45,47 @@ export class Items {
 
   /** Committed items, in the order of each sequence. Throws CallbackError. */
   at(ends: readonly End[]): Item[] {
-    return ends.flatMap((end) => {
-      const known = this.#known(end);
-      const itemOf = (entry: Entry, index = 0): Item => {
-        if (!known.has(entry)) {
-          const answers = this.#answers(end)(entry);
-          known.set(entry, this.#identified(withDefaults(end, entry, index), answers));
-          this.#answersOf.set(known.get(entry)!, answers);
-        }
-        return known.get(entry)!;
-      };
-      const items = end.source.entries(itemOf).map(itemOf);
+    const all = ends.map((end) => {
+      const items = this.#readerOf(end)();
       if (!this.#hasLoadEnded && items.length > 0 && !this.#skipsFirst.has(end)) {
         const asked = items.filter((one) => this.#answersOf.get(one)!.hasEarlyIds);
         this.#skipsFirst.set(end, skipsFirstCalls(asked.map((one) => answerOf(one, one.ids))));
       }
       return items;
     });
+    return joined(all);
+  }
+
+  /** The earliest item of each id. The next call for the same `ends` updates the map. */
+  firstsAt(ends: readonly End[]): ReadonlyMap<string, Item> {
+    const [items, last] = [this.at(ends), this.#firsts.get(ends)];
+    const added = last && addedTo(last.items, items);
+    const isLater = ({ ids, origin }: Item): boolean =>
+      ids.every((id) => (last!.byId.get(id)?.origin.atUs ?? -1) < origin.atUs);
+    const [firsts, unread] = added?.every(isLater) ? [last!.byId, added] : [new Map(), items];
+    for (const [id, [first]] of byId(unread)) if (!firsts.has(id)) firsts.set(id, first!);
+    this.#firsts.set(ends, { items, byId: firsts });
+    return firsts;
+  }
+
+  #reader(end: End): () => readonly Item[] {
+    const known = new WeakMap<Entry, Item>();
+    const itemOf = (entry: Entry, index = 0): Item => {
+      if (!known.has(entry)) {
+        const answers = this.#answers(end)(entry);
+        known.set(entry, this.#identified(withDefaults(end, entry, index), answers));
+        this.#answersOf.set(known.get(entry)!, answers);
+      }
+      return known.get(entry)!;
+    };
+    const itemsOf = growingMap(itemOf);
+    return () => itemsOf(end.source.entries(itemOf));
+  }
+
+  /** All items of an entry share its array of ids. */
+  #replaceIds({ ids }: Answers, by: readonly string[]): void {
+    if (!sameItems(ids!, by)) this.#firsts.clear();
+    ids!.splice(0, Infinity, ...by);
   }
 
   /**
@@ -65,7 +94,7 @@ export class Items {
    */
   afterLoad(): void {
     this.#hasLoadEnded = true;
-    this.#known = oncePer((_: End) => new WeakMap<Entry, Item>());
+    this.#readerOf = oncePer((end: End) => this.#reader(end));
   }
 
   /** The same object for all items of one entry, also across `afterLoad`. */
@@ -77,18 +106,17 @@ export class Items {
    * An `id` that reads what the services did may have been called too early. So if an output has
    * no input, it is called again for the records without a match. Throws CallbackError.
    */
-  refreshIds(inputs: readonly Item[], outputs: readonly Item[]): void {
-    const unmatched = (own: readonly Item[], others: readonly Item[]): Item[] => {
-      const known = new Set(others.flatMap(({ ids }) => ids));
-      return own.filter(({ ids }) => !ids.some((id) => known.has(id)));
+  refreshIds(from: readonly End[], to: readonly (readonly End[])[]): void {
+    const unmatched = (own: readonly End[], others: typeof to): Item[] => {
+      const known = others.map((ends) => this.firstsAt(ends));
+      return this.at(own).filter(({ ids }) => !ids.some((id) => known.some((one) => one.has(id))));
     };
-    const strays = unmatched(outputs, inputs);
+    const strays = unmatched(to.flat(), [from]);
     if (strays.length === 0) return;
-    for (const item of [...unmatched(inputs, outputs), ...strays]) {
+    for (const item of [...unmatched(from, to), ...strays]) {
       const answers = this.#answersOf.get(item)!;
       if (!answers.hasEarlyIds) continue;
-      // All items of an entry share this array.
-      answers.ids!.splice(0, Infinity, ...idsOf(item.end.id, item.record));
+      this.#replaceIds(answers, idsOf(item.end.id, item.record));
       answers.hasEarlyIds = !this.#hasLoadEnded;
     }
   }
@@ -109,7 +137,7 @@ export class Items {
     const changed = all.filter(({ item, answer }) => answer !== textOf(item.ids));
     if (changed.length === 0 || this.#skipsFirst.get(end) || dependsOnItsCalls(all))
       return changed.map(({ item }) => item);
-    for (const { answers, ids } of changed) answers.ids!.splice(0, Infinity, ...ids);
+    for (const { answers, ids } of changed) this.#replaceIds(answers, ids);
     return [];
   }
 

@@ -6,7 +6,6 @@ import { type Ends, nameOfEnds } from '../flow/ends.ts';
 import type { Filter } from '../flow/filter.ts';
 import type { Flow } from '../flow/flow.ts';
 import type { Items } from '../flow/items.ts';
-import { byId } from '../flow/match.ts';
 import { tellItem } from '../story/journey/effects.ts';
 import type { Lane } from './lane.ts';
 
@@ -20,15 +19,15 @@ export function lanesOfFlow(
   const isObserved = (ends: readonly End[]): boolean =>
     ends.every(({ read, source }) => read === undefined && !source.problem && !source.unread);
   try {
-    items.refreshIds(items.at(from), items.at(to.filter(isObserved).flat()));
+    items.refreshIds(from, to.filter(isObserved));
     const intact = items
       .at(from)
       .filter((one) => !one.spoiled && !one.isOptional && one.ids.length > 0);
-    const dead = byId(isObserved(deadLetter) ? items.at(deadLetter) : []);
+    const dead = isObserved(deadLetter) ? items.firstsAt(deadLetter) : new Map();
     const mayLose = flow.delivery === 'at-most-once' || !isObserved(deadLetter);
     const due = filter.passingSoFar(intact);
     return to.filter(isObserved).flatMap((destination) => {
-      const outputs = byId(items.at(destination));
+      const outputs = items.firstsAt(destination);
       return [...groupBy(due, ({ sequence }) => sequence)].map(
         ([sequence, inputs]): Lane => ({
           kind: 'flow',
@@ -36,7 +35,7 @@ export function lanesOfFlow(
           hasFilter: flow.filter !== undefined,
           inputs: inputs.map((input) => {
             const id = input.ids[0]!;
-            const served = outputs.get(id)?.[0]?.origin;
+            const served = outputs.get(id)?.origin;
             return {
               isRequired: !mayLose && !dead.has(id),
               hasDeadLetter: dead.has(id),
