@@ -13,6 +13,9 @@ report=target/failsafe-reports/TEST-ordeal.xml
 rm -rf $report target/ordeal
 mvn --batch-mode --quiet verify -Dordeal.args='--seed 1 --complete'
 grep 'tests="1" failures="0" errors="0" skipped="0"' $report
+# The verdict must come from snapshots, and not from the real starts that replace a failed one.
+[ -z "$(grep -E 'snapshots-differed|no-snapshot' target/ordeal/latest/results.json)" ]
+test -s target/ordeal/latest/results.json
 
 code=0
 output=$(BUG=1 mvn --batch-mode --quiet verify -Dordeal.args='--seed 1 --no-shrink' 2>&1) || code=$?

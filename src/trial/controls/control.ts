@@ -1,5 +1,6 @@
 /** The controls of a trial: the same seed and inputs, without some or all of its faults. */
 
+import { getOrCreate } from '../../base/collections.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -82,7 +83,11 @@ export function controlOf(
   return control;
 }
 
-/** The trial again, with the same events until `times` makes it differ. It is not kept. */
+const prefixes = new WeakMap<FinishedTrial['trial'], Map<string, Control>>();
+/** The violations of one trial often need the same controls, but each holds a whole history. */
+const mostPrefixes = 2;
+
+/** The trial again, with the same events until `times` makes it differ. */
 export function prefixOf(
   scenario: Scenario,
   done: FinishedTrial,
@@ -91,8 +96,13 @@ export function prefixOf(
 ): Control {
   const { seed, plan, options } = done.trial;
   const trial = { scenario, seed, options: options as KafkaOptions, run };
-  return rerun(trial, {
-    scenario: withoutOwnChecks(scenario),
-    options: { ...unwatched(trial), ...times, purpose: 'a control', plan, isNewPlan: false },
-  });
+  const kept = getOrCreate(prefixes, done.trial, () => new Map<string, Control>());
+  const control = getOrCreate(kept, JSON.stringify(times), () =>
+    rerun(trial, {
+      scenario: withoutOwnChecks(scenario),
+      options: { ...unwatched(trial), ...times, purpose: 'a control', plan, isNewPlan: false },
+    }),
+  );
+  if (kept.size > mostPrefixes) kept.delete([...kept.keys()][0]!);
+  return control;
 }

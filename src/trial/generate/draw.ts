@@ -100,10 +100,13 @@ export function drawPlan(
   };
 }
 
-/** One seed in ten starts for real, because restored processes share what a start-up has drawn. */
+/**
+ * One seed in ten starts for real, because restored processes share what a start-up has drawn. Seed
+ * 8 has a power loss and a deploy under load, and few other restarts.
+ */
 function snapshotsOf({ machines }: Scenario, seed: string): Pick<Plan, 'snapshots'> {
   if (!Object.values(machines).some(canUseSnapshots)) return {};
-  return { snapshots: (/^\d+$/.test(seed) ? Number(seed.at(-1)) : hashOfText(seed) % 10) !== 0 };
+  return { snapshots: (/^\d+$/.test(seed) ? Number(seed.at(-1)) : hashOfText(seed) % 10) !== 8 };
 }
 
 const rackAware = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';

@@ -31,7 +31,7 @@ export const environmentFields = {
   fileSystem: z.enum(['ext4', 'posix']).optional(),
   /**
    * Whether a service whose command is `java` starts from a snapshot of its start-up. By default, all
-   * seeds but every tenth do that, and their plans say so.
+   * seeds but one in ten do that, and their plans say so.
    */
   snapshots: z.boolean().optional(),
 };

@@ -97,25 +97,26 @@ export async function pageFor(
     }
     const files = { folder, keeps: 'all', trace } as const;
     const { scenario, plan: planFile, strict, complete } = kept;
+    // Each line from a stack has cost a replay, and such a story has had its controls too.
+    const isExplained = record.violations.some(({ evidence }) =>
+      evidence.some((step) => 'isFromStack' in step),
+    );
     const again = await workers.run({
       scenario,
       seed,
       planFile,
       strict,
       complete,
-      locates: true,
+      locates: !isExplained,
       files,
     });
     if (again.record.digest !== record.digest)
       return differenceOf(record, again.record, folder, trace);
     if (again.unsaved !== null) return again.unsaved;
-    return await writeFailurePage({
-      record: again.record,
-      folder,
-      trace,
-      reproduce: reproduce(record),
-      summary,
-    });
+    const replayed = { record, folder, trace, reproduce: reproduce(record), summary };
+    return await (isExplained
+      ? pageFromTrace(replayed)
+      : writeFailurePage({ ...replayed, record: again.record }));
   } catch (error) {
     return problemOf(error);
   } finally {
