@@ -45,6 +45,27 @@ it('gives each effect each fault within ten seeds, also one that a process has o
   expect(effectLines(results.slice(0, 1))).toMatch(/greetings +met no fault.*--runs 10/s);
 });
 
+it('aims at each write of a start-up, and in the first ten seeds at a sample of its reads', async () => {
+  const reads = [1, 2, 3, 4, 5, 6].map((n) => `sql select from t${'abcdef'[n - 1]}`);
+  const init = [...'abcdefw'].map((name) => `create table t${name} ();`).join('');
+  const app = steps(
+    [...reads, 'sql insert into tw default values', 'listen 80', 'repeat delete from tw'],
+    {
+      mayIdle: true,
+    },
+  );
+  const all = given(correct, { machines: { billing: correct, app, db: postgres({ init }) } });
+  const { result, plan } = await trial(all, { seed: 2 });
+  const hitsOf = ({ effects }, pattern) =>
+    effects.filter(({ operation }) => pattern.test(operation)).map(({ faults }) => faults.length);
+  const sum = (counts) => counts.reduce((a, b) => a + b);
+  expect([hitsOf(result, /^INSERT tw/), sum(hitsOf(result, /^SELECT t/))]).toEqual([[3], 3]);
+  expect(effectLines([result])).toContain('reads at start-up: 3 of 6 met a fault');
+  const faults = plan.faults.map(({ samplesStartUp: _, ...fault }) => fault);
+  const whole = (await trial(all, { plan: { ...plan, faults } })).result;
+  expect(hitsOf(whole, /^SELECT t/)).toEqual(Array(6).fill(3));
+});
+
 it.each([
   ['setUp', steps(['fetch http://bank/a'], { setUp: true }), false],
   ['an early end', steps(['fetch http://bank/a']), false],

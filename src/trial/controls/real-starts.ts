@@ -83,9 +83,7 @@ function withNote(
   { violations: [first], reason }: TrialResult,
 ): FinishedTrial {
   const added = new Warnings();
-  const what = first
-    ? `violated ${first.property} (${first.message})`
-    : `was inconclusive (${reason})`;
+  const what = first ? `violated ${first.property}` : `was inconclusive (${reason})`;
   const message = `with snapshots, the trial ${what}. This result is from real starts. To see the other run, replay its plan with snapshots: true`;
   added.add('snapshots-differed', 'snapshots', message);
   const warnings = [...added.all, ...(done.measured.warnings ?? [])];
