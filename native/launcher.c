@@ -1,6 +1,7 @@
 /*
- * `supervisor --launcher` starts the supervisors of one trial. A fork of the simulation's own process
- * would take fifty times as long, and then slow it with a fault for each page that it writes.
+ * `supervisor --launcher` starts the supervisors of one trial. A fork of the simulation's own
+ * process would take fifty times as long, and then slow it with a fault for each page that it
+ * writes.
  */
 #include "supervisor.h"
 

@@ -1,4 +1,5 @@
-/* Changes files for the simulation, so that they are what a power loss or a failed sync has left. */
+/* Changes files for the simulation, so that they are what a power loss or a failed sync has left.
+ */
 #include "disk.h"
 #include <ftw.h>
 

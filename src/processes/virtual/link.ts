@@ -50,6 +50,8 @@ export class Link {
   readonly #input: number;
   #unsent: Uint8Array[] = [];
   #hasStarted = false;
+  /** After this message the supervisor only reads, so no request may wait for a response. */
+  #last: Message | undefined;
 
   /** `folder` must be empty. The supervisor and its processes end when this process does. */
   constructor(folder: string, starter: Starter) {
@@ -113,6 +115,7 @@ export class Link {
     this.#hasStarted = true;
     const all = Buffer.concat(this.#unsent);
     this.#unsent = [];
+    if (this.#last) return [this.#last];
     try {
       for (let done = 0; done < all.length; ) done += writeSync(this.#output, all, done);
       return this.#receive();
@@ -141,7 +144,8 @@ export class Link {
         const type = messageTypes[rest.readInt32LE(0)]!;
         const bytes = rest.subarray(headerBytes, headerBytes + rest.readUInt32LE(16));
         messages.push({ type, id: rest.readInt32LE(4), value: rest.readDoubleLE(8), bytes });
-        if (type === 'idle' || type === 'unsupported' || type === 'failure') return messages;
+        if (type === 'unsupported' || type === 'failure') this.#last = messages.at(-1);
+        if (type === 'idle' || this.#last) return messages;
         rest = rest.subarray(headerBytes + bytes.length);
       }
     }
