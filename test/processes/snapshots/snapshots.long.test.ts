@@ -132,7 +132,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(warned('no-snapshot')).toContain('UDP');
   });
 
-  it.each([{ seed: '8' }, { snapshots: false }])('starts for real with %o', async (given) => {
+  it.each([{ seed: '10' }, { snapshots: false }])('starts for real with %o', async (given) => {
     const { plan, distinct } = await run(given);
     expect([plan.snapshots, distinct('drawnAtStart')]).toEqual([false, 4]);
   });
