@@ -11,6 +11,7 @@ it('runs a control on the Apache Kafka of its trial, without the trace or an ear
   await rerun({ options, run }, { options: controlOptions({ options }, plan) });
   expect(run.mock.calls[0]![2]).toStrictEqual({
     ...inherited,
+    purpose: 'a control without faults',
     plan: { ...plan, faults: [] },
     brokerChecks: false,
   });
