@@ -23,7 +23,8 @@ void serve_as_launcher(void) {
     open_link(input, output);
     return;
   }
-  /* Their CPU time then counts as the simulation's. Any that is left ends with the launcher. */
+  /* Only the CPU time of a reaped child is counted. A supervisor that hangs dies with the launcher.
+   */
   close_link();
   alarm(1);
   while (wait(NULL) > 0) continue;

@@ -25,7 +25,8 @@ static void call(long number, long first, long second) {
 static int64_t new_seed(void) {
   int64_t seed = 0;
   call(__NR_getrandom, (long)&seed, sizeof seed);
-  return seed;
+  /* One source of seeds is multiplied again and again, so an even one would decay to zero. */
+  return seed | 1;
 }
 
 /* This and the next return NULL for what the JDK lacks. */
@@ -84,6 +85,7 @@ static void reseed(Table tool, Table java) {
   const char *splittable = "java/util/SplittableRandom";
   Handle *all = NULL, random = find_class(java, "java/util/Random");
   int count = 0;
+  reseed_source(java, "java/util/Random", "seedUniquifier");
   reseed_source(java, local, "seeder");
   reseed_source(java, splittable, "defaultGen");
   ALL_THREADS(tool, &count, &all);

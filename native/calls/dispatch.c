@@ -22,6 +22,7 @@ Progress refuse(Thread *t) {
 Progress dispatch(Thread *t) {
   SystemCall call = call_of(number_of(t));
   if (t->call.continuation) return t->call.continuation(t);
+  note_call(t);
   if (call.handler) return call.handler(t);
   if (number_of(t) == AGENT_CALL) return on_agent_call(t);
   /* The program may have a filter of its own. */

@@ -1,5 +1,5 @@
 /* The attributes of files and file systems, without what differs between hosts. */
-#include "files.h"
+#include "../snapshot/snapshot.h"
 #include <sys/statfs.h>
 #include <sys/sysmacros.h>
 
@@ -28,10 +28,14 @@ Progress on_access(Thread *t) {
   return DONE;
 }
 
-static void normalize(struct stat *file, const Path *path) {
+static void normalize(const Thread *t, struct stat *file, const Path *path) {
   Inode *inode = inode_for(file);
   inode->is_library |= has_fixed_time(path->text);
   show_times(file, inode);
+  if (S_ISDIR(file->st_mode) && is_starting_up()) {
+    SCOPED_FD own = number_of(t) == SYS_fstat ? borrow(t, arg(t, 0)) : find_file(t, path, 0);
+    if (is_temporary_folder(own)) show_start_date(file);
+  }
   /* MariaDB does not sync a log that is on the same device as this folder. */
   file->st_dev = strcmp(path->text, "/dev/shm") == 0 ? 2 : 1;
   file->st_ino = visible_number(inode);
@@ -52,7 +56,7 @@ Progress on_stat(Thread *t) {
                     ? look_up(t, 0, 1, &path)
                     : look_up(t, NO_ARGUMENT, number_of(t) == SYS_fstat ? NO_ARGUMENT : 0, &path);
   if (result != 0 || !peek(t, address, &file, sizeof file)) return DONE;
-  normalize(&file, &path);
+  normalize(t, &file, &path);
   poke(t, address, &file, sizeof file);
   return DONE;
 }
@@ -69,7 +73,7 @@ Progress on_statx(Thread *t) {
       .st_size = (off_t)x.stx_size,
       .st_mtim = {x.stx_mtime.tv_sec, x.stx_mtime.tv_nsec},
   };
-  normalize(&file, &path);
+  normalize(t, &file, &path);
   struct statx result = {
       .stx_mask = STATX_BASIC_STATS,
       .stx_blksize = file.st_blksize,

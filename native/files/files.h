@@ -42,6 +42,7 @@ bool is_stamped(const struct stat *file);
 bool is_from_before_trial(const struct stat *file);
 bool has_fixed_time(const char *path);
 void show_times(struct stat *file, Inode *inode);
+void show_start_date(struct stat *file);
 void set_modified(int own, Nanos time);
 void touch_content(int own);
 void touch_new(int own);

@@ -55,6 +55,10 @@ void show_times(struct stat *file, Inode *inode) {
   file->st_atim = to_timespec(inode->accessed == NEVER ? modified : inode->accessed);
 }
 
+void show_start_date(struct stat *file) {
+  file->st_mtim = file->st_ctim = file->st_atim = to_timespec(start_date);
+}
+
 void set_modified(int own, Nanos time) {
   struct stat file;
   if (fstat(own, &file)) return;

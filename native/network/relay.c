@@ -47,7 +47,7 @@ void join_relays(const Socket *a, const Socket *b) {
 /* LOCAL_ID if the simulation has no connection for it. */
 int connection_of(const Socket *s) { return s->relay ? s->relay->id : LOCAL_ID; }
 
-/* Whether its relay, if it has one, is as a new one to the simulation would be. */
+/* Whether the socket has no relay, or one that leads to the simulation and holds nothing back. */
 bool is_at_rest(const Socket *s) {
   const Relay *r = s->relay;
   return !r || (r->id != LOCAL_ID && r->reading == FLOWING && r->unsent.length == 0);

@@ -43,8 +43,14 @@ static u64 hash_of_names(const char *path) {
   return sum;
 }
 
-/* The time of a folder is left out. That of /tmp differs at each start, and no program acts on it.
- */
+/* The time of such a folder differs at each start. So a start-up sees the trial's start date. */
+bool is_temporary_folder(int own) {
+  char path[PATH_MAX];
+  name_of(own, path);
+  const char *rest = starts_with(path, "/ordeal/") ? path + strlen("/ordeal") : path;
+  return strcmp(rest, "/tmp") == 0 || starts_with(rest, "/tmp/");
+}
+
 static u64 version_of(const char *path, bool is_listed) {
   char target[PATH_MAX];
   struct stat file;
@@ -54,8 +60,13 @@ static u64 version_of(const char *path, bool is_listed) {
   if (stat(path, &file)) return hash + errno;
   u64 facts[6] = {file.st_mode, (u64)file.st_uid << 32 | file.st_gid};
   if (is_listed) facts[2] = hash_of_names(path);
+  if (S_ISDIR(file.st_mode) && is_stamped(&file)) {
+    SCOPED_FD own = open(path, O_PATH);
+    if (!is_temporary_folder(own)) facts[4] = from_timespec(file.st_mtim);
+  }
   if (S_ISREG(file.st_mode)) {
     bool is_of_host = is_from_before_trial(&file);
+    facts[2] = file.st_nlink;
     facts[3] = file.st_size;
     facts[4] = is_of_host || is_stamped(&file) ? from_timespec(file.st_mtim) : 0;
     facts[5] = is_of_host ? (u64)from_timespec(file.st_ctim) : hash_of_content(path);
@@ -82,6 +93,35 @@ void note_path(const char *path, bool is_listed) {
   if (!is_starting_up() || is_fixed(path)) return;
   snprintf(entry, sizeof entry, "%c%s", is_listed ? LISTED : NAMED, path);
   if (add_entry(entry)) report_version(path, is_listed);
+}
+
+/* The argument that is a path, for the calls whose handler reads none. Otherwise NO_ARGUMENT. */
+static int path_argument_of(long number) {
+  switch (number) {
+  case SYS_readlink:
+  case SYS_chdir:
+  case SYS_statfs:
+  case SYS_getxattr:
+  case SYS_lgetxattr:
+  case SYS_listxattr:
+  case SYS_llistxattr: return 0;
+  case SYS_readlinkat:
+  case SYS_execveat: return 1;
+  default: return NO_ARGUMENT;
+  }
+}
+
+/* Whether the filter must stop a call that it otherwise lets pass. */
+bool must_note_call(long number) {
+  return is_starting_up() && path_argument_of(number) != NO_ARGUMENT;
+}
+
+void note_call(Thread *t) {
+  Path path;
+  int at = path_argument_of(number_of(t));
+  if (at == NO_ARGUMENT) return;
+  t->call.is_free = true;
+  if (is_starting_up()) read_path(t, at == 1 ? 0 : NO_ARGUMENT, at, &path);
 }
 
 static void save_entry(const void *node, VISIT visit, int depth) {

@@ -50,6 +50,9 @@ Socket *restore_socket(SavedSocket *saved, int own);
 
 /* named-files.c */
 void note_path(const char *path, bool is_listed);
+bool must_note_call(long number);
+void note_call(Thread *t);
+bool is_temporary_folder(int own);
 void report_version(const char *path, bool is_listed);
 void save_named_files(void);
 void restore_named_files(void);

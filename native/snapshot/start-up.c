@@ -13,7 +13,7 @@
 __asm__(".section .rodata\nagent_start: .incbin \"agent.so\"\nagent_end:\n.previous");
 extern const char agent_start[], agent_end[];
 
-/* In the order of `SaveResult` in src/processes/snapshots/supervisor.ts. */
+/* src/processes/snapshots/memo.ts has the same values. */
 typedef enum { SAVED, DECLINED, NOT_WRITTEN } SaveResult;
 
 static enum { ORDINARY, STARTING_UP, RESEEDING } phase;

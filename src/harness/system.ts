@@ -121,6 +121,8 @@ export interface Running {
   readonly areFaultsOver?: ((plannedUs?: Micros) => boolean) | undefined;
   /** If present and true, a wait for recovery has run out, and chaos ends. */
   readonly isStuck?: () => boolean;
+  /** The time that Ordeal itself has added to the start, which does not count as warm-up. */
+  warmUpDelayUs?(): number;
   /** The largest one, for progress lines. It is called at any time, and must change nothing. */
   backlog?(): Backlog | undefined;
 }

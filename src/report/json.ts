@@ -85,6 +85,7 @@ function runOf(record: RunRecord) {
     cluster: record.cluster,
     realTime: record.realTime,
     inexact: record.inexact,
+    snapshots: record.snapshots,
     toolchain: record.toolchain,
     apacheKafka: record.apacheKafka,
     regression: record.regression,

@@ -135,6 +135,7 @@ const run = z.looseObject({
     .describe('checks that threw; their properties are inconclusive'),
   cluster: z.literal(false).optional().describe('set if the scenario runs without Kafka'),
   inexact: z.string().optional().describe('why it ran in real time, or why a replay may differ'),
+  snapshots: z.literal(true).optional().describe('set if a JVM started from a snapshot'),
   toolchain: toolchainSchema.optional().describe('what real processes used of the host'),
   realTime: z
     .literal(true)

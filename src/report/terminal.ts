@@ -53,6 +53,7 @@ import {
   storyLines,
   warningLines,
 } from './services.ts';
+import { snapshotLines } from './snapshots.ts';
 import {
   evidenceInWords,
   faultInWords,
@@ -101,7 +102,7 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       const skew = skewTable(end.records);
       const warnings =
         warningLines(end.records) + standInLines(end.records) + regressionLines(end.records);
-      const services = `${serviceTable(end.records)}${effectLines(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
+      const services = `${serviceTable(end.records)}${effectLines(end.records)}${snapshotLines(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
       return `\n${summary}${skew}${services}${coverage}${failures}${anomalies}${notCheckedLines(end.records, Boolean(end.coverage))}${closing(end, planned)}`;
     },
   };

@@ -27,6 +27,8 @@ export interface ProcessWatcher extends Pick<CodeObservers, 'onStart' | 'onListe
 }
 
 export class Services<Context extends ServiceContext = ServiceContext> {
+  /** How much later the services were ready, because they started from snapshots. */
+  snapshotDelayUs = 0;
   readonly context: Context;
   readonly runs: RunsCheck;
   /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */

@@ -31,7 +31,7 @@ it('reads only the new entries of an end that has grown', () => {
   expect(state.reads).toBeLessThan(10);
 });
 
-it('follows a later copy, an earlier copy and a truncation', () => {
+it('keeps the earliest item of each id when duplicates arrive or entries are removed', () => {
   const { state, entry, firsts } = open();
   state.entries.push(entry('a', 5), entry('b', 6));
   expect(firsts()).toEqual(['a5', 'b6']);

@@ -21,7 +21,8 @@ export async function runPhases(trial: Trial): Promise<void> {
 
   begin('warm-up');
   await running.startLoad();
-  await trial.runUntil(Math.max(world.now, msToMicros(scenario.phases.warmUpMs)));
+  const warmUpUs = msToMicros(scenario.phases.warmUpMs) + (running.warmUpDelayUs?.() ?? 0);
+  await trial.runUntil(Math.max(world.now, warmUpUs));
 
   begin('chaos');
   await chaos(trial);

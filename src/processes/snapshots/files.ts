@@ -7,9 +7,8 @@ import type { Link, Message } from '../virtual/link.ts';
 import type { Outcome } from './step.ts';
 
 const versionDigits = 16;
-/** A path in a temporary folder, up to a name with a long number or a UUID. */
-const randomName =
-  /^\/(?:ordeal\/)?tmp\/.*?(?:(?<!\d)[1-9]\d{9}|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})[^/]*/;
+/** A path in a temporary folder, up to a name with a random long, as the JDK draws it. */
+const randomName = /^\/(?:ordeal\/)?tmp\/.*?(?<!\d)[1-9]\d{16}[^/]*/;
 
 const pathOf = ({ bytes }: Message): string => bytes.toString('latin1', versionDigits);
 
@@ -94,7 +93,7 @@ export class Leftovers {
       .map(pathOf)
       .map((source) => {
         const count = String(++this.#renamed);
-        const path = source.replace(/([\da-f]{10})(?![^/]*\/|.*[\da-f]{10})/, `$1${count}`);
+        const path = source.replace(/\d{17,}(?=[^/]*$)/, (digits) => digits + count);
         return bytesOfEdit({ kind: 'rename', path, source, sourceMode: this.#modes.get(source)! });
       });
     this.#modes.clear();

@@ -4,7 +4,11 @@ import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { hashOfText } from '../../base/digest.ts';
 import type { Micros } from '../../base/ids.ts';
-import { firstStartsEveryUs, type ResponseMask } from '../../services/commands/snapshots.ts';
+import {
+  bootsAheadUs,
+  firstStartsEveryUs,
+  type ResponseMask,
+} from '../../services/commands/snapshots.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { supervisorPath } from '../virtual/executable.ts';
 import type { ProgramLink } from '../virtual/link.ts';
@@ -46,9 +50,10 @@ export class SnapshotLauncher {
     this.isAtFirstStart = isRunning && this.#starts === 0;
   }
 
-  /** How long the next start must wait, at that time of the trial. */
+  /** How long the next start must wait, at that time of the trial. A late first start does not. */
   delayAt(nowUs: Micros): Micros {
-    return this.#starts > 0 ? 0 : firstStartsEveryUs - (nowUs % firstStartsEveryUs);
+    const delayUs = firstStartsEveryUs - (nowUs % firstStartsEveryUs);
+    return this.#starts === 0 && delayUs <= bootsAheadUs ? delayUs : 0;
   }
 
   start(given: Launch, seed: number): ProgramLink {

@@ -93,7 +93,7 @@ export class StartUp implements ProgramLink {
   #step(nowUs: Micros): Message[] {
     const before = this.#progress;
     const { endUs, inputsUs, dueUs } = before;
-    // A disk without faults responds at once, and the network's inputs then keep waiting.
+    // An immediate response of the disk gets a step at once. The network's inputs await their beat.
     const permits = nowUs <= endUs ? this.#inbox.filter(({ type }) => type === 'permit') : [];
     const beats = nextBeat(Math.max(0, nowUs - mostLateUs - inputsUs));
     const inputAtUs = this.#inbox.length > 0 ? inputsUs + beats : Infinity;

@@ -30,7 +30,7 @@ export function violationInWords({
   return words?.said ?? propertyOf(property).say(about);
 }
 
-/** The same without a cause that the history alone does not decide. */
+/** What was observed. It leaves out the cause of a flow's violation, which a control can change. */
 export const symptomOf = (violation: ViolationReport): string =>
   (violation.words ? undefined : symptoms[violation.property]?.(violation.about as never)) ??
   violationInWords(violation);

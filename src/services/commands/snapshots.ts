@@ -9,6 +9,8 @@ export const beatUs = 20_000;
  * same times in each seed, and later starts read the same bytes.
  */
 export const firstStartsEveryUs = 5_000_000;
+/** Its machine starts this much earlier, which is more than the random delay of a first start. */
+export const bootsAheadUs = 200_000;
 
 /**
  * Replaces a value that a server draws for each connection, such as a key, so that one stored

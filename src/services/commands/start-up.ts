@@ -1,11 +1,13 @@
 /** Waits for real processes to start, and ends a trial early if one cannot take part. */
 
+import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { ServiceContext } from '../context.ts';
 import { pollWhile } from '../machines/poll.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
+import { bootsAheadUs, canUseSnapshots, firstStartsEveryUs } from './snapshots.ts';
 
 /** A JVM on a busy host takes minutes. */
 export const startsWithinUs = secondsToMicros(130);
@@ -26,12 +28,25 @@ export const isAnyStarting = ({ processes, machines }: ServiceContext): boolean 
       end === null && !isReady && !hasEffect && !machines[service]!.mayIdle,
   );
 
-/** The first start from a snapshot waits for its time, which must not shorten the warm-up. */
-export async function awaitFirstSnapshots(trial: ServiceTrial): Promise<void> {
+/** Waits until the machines of services can start, if one of them starts from a snapshot. */
+export async function awaitSnapshotTime(trial: ServiceTrial): Promise<Micros> {
+  const { scenario, commands, world } = trial;
+  const { snapshots, sharedFiles, machines } = scenario;
+  const applies = snapshots && !sharedFiles && Object.values(machines).some(canUseSnapshots);
+  if (!applies || commands?.isRealTime !== false) return 0;
+  const waitUs = firstStartsEveryUs - ((world.now + bootsAheadUs) % firstStartsEveryUs);
+  await trial.runUntil(world.now + waitUs);
+  return waitUs;
+}
+
+/** Waits for the first start-ups with snapshots, which take longer. Returns for how long. */
+export async function awaitFirstSnapshots(trial: ServiceTrial): Promise<Micros> {
   const { commands, world } = trial;
-  if (!commands?.snapshots?.size) return;
-  await trial.runUntil(world.now + 1);
+  const fromUs = world.now;
+  if (!commands?.snapshots?.size) return 0;
+  await trial.runUntil(fromUs + 1);
   await pollWhile(trial, () => commands.isAtFirstSnapshot === true, startsWithinUs);
+  return world.now - fromUs;
 }
 
 /** Call it before the load, and after the last fault. Throws Inconclusive. */

@@ -1,11 +1,13 @@
 /** Validates, starts and stops the services of a scenario, in the order in which it lists them. */
 
+import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import { realProcessHint } from '../commands/advice.ts';
+import { awaitFirstSnapshots, awaitSnapshotTime } from '../commands/start-up.ts';
 import type { ServiceContext } from '../context.ts';
 import type { Services } from '../services.ts';
 import { addMachineWithDisk } from './file-system.ts';
@@ -46,9 +48,11 @@ export async function startOwnMachines(
   surroundings: Surroundings,
 ): Promise<void> {
   const { scenario } = trial;
+  let waitedUs: Micros | undefined;
   const isSetUp = (service: string): boolean => scenario.machines[service]!.setUp === true;
   const all = [...ownMachinesOf(scenario)].sort(([a], [b]) => +isSetUp(b) - +isSetUp(a));
   for (const [service, names] of all) {
+    if (!isSetUp(service)) waitedUs ??= await awaitSnapshotTime(trial);
     for (const [index, name] of names.entries()) {
       const machine = addMachineWithDisk(
         trial,
@@ -59,6 +63,7 @@ export async function startOwnMachines(
       if (isSetUp(service)) await awaitSetUp(trial, services.context, name);
     }
   }
+  services.snapshotDelayUs = (waitedUs ?? 0) + (await awaitFirstSnapshots(trial));
 }
 
 /** Throws Inconclusive unless the program exits with 0. */

@@ -6,6 +6,7 @@
 
 import { rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { getOrCreate } from '../../base/collections.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import type { Signature } from '../../trial/search/shrink/signature.ts';
 import type { NamedRequest, TrialResponse } from '../trial/request.ts';
@@ -18,6 +19,8 @@ export class Replays {
   readonly traces = new Map<RunRecord, string>();
   /** The failed trials that have source lines. */
   readonly located: RunRecord[] = [];
+  /** By scenario, the failures with snapshots that real starts have confirmed. */
+  readonly #confirmed = new Map<string, Signature[]>();
   readonly #scenarios = new Map<string, { trials: number; failed: number; known: Signature[] }>();
 
   add({ record, failure, replay }: Pick<TrialResponse, 'record' | 'failure' | 'replay'>): void {
@@ -29,6 +32,9 @@ export class Replays {
     seen.failed++;
     if (replay && record.verdict === 'fail') this.located.push(record);
     const { signature } = failure;
+    const confirmed = getOrCreate(this.#confirmed, record.scenario, () => []);
+    if (record.snapshots && !confirmed.some((one) => isDeepStrictEqual(one, signature)))
+      confirmed.push(signature);
     if (replay && !seen.known.some((one) => isDeepStrictEqual(one, signature)))
       seen.known.push(signature);
   }
@@ -41,7 +47,8 @@ export class Replays {
       const callSites = known.length > 0 && failed >= trials * leastFailingShare;
       const traceIn =
         files && files.keeps !== 'none' && this.traces.size < mostTraces ? files.folder : null;
-      yield files?.digests ? request : { ...request, advice: { known, callSites, traceIn } };
+      const advice = { known, confirmed: this.#confirmed.get(name) ?? [], callSites, traceIn };
+      yield files?.digests ? request : { ...request, advice };
     }
   }
 

@@ -17,6 +17,8 @@ import { type TimedTrial, timedTrial } from './timed-trial.ts';
 export interface Advice {
   /** The failures of the scenario that have been replayed. */
   readonly known: readonly Signature[];
+  /** The failures with snapshots that need no further trial with real starts. */
+  readonly confirmed?: readonly Signature[];
   /** Records source lines in the first run, so that a known failure needs no replay. */
   readonly callSites: boolean;
   /** The trial's folder, if the replay of a new failure is to leave a trace for its page. */
@@ -27,11 +29,11 @@ export async function advisedTrial(
   scenario: AnyScenario,
   seed: string,
   given: AnyOptions,
-  { known, callSites, traceIn }: Advice,
+  { known, confirmed = [], callSites, traceIn }: Advice,
 ): Promise<TimedTrial> {
   const isConfirmed = (result: TrialResult): boolean => {
     const violations = [failureOf(result, scenario.mayBreak)!];
-    return known.some((one) => breaks({ violations }, one));
+    return confirmed.some((one) => breaks({ violations }, one));
   };
   const options = { ...given, isConfirmed };
   // The first seed finds a plain bug, so it records everything and is printed without a replay.

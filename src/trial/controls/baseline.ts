@@ -5,7 +5,7 @@ import type { Baseline } from '../../services/faults/baseline.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { controlOptions, withoutOwnChecks } from './control.ts';
-import { rerun, type TrialStart } from './rerun.ts';
+import { type Change, rerun, type TrialStart } from './rerun.ts';
 
 /** A worker loads a scenario again for each trial, so the key is its content. */
 const baselines = projectCache<Baseline>();
@@ -31,7 +31,7 @@ export async function withBaseline(trial: TrialStart, plan: Plan): Promise<Plan>
     const phases = { ...plan.phases!, chaosMs: scenario.phases.chaosMs };
     const mode = plan.snapshots !== undefined && { snapshots: scenario.snapshots ?? true };
     const whole = { ...plan, seed: 'baseline', phases, ...mode };
-    const done = await rerun(trial, {
+    const change: Change = {
       scenario: withoutOwnChecks(scenario),
       seed: whole.seed,
       options: {
@@ -41,7 +41,12 @@ export async function withBaseline(trial: TrialStart, plan: Plan): Promise<Plan>
         shortWait: true,
         strict: true,
       },
-    });
+    };
+    let done = await rerun(trial, change);
+    if (!(done instanceof Error) && done.measured.snapshots && done.facts.violations?.length) {
+      const real = { ...change.options!.plan!, snapshots: false };
+      done = await rerun(trial, { ...change, options: { ...change.options, plan: real } });
+    }
     // The seed has no verdict yet, and would be another run without its baseline.
     if (done instanceof Error) throw done;
     if (baselines.size === mostKept) baselines.clear();

@@ -1,21 +1,23 @@
 /**
- * A snapshot must never change a verdict. Its processes share all that a start-up draws, such as an
- * id, and their clock jumps. So a trial that does not pass with snapshots runs again without them.
- * If the failure recurs, the quicker trial is reported. Otherwise the one with real starts is.
+ * Restored processes share all that their start-up has drawn, such as an id, and their clock jumps.
+ * That must not fail a trial. So one that does not pass with snapshots runs again with real starts.
+ * If the same failure recurs, the quicker trial is reported, and otherwise the second one.
  */
 
+import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import { judge } from '../../harness/run/execute.ts';
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
 import { canUseSnapshots } from '../../services/commands/snapshots.ts';
+import { roundingUs } from '../../services/faults/disturbance.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
-import type { TrialResult } from '../run/result.ts';
+import type { TrialResult, ViolationReport } from '../run/result.ts';
 import type { Plan } from '../scenario/plan.ts';
 import { failureOf } from '../search/shrink/signature.ts';
 import { type Change, rerun, type TrialStart } from './rerun.ts';
 
-/** A real start takes less virtual time, so the same fault comes no later than this. */
+/** Added to the time of a fault, which comes at about the same time or earlier with real starts. */
 const marginUs = 1_000_000;
 
 export async function withRealStarts(trial: TrialStart): Promise<FinishedTrial> {
@@ -38,53 +40,58 @@ export async function withRealStarts(trial: TrialStart): Promise<FinishedTrial> 
 async function decided(trial: TrialStart): Promise<FinishedTrial> {
   const { scenario, seed, options, run } = trial;
   const first = await run(scenario, seed, options);
+  if (!first.measured.snapshots) return first;
   const { verdict, violations } = judge(first).result;
-  if (!first.experiment.commands?.snapshots?.size) return first;
   if (verdict === 'pass' && violations.length === 0) return first;
-  const told = (options.withStories?.(first) ?? judge(first).result) as TrialResult;
-  if (violations.length > 0 && options.isConfirmed?.(told)) return first;
+  const resultOf = (done: FinishedTrial): TrialResult =>
+    options.withStories?.(done) ?? (judge(done).result as TrialResult);
+  const told = resultOf(first);
+  const failure = failureOf(told, scenario.mayBreak);
+  if (failure && options.isConfirmed?.(told)) return first;
   const real = (more: Change['options']): Promise<FinishedTrial | Error> => {
     const plan = { ...first.experiment.plan, snapshots: false };
     const purpose = 'the confirmation with real starts';
     return rerun(trial, { options: { purpose, plan, coverage: null, ...more } });
   };
   const recursIn = (other: FinishedTrial | Error): boolean =>
-    !(other instanceof Error) && violations.length > 0 && isAmong(first, other, verdict);
-  const cutUs = cutOf(told, scenario.mayBreak);
-  if (cutUs !== undefined && recursIn(await real({ noFaultFromUs: cutUs }))) return first;
-  const second = await real({ isNewPlan: options.isNewPlan ?? !(options.plan ?? scenario.plan) });
+    failure !== null && !(other instanceof Error) && recurs(told, failure, resultOf(other));
+  // Each later fault may cost a start, so the first attempt ends with the story's last fault.
+  const cutUs = ((failure && lastFaultUs(failure)) ?? Infinity) + marginUs;
+  const cuts = told.faults.some(({ at }) => msToMicros(at) > cutUs);
+  if (cuts && recursIn(await real({ noFaultFromUs: cutUs }))) return first;
+  const second = await real({});
   if (second instanceof Error) throw second;
   if (recursIn(second)) return first;
   return judge(second).result.verdict === verdict ? second : withNote(second, told);
 }
 
-/** Whether `other` has that verdict, and violates each property of `first` for the same service. */
-function isAmong(first: FinishedTrial, other: FinishedTrial, verdict: string): boolean {
-  const keysOf = ({ facts }: FinishedTrial): string[] =>
-    (facts.violations ?? []).map(({ property, services }) => `${property} ${services}`);
-  const found = keysOf(other);
+/** Whether `other` has each violation of `result`, and its failure after as many faults. */
+function recurs(result: TrialResult, failure: ViolationReport, other: TrialResult): boolean {
+  const keyOf = ({ property, about }: ViolationReport): string =>
+    `${property} ${about.service} ${about.cause}`;
+  const faultsBefore = ({ faults }: TrialResult, one: ViolationReport): number => {
+    const untilUs = (lastFaultUs(one) ?? msToMicros(one.at)) + roundingUs;
+    return faults.filter(({ at, tookEffect }) => tookEffect && msToMicros(at) <= untilUs).length;
+  };
+  const same = other.violations.filter((one) => keyOf(one) === keyOf(failure));
   return (
-    judge(other).result.verdict === verdict && keysOf(first).every((one) => found.includes(one))
+    other.verdict === result.verdict &&
+    result.violations.every((one) => other.violations.map(keyOf).includes(keyOf(one))) &&
+    same.some((one) => faultsBefore(other, one) === faultsBefore(result, failure))
   );
 }
 
-/** Each later fault may cost a start, so the first attempt ends with the story's last fault. */
-function cutOf(told: TrialResult, mayBreak: readonly string[]): number | undefined {
-  const steps = (failureOf(told, mayBreak)?.evidence ?? []) as readonly ServiceStep[];
-  const last = steps.findLast(
-    ({ did }) => did === 'fault' || did === 'killed' || did === 'sigterm',
-  );
-  const cutUs = last && last.atUs + marginUs;
-  return cutUs && told.faults.some(({ at }) => msToMicros(at) > cutUs) ? cutUs : undefined;
-}
+const lastFaultUs = ({ evidence }: ViolationReport): Micros | undefined =>
+  (evidence as readonly ServiceStep[]).findLast(({ did }) => /^(fault|killed|sigterm)$/.test(did))
+    ?.atUs;
 
 function withNote(
   done: FinishedTrial,
-  { violations: [first], reason }: TrialResult,
+  { violations, verdict, reason }: TrialResult,
 ): FinishedTrial {
   const added = new Warnings();
-  const what = first ? `violated ${first.property}` : `was inconclusive (${reason})`;
-  const message = `with snapshots, the trial ${what}. This result is from real starts. To see the other run, replay its plan with snapshots: true`;
+  const why = violations[0] ? `it violated ${violations[0].property}` : reason;
+  const message = `with snapshots, the verdict was ${verdict} (${why}). This result is from real starts. To see the other run, replay its plan with snapshots: true`;
   added.add('snapshots-differed', 'snapshots', message);
   const warnings = [...added.all, ...(done.measured.warnings ?? [])];
   return { ...done, measured: { ...done.measured, warnings } };

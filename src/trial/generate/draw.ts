@@ -103,7 +103,9 @@ export function drawPlan(
 /** One seed in ten starts for real, because restored processes share what a start-up has drawn. */
 function snapshotsOf({ machines }: Scenario, seed: string): Pick<Plan, 'snapshots'> {
   if (!Object.values(machines).some(canUseSnapshots)) return {};
-  return { snapshots: (/^\d+$/.test(seed) ? Number(seed.at(-1)) : hashOfText(seed) % 10) !== 0 };
+  return {
+    snapshots: (/^\d+$/.test(seed) ? Number(seed.at(-1)) : (hashOfText(seed) >>> 0) % 10) !== 0,
+  };
 }
 
 const rackAware = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';

@@ -101,6 +101,7 @@ export interface FinishedTrial extends Finished {
       | 'standIns'
       | 'realTime'
       | 'inexact'
+      | 'snapshots'
       | 'toolchain'
       | 'regression'
       | 'notChecked'

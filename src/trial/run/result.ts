@@ -49,6 +49,8 @@ export interface TrialResult extends BaseResult {
   readonly realTime?: true;
   /** Why it ran in real time, or why a replay of its real processes may differ. */
   readonly inexact?: string;
+  /** Set if a JVM started from a snapshot. */
+  readonly snapshots?: true;
   /** Set if it ran real processes on the virtual clock. */
   readonly toolchain?: Toolchain;
   /** Set if its nodes were processes of Apache Kafka. */

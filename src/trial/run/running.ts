@@ -74,6 +74,7 @@ export class KafkaRunning implements Running {
   readonly isHopeless: Running['isHopeless'];
   readonly areFaultsOver: Running['areFaultsOver'];
   readonly isStuck = (): boolean => this.experiment.services?.recovery.hasRunOut === true;
+  readonly warmUpDelayUs = (): number => this.experiment.services?.snapshotDelayUs ?? 0;
   readonly backlog = (): Backlog | undefined => this.experiment.services?.backlog;
   protected readonly options: KafkaOptions;
   protected readonly shareGroups: ShareGroups | undefined;

@@ -61,12 +61,12 @@ export async function finishTrial(
   seed: string,
   options: KafkaOptions,
 ): Promise<FinishedTrial> {
-  const done = await withRealStarts({ scenario, seed, options, run: inEnvironment });
+  const done = await withFallback({ scenario, seed, options, run: confirmed });
   return withFallbackWarnings(scenario, done);
 }
 
-const inEnvironment: TrialStart['run'] = (scenario, seed, options) =>
-  withFallback({ scenario, seed, options, run: controlled });
+const confirmed: TrialStart['run'] = (scenario, seed, options) =>
+  withRealStarts({ scenario, seed, options, run: controlled });
 
 /** Runs the trial with its baseline and its control, where it needs them. */
 async function controlled(
@@ -138,6 +138,7 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
       warnings: [...((measured as TrialResult).warnings ?? []), ...added],
     }),
     ...(commands?.whyInexact && { inexact: commands.whyInexact }),
+    ...(commands?.snapshots?.size && { snapshots: true as const }),
     ...(commands?.toolchain && { toolchain: commands.toolchain }),
   };
   return {

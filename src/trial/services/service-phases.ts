@@ -16,7 +16,7 @@ import type { KafkaServices } from '../../kafka-services/services.ts';
 import { brokersOf, type Orders } from '../../kafka-suite/run/clients.ts';
 import { abortProgram } from '../../kafka-suite/workload/abort-transactions.ts';
 import { serviceRecovers } from '../../services/checks/properties.ts';
-import { awaitCommands, awaitFirstSnapshots } from '../../services/commands/start-up.ts';
+import { awaitCommands } from '../../services/commands/start-up.ts';
 import { isHang } from '../../services/explore/point.ts';
 import {
   awaitDependencies,
@@ -70,7 +70,6 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
     services.context.observer.topicCodecs = await topicCodecsOf(scenario.schemas);
   const loader = await preload(experiment, services, orders);
   await startOwnMachines(experiment, services, surroundings);
-  await awaitFirstSnapshots(experiment);
   if (scenario.load.length > 0) await startLoad(experiment, services, orders, loader);
 }
 

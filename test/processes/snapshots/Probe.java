@@ -21,7 +21,7 @@ public class Probe {
         "drbg", SecureRandom.getInstance("DRBG"), "local", ThreadLocalRandom.current());
     generators.values().forEach(Random::nextInt);
     SplittableRandom splittable = new SplittableRandom();
-    Math.random();
+    if (!has("late")) Math.random();
 
     Path temporary = Files.createTempDirectory(Path.of("/tmp"), "probe");
     Files.writeString(temporary.resolve("note"), "abcdef");
@@ -32,6 +32,8 @@ public class Probe {
     Path journal = Path.of(System.getenv("DATA"), "journal");
     seen.put("recovered", Files.exists(journal) ? Files.readString(journal) : "");
     seen.put("listed", has("list") ? new File(System.getenv("DATA")).list().length : 0);
+    seen.put("linked", has("link") ? Files.readString(Path.of("current").toRealPath()) : "");
+    if (has("folder")) seen.put("folderMs", new File(System.getenv("DATA"), "lock").lastModified());
     DatagramSocket udp = has("udp") ? new DatagramSocket() : null;
     Pipe pipe = Pipe.open();
     Selector selector = Selector.open();
@@ -68,6 +70,8 @@ public class Probe {
     seen.put("temporaries", new File("/tmp").list((folder, name) -> name.startsWith("probe")).length);
     if (has("journal")) Files.writeString(journal, seen.get("recovered") + "x");
     if (has("list")) Files.createTempFile(journal.getParent(), "spool", "");
+    if (has("folder")) Thread.sleep(new Random().nextInt(1000));
+    if (has("folder")) new File(System.getenv("DATA"), "lock").mkdir();
     out.print(seen + "\n");
     Thread.sleep(Long.MAX_VALUE);
     if (udp != null) udp.close();

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { trial } from '../../../src/index.ts';
 import { findProgram } from '../../../src/processes/launch.ts';
+import { snapshotLines } from '../../../src/report/snapshots.ts';
 import { hasSupervisor } from '../kit.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'ordeal-snapshots-'));
@@ -124,6 +125,47 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     const [cold, warm] = [await run(given), await run(given)];
     expect(cold.seen.slice(0, 3).map((one) => one[name])).toEqual(expected);
     expect([cold.plan.snapshots, warm.result.digest]).toEqual([true, cold.result.digest]);
+  });
+
+  it('draws new values from a generator that it first uses after the start-up', async () => {
+    expect((await run({ features: 'late' })).distinct('math')).toBe(4);
+  });
+
+  it('starts anew when a symbolic link leads to another file', async () => {
+    for (const name of ['v1', 'v2']) fs.writeFileSync(join(cwd, name), name);
+    for (const name of ['v1', 'v2']) {
+      fs.rmSync(join(cwd, 'current'), { force: true });
+      fs.symlinkSync(name, join(cwd, 'current'));
+      expect((await run({ features: 'link' })).seen[0].linked).toBe(name);
+    }
+  });
+
+  it('sees the time of a folder from its own trial, and not from an earlier seed', async () => {
+    const times = [];
+    for (const seed of ['1', '2']) times.push((await run({ features: 'folder', seed })).seen);
+    for (const [first, second] of times)
+      expect(Math.abs(second.folderMs - first.atMs)).toBeLessThan(20);
+    expect(times[0][1].folderMs).not.toBe(times[1][1].folderMs);
+  });
+
+  it('has as long a warm-up as with real starts, and says that it had no real start', async () => {
+    const phases = { warmUpMs: 5_000, chaosMs: 2_000, calmMs: 0 };
+    const warmUpOf = async (snapshots) => {
+      const { result, seen } = await run({
+        phases,
+        faults: { script: [fault('crash', 0)] },
+        snapshots,
+      });
+      expect(snapshotLines([result]).includes('--runs 10')).toBe(snapshots);
+      return result.faults[0].at - (seen[0].atMs - Date.UTC(2026, 0));
+    };
+    expect(Math.abs((await warmUpOf(true)) - (await warmUpOf(false)))).toBeLessThan(500);
+  });
+
+  it('reports real starts if their failure comes after another fault', async () => {
+    const check = (seen) => seen.length < 3 && seen[0].startedMs !== seen[1]?.startedMs;
+    const { result, plan } = await run({ check });
+    expect([result.verdict, plan.snapshots]).toEqual(['fail', false]);
   });
 
   it('starts for real if it cannot be saved, and says why', async () => {

@@ -97,7 +97,7 @@ export async function pageFor(
     }
     const files = { folder, keeps: 'all', trace } as const;
     const { scenario, plan: planFile, strict, complete } = kept;
-    // Each line from a stack has cost a replay, and such a story has had its controls too.
+    // A story with a line from a stack is complete, so its controls and replays are not repeated.
     const isExplained = record.violations.some(({ evidence }) =>
       evidence.some((step) => 'isFromStack' in step),
     );
