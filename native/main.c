@@ -116,7 +116,9 @@ int main(int count, char **words) {
       emit(M_IDLE, 0, 0, NULL, 0);
       flush_link();
       break;
-    default: relay_message(&m, bytes);
+    default:
+      if (is_starting_up()) stir_entropy(bytes, m.length);
+      relay_message(&m, bytes);
     }
   }
   /* The link closes only when all processes of this PID namespace have released their locks. */

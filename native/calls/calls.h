@@ -97,5 +97,6 @@ Handler on_wait, on_exit_call, on_set_tid_address;
 /* host.c */
 Handler on_getrandom, on_getaffinity, on_getcpu, on_getrusage, on_times, on_sysinfo, on_uname;
 void seed_entropy(u64 seed);
+void stir_entropy(const void *bytes, size_t length);
 u64 next_entropy(void);
 long fill_randomly(Thread *t, u64 address, size_t length);

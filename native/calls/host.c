@@ -13,6 +13,9 @@ static KEPT u64 entropy;
 
 void seed_entropy(u64 seed) { entropy = seed; }
 
+/* Two start-ups that have read different bytes then draw different values, despite their seed. */
+void stir_entropy(const void *bytes, size_t length) { add_to_hash(&entropy, bytes, length); }
+
 u64 next_entropy(void) { return random_next(&entropy); }
 
 /* Returns the result of a read. */

@@ -92,7 +92,12 @@ void note_path(const char *path, bool is_listed) {
   char entry[2 * PATH_MAX + 1];
   if (!is_starting_up() || is_fixed(path)) return;
   snprintf(entry, sizeof entry, "%c%s", is_listed ? LISTED : NAMED, path);
-  if (add_entry(entry)) report_version(path, is_listed);
+  if (!add_entry(entry)) return;
+  report_version(path, is_listed);
+  /* Only a file that the trial has written is the same on every host. */
+  struct stat file;
+  if (stat(path, &file) == 0 && S_ISREG(file.st_mode) && is_stamped(&file))
+    stir_entropy(&(u64){hash_of_content(path)}, sizeof(u64));
 }
 
 /* The argument that is a path, for the calls whose handler reads none. Otherwise NO_ARGUMENT. */

@@ -45,6 +45,7 @@ public class Probe {
     BufferedReader in = new BufferedReader(new InputStreamReader(driver.getInputStream()));
     out.print("settings\n");
     seen.put("settings", in.readLine());
+    seen.put("drawnAfterInputs", Arrays.hashCode(SecureRandom.getSeed(8)));
 
     long deadlineMs = new org.apache.kafka.clients.NetworkClient().deadlineMs;
     Thread.sleep(500);

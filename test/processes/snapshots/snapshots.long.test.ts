@@ -124,6 +124,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
   ])('starts anew for %s', async (_, given, name, expected) => {
     const [cold, warm] = [await run(given), await run(given)];
     expect(cold.seen.slice(0, 3).map((one) => one[name])).toEqual(expected);
+    if (name !== 'listed') expect(cold.distinct('drawnAfterInputs')).toBeGreaterThan(1);
     expect([cold.plan.snapshots, warm.result.digest]).toEqual([true, cold.result.digest]);
   });
 
