@@ -20,6 +20,9 @@ static void set_traps(bool is_on) {
   has_traps = is_on;
 }
 
+/* Call it in a child that runs a program of the host, which would inherit the traps and crash. */
+void drop_traps(void) { set_traps(false); }
+
 /* The instruction runs again without the traps. Any other fault recurs, and ends the supervisor. */
 static void on_own_trap(int signal) {
   (void)signal;

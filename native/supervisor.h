@@ -163,6 +163,7 @@ int inspect(Thread *t);
 bool is_spinning(Thread *t, int *stop);
 
 /* cores.c */
+void drop_traps(void);
 void release_core(void);
 void share_core(Thread *t);
 

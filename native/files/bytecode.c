@@ -80,6 +80,7 @@ static void compile(const Thread *t, char **words, int source, const char *targe
   if (pid == 0) {
     char *variables[] = {"PYTHONHASHSEED=0", "PYTHONUTF8=1", variable_of(t, "PYTHONHOME="),
                          variable_of(t, "LD_LIBRARY_PATH="), NULL};
+    drop_traps();
     dup2(source, STDIN_FILENO);
     dup2(output, STDOUT_FILENO);
     dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
