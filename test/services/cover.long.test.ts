@@ -74,7 +74,7 @@ it.each([
   const more = { machines: { billing: correct, app }, stubs: { 'http://bank': {} } };
   const lines = effectLines([(await trial(given(correct, more), { seed: 1 })).result]);
   expect(lines).toContain('billing: Produce payments');
-  expect(lines.includes('app: ')).toBe(isListed);
+  expect(lines.includes('reads at start-up: 0 of 1')).toBe(isListed);
 });
 
 it('sends less between turns, and not from a load with an end', async () => {

@@ -22,7 +22,7 @@ export interface Backlog {
 }
 
 /** Called when a trial starts. Only `end` affects the trial, which then throws `reason`. */
-export type Watch = (now: () => Micros, end: (reason: Error) => void, stage: () => Stage) => void;
+export type Watch = (now: () => Micros, end: (reason: Error) => void, stage?: () => Stage) => void;
 
 export interface TrialOptions {
   /** A saved or edited plan in place of the seed's own. */

@@ -44,7 +44,7 @@ async function serve(
     const result = await tasks[task](
       input as never,
       (now, end, stage) => {
-        state = () => ({ virtualUs: now(), stage: stage() });
+        state = () => ({ virtualUs: now(), stage: stage?.() });
         // The trial may block the next heartbeat for long.
         process.send!(state());
         cancelled.throwIfAborted();
