@@ -10,13 +10,17 @@ const [backendKeyData, readyForQuery] = [75, 90];
 /** Above every process id of Linux. */
 const firstAlias = 1 << 23;
 
+const bufferOf = (bytes: Uint8Array): Buffer =>
+  Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
+
 export class CancelKeys implements ResponseMask {
   /** The connections that have sent a StartupMessage, and have not got their key. */
   readonly #loggingIn = new Set<number>();
   /** By connection. */
-  readonly #keys = new Map<number, Buffer>();
+  readonly #keys = new Map<number, Uint8Array>();
 
-  received(connection: number, bytes: Buffer): Buffer {
+  received(connection: number, given: Uint8Array): Uint8Array {
+    const bytes = bufferOf(given);
     for (let at = 0, end = 0; at < bytes.length && this.#loggingIn.has(connection); at = end) {
       end = at + 5 > bytes.length ? Infinity : at + 1 + bytes.readUInt32BE(at + 1);
       // After a part of a message, the client gets the server's own key.
@@ -32,7 +36,8 @@ export class CancelKeys implements ResponseMask {
     return bytes;
   }
 
-  sent(connection: number, bytes: Buffer): Buffer {
+  sent(connection: number, given: Uint8Array): Uint8Array {
+    const bytes = bufferOf(given);
     if (bytes.length < 12 || bytes.readUInt32BE(0) !== bytes.length) return bytes;
     if (bytes.readUInt16BE(4) === 3) this.#loggingIn.add(connection);
     const key = this.#keys.get(bytes.readUInt32BE(8) - firstAlias);

@@ -145,14 +145,20 @@ export class StartUp implements ProgramLink {
 
   #masked(one: Message): Message {
     if (one.type !== 'data') return one;
-    const bytes = this.#parts.masks.reduce((all, mask) => mask.received(one.id, all), one.bytes);
-    return { ...one, bytes };
+    const bytes = this.#parts.masks.reduce<Uint8Array>(
+      (all, mask) => mask.received(one.id, all),
+      one.bytes,
+    );
+    return { ...one, bytes: Buffer.from(bytes) };
   }
 
   #unmasked(one: Message): Message {
     if (one.type !== 'data' || one.id <= 0) return one;
-    const bytes = this.#parts.masks.reduce((all, mask) => mask.sent(one.id, all), one.bytes);
-    return bytes === one.bytes ? one : { ...one, bytes };
+    const bytes = this.#parts.masks.reduce<Uint8Array>(
+      (all, mask) => mask.sent(one.id, all),
+      one.bytes,
+    );
+    return bytes === one.bytes ? one : { ...one, bytes: Buffer.from(bytes) };
   }
 }
 

@@ -18,9 +18,9 @@ export const bootsAheadUs = 200_000;
  */
 export interface ResponseMask {
   /** Only during the start-up. Returns what the program gets. */
-  received(connection: number, bytes: Buffer): Buffer;
+  received(connection: number, bytes: Uint8Array): Uint8Array;
   /** Returns what the server gets. */
-  sent(connection: number, bytes: Buffer): Buffer;
+  sent(connection: number, bytes: Uint8Array): Uint8Array;
 }
 
 /** Other programs start quickly, and a server or a set-up program seldom starts again. */

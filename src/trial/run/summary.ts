@@ -42,7 +42,9 @@ export function summarize(experiment: Experiment): Summary {
         effects: effects
           .coverageWithout(leftOutBy(experiment.scenario.faults.service))
           .map((one) =>
-            endedBeforeFaults(experiment, one.service) ? { ...one, applicable: [] } : one,
+            endedBeforeFaults(experiment, one.service)
+              ? { ...one, applicable: [], isSampled: false }
+              : one,
           ),
       }),
       ...(services?.recovery.tally.count && { recoveries: services.recovery.tally }),
