@@ -33,7 +33,9 @@ export async function advisedTrial(
 ): Promise<TimedTrial> {
   const isConfirmed = (result: TrialResult): boolean => {
     const violations = [failureOf(result, scenario.mayBreak)!];
-    return confirmed.some((one) => breaks({ violations }, one));
+    // Otherwise any cause of a flow's failure would count as the confirmed one.
+    const comparesCause = true;
+    return confirmed.some((one) => breaks({ violations }, one, comparesCause));
   };
   const options = { ...given, isConfirmed };
   // The first seed finds a plain bug, so it records everything and is printed without a replay.
