@@ -27,6 +27,8 @@ export function explorationPlan(
   const isWhole = faults.length === 0 || plan.activities !== undefined;
   return {
     ...plan,
+    // Each fault of an exploration has only one trial, so none may miss what only real starts show.
+    ...(plan.snapshots && !scenario.snapshots && { snapshots: false }),
     phases: { ...scenario.phases, chaosMs: isWhole ? scenario.phases.chaosMs : 0 },
     faults: faults.map((one) => faultSchema.parse(one)),
   };

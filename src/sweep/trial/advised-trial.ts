@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { traceVersion } from '../../harness/trace/record.ts';
 import { isCovered } from '../../trial/generate/cover.ts';
-import type { TrialResult } from '../../trial/run/result.ts';
+import type { TrialResult, ViolationReport } from '../../trial/run/result.ts';
 import { breaks, failureOf, type Signature } from '../../trial/search/shrink/signature.ts';
 import { redactFor } from '../credentials.ts';
 import { makeFolder } from '../files/make-folder.ts';
@@ -31,12 +31,8 @@ export async function advisedTrial(
   given: AnyOptions,
   { known, confirmed = [], callSites, traceIn }: Advice,
 ): Promise<TimedTrial> {
-  const isConfirmed = (result: TrialResult): boolean => {
-    const violations = [failureOf(result, scenario.mayBreak)!];
-    // Otherwise any cause of a flow's failure would count as the confirmed one.
-    const comparesCause = true;
-    return confirmed.some((one) => breaks({ violations }, one, comparesCause));
-  };
+  const isConfirmed = (result: TrialResult): boolean =>
+    hasCauseOf(failureOf(result, scenario.mayBreak)!, confirmed);
   const options = { ...given, isConfirmed };
   // The first seed finds a plain bug, so it records everything and is printed without a replay.
   if (
@@ -76,6 +72,13 @@ export async function advisedTrial(
       rmSync(path, { force: true });
     }
   }
+}
+
+/** Whether one of `signatures` has the property, the service and the cause of `failure`. */
+export function hasCauseOf(failure: ViolationReport, signatures: readonly Signature[]): boolean {
+  // Otherwise any failure of a flow would match, whatever its cause.
+  const comparesCause = true;
+  return signatures.some((one) => breaks({ violations: [failure] }, one, comparesCause));
 }
 
 function tryTrace(folder: string, scenario: AnyScenario, seed: string): TraceFile | null {

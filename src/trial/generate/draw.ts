@@ -28,7 +28,7 @@ import { castOf } from '../scenario/machines.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { withSmallInternalTopics } from '../scenario/service-fields.ts';
+import { hasTimedClients, withSmallInternalTopics } from '../scenario/service-fields.ts';
 import { faultsOfRound, roundOf, smallOf } from './cover.ts';
 import { drawFaults } from './faults/draw-faults.ts';
 import { withSnapshots, withVoterChanges } from './quorum.ts';
@@ -90,8 +90,8 @@ export function drawPlan(
     ...(hasCluster(scenario) && { cluster, topics }),
     phases,
     network,
-    ...(!isRealTime && snapshotsOf(scenario, seed)),
     ...environmentOf(scenario),
+    ...(!isRealTime && snapshotsOf(scenario, seed)),
     workload,
     faults: [...faults.script, ...strikes].sort((a, b) => a.atMs - b.atMs),
     ...(activities.length > 0 ? { activities } : {}),
@@ -101,11 +101,11 @@ export function drawPlan(
 }
 
 /** One seed in ten starts for real, because restored processes share what a start-up has drawn. */
-function snapshotsOf({ machines }: Scenario, seed: string): Pick<Plan, 'snapshots'> {
-  if (!Object.values(machines).some(canUseSnapshots)) return {};
-  return {
-    snapshots: (/^\d+$/.test(seed) ? Number(seed.at(-1)) : (hashOfText(seed) >>> 0) % 10) !== 0,
-  };
+function snapshotsOf(scenario: Scenario, seed: string): Pick<Plan, 'snapshots'> {
+  if (!Object.values(scenario.machines).some(canUseSnapshots)) return {};
+  if (hasTimedClients(scenario)) return { snapshots: false };
+  const digit = /^\d+$/.test(seed) ? Number(seed.at(-1)) : (hashOfText(seed) >>> 0) % 10;
+  return { snapshots: scenario.snapshots ?? digit !== 0 };
 }
 
 const rackAware = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';

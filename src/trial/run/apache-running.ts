@@ -82,7 +82,7 @@ export class ApacheRunning extends KafkaRunning {
     const { world, scenario } = this.experiment;
     const warmUs = world.now + msToMicros(scenario.phases.warmUpMs);
     await super.startLoad(world.now);
-    await this.experiment.runUntil(Math.max(world.now, warmUs));
+    await this.experiment.runUntil(Math.max(world.now, warmUs + this.warmUpDelayUs()));
     this.#upgrade?.start(this.options.apache!);
   }
 

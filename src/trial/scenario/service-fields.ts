@@ -289,3 +289,10 @@ function flowProblems(scenario: Scenario): string[] {
   });
   return problems;
 }
+
+/**
+ * Whether built-in clients act at set times of the chaos phase. They learn those times when they
+ * start, so they would act too early in a trial whose warm-up waits for a snapshot.
+ */
+export const hasTimedClients = ({ activities, workload }: Scenario): boolean =>
+  activities.script.length > 0 || activities.random !== undefined || workload.script !== undefined;

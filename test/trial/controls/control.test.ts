@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { compared } from '../../../src/trial/controls/compare.ts';
-import { controlOptions } from '../../../src/trial/controls/control.ts';
+import { controlOptions, prefixOf } from '../../../src/trial/controls/control.ts';
 import { rerun } from '../../../src/trial/controls/rerun.ts';
 
 it('runs a control on the Apache Kafka of its trial, without the trace or an early end', async () => {
@@ -38,3 +38,10 @@ it.each([
     expect([facts, measured.needsFault]).toEqual([{ violations, unchecked: why }, undefined]);
   },
 );
+
+it('runs a control once for all violations of a trial that need it', async () => {
+  const done = { trial: { seed: '1', plan: {}, options: {} } };
+  const run = vi.fn();
+  for (const noFaultFromUs of [5, 5, 7, 5]) await prefixOf({}, done, run, { noFaultFromUs });
+  expect(run.mock.calls.map(([, , options]) => options.noFaultFromUs)).toEqual([5, 7]);
+});
