@@ -20,7 +20,7 @@ const crashed = [step('commit', 8_999), step('killed', 9_000, { fault: 'crash' }
 const paused = [step('commit', 2_999), step('fault', 3_000, { machine: 'b1' })];
 
 /** Shrinks a failure with this story. `fails` stands in for each trial. */
-async function shrunk(evidence, fails, mayCrash = false) {
+async function shrunk(evidence, fails, mayCrash = false, fields = {}) {
   const violation = {
     property: 'lost',
     about: { service: 'app', cause: 'dropped' },
@@ -36,6 +36,7 @@ async function shrunk(evidence, fails, mayCrash = false) {
     timing: { chaosAtMs: 0, brokeAtMs: 15_000 },
     record: {
       wallMs: 1,
+      snapshots: plan.snapshots,
       violations: isFailed ? [violation] : [],
       processes: [{ machine: 'app1' }],
       faults: plan.faults.map(({ atMs: at, target: machine }, id) => ({
@@ -49,7 +50,7 @@ async function shrunk(evidence, fails, mayCrash = false) {
   const tasks = [];
   async function run({ plan, options, candidate }) {
     tasks.push(candidate ? 'attempt' : 'examine');
-    const start = resultOf(plan, fails(plan, options));
+    const start = resultOf(plan, fails(plan, options, candidate));
     return { record: start.record, start, chaosUs: 0 };
   }
   const limits = {
@@ -58,7 +59,7 @@ async function shrunk(evidence, fails, mayCrash = false) {
     interrupted: new AbortController().signal,
     onlyFaults: true,
   };
-  const known = resultOf({ faults, phases: { chaosMs: 30_000 } }, true);
+  const known = resultOf({ faults, phases: { chaosMs: 30_000 }, ...fields }, true);
   const { plan } = await shrinkFailure({ count: 1, run }, {}, limits, undefined, known);
   return { plan, tasks };
 }
@@ -100,4 +101,12 @@ it('starts again if a plan fails only with the shortened wait', async () => {
   );
   expect(plan.faults).toMatchObject([afterCommit]);
   expect(tasks.filter((task) => task === 'examine')).toHaveLength(2);
+});
+
+it('shrinks again with real starts if the smallest plan fails only with snapshots', async () => {
+  const needsPause = (plan) => plan.faults.some(({ target }) => target === 'b1');
+  const fails = (plan, _, candidate) => (candidate && plan.snapshots) || needsPause(plan);
+  const { plan } = await shrunk(crashed, fails, false, { snapshots: true });
+  expect([plan.snapshots, needsPause(plan)]).toEqual([false, true]);
+  expect(plan.faults.length).toBeLessThan(faults.length);
 });

@@ -119,6 +119,13 @@ export async function shrinkFailure(
       cut,
     };
   }
+  // Real starts have confirmed the first plan, but not the smallest one.
+  if (first.record.snapshots) {
+    const withRealStarts = { ...subject, plan: { ...first.plan, snapshots: false } };
+    const left = { ...limits, runs: limits.runs - runs, wallMs: untilMs - performance.now() };
+    const shrunk = await shrinkFailure(runner, withRealStarts, left, onRun);
+    if (shrunk !== null) return { ...shrunk, runs: runs + shrunk.runs };
+  }
   if (first.record.realTime)
     throw new UsageError(
       'the failure recurs too rarely in real time to be shrunk: use ordeal explore',
