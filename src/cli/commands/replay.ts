@@ -133,6 +133,15 @@ async function replayIn(
     const problem = isKept ? saveComparison(folder, comparison) : null;
     if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
   }
+  if (
+    plan !== null &&
+    record.snapshots &&
+    record.verdict === 'fail' &&
+    record.digest !== recorded?.digest
+  )
+    process.stdout.write(
+      'This plan starts a JVM from a snapshot. To confirm the failure with real starts, set "snapshots" to false in it.\n',
+    );
   if (recorded === null && plan !== null) process.stdout.write(toolchainText(plan, record));
   if (recorded === null && record.realTime && plan !== null && record.verdict !== 'inconclusive')
     process.stdout.write(

@@ -7,11 +7,13 @@
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import { judge } from '../../harness/run/execute.ts';
+import type { BaseResult } from '../../harness/run/result.ts';
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
 import { canUseSnapshots } from '../../services/commands/snapshots.ts';
 import { roundingUs } from '../../services/faults/disturbance.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
+import { gapsOf } from '../run/gaps.ts';
 import type { TrialResult, ViolationReport } from '../run/result.ts';
 import type { Plan } from '../scenario/plan.ts';
 import { failureOf } from '../search/shrink/signature.ts';
@@ -41,7 +43,7 @@ async function decided(trial: TrialStart): Promise<FinishedTrial> {
   const { scenario, seed, options, run } = trial;
   const first = await run(scenario, seed, options);
   if (!first.measured.snapshots) return first;
-  const { verdict, violations } = judge(first).result;
+  const { verdict, violations } = judge(first, gapsOf(first)).result;
   if (verdict === 'pass' && violations.length === 0) return first;
   const resultOf = (done: FinishedTrial): TrialResult =>
     options.withStories?.(done) ?? (judge(done).result as TrialResult);
@@ -62,7 +64,11 @@ async function decided(trial: TrialStart): Promise<FinishedTrial> {
   const second = await real({});
   if (second instanceof Error) throw second;
   if (recursIn(second)) return first;
-  return judge(second).result.verdict === verdict ? second : withNote(second, told);
+  const other = judge(second, gapsOf(second)).result;
+  const isAlike =
+    other.verdict === verdict &&
+    violations.every(({ property }) => other.violations.some((one) => one.property === property));
+  return isAlike ? second : withNote(second, judge(first, gapsOf(first)).result);
 }
 
 /** Whether `other` has each violation of `result`, and its failure after as many faults. */
@@ -85,10 +91,7 @@ const lastFaultUs = ({ evidence }: ViolationReport): Micros | undefined =>
   (evidence as readonly ServiceStep[]).findLast(({ did }) => /^(fault|killed|sigterm)$/.test(did))
     ?.atUs;
 
-function withNote(
-  done: FinishedTrial,
-  { violations, verdict, reason }: TrialResult,
-): FinishedTrial {
+function withNote(done: FinishedTrial, { violations, verdict, reason }: BaseResult): FinishedTrial {
   const added = new Warnings();
   const why = violations[0] ? `it violated ${violations[0].property}` : reason;
   const message = `with snapshots, the verdict was ${verdict} (${why}). This result is from real starts. To see the other run, replay its plan with snapshots: true`;

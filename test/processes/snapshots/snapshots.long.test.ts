@@ -7,6 +7,7 @@ import { trial } from '../../../src/index.ts';
 import { findProgram } from '../../../src/processes/launch.ts';
 import { snapshotLines } from '../../../src/report/snapshots.ts';
 import { hasSupervisor } from '../kit.ts';
+import { fault, probeScenario } from './probe.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'ordeal-snapshots-'));
 const [cwd, cache] = [join(folder, 'project'), join(folder, 'cache/ordeal/snapshots')];
@@ -16,59 +17,27 @@ const images = () =>
     .map((name) => join(cache, name))
     .filter((path) => fs.statSync(path).size > 1 << 20);
 
-const fault = (kind, atMs) => ({ kind, target: 'probe', atMs, durationMs: 100 });
-
-/** `check` gets what the earlier processes and the newest one have seen. */
-async function run({ features = '', seed = '1', settings = () => 'a', check, ...fields } = {}) {
-  let seen = [];
-  const program = (host, { report, always }) => {
-    seen = [];
-    report('started');
-    const onLine = (connection, line) => {
-      if (line === 'settings') return connection.write(Buffer.from(`${settings(seen)}\n`));
-      const pairs = line
-        .slice(1, -1)
-        .split(', ')
-        .map((one) => one.split('='));
-      seen.push({ ...Object.fromEntries(pairs), atMs: host.clock.wallMs() });
-      if (check) always('the check of the test', check(seen));
-    };
-    const accept = (connection) => {
-      let rest = '';
-      const onData = (bytes) => {
-        const lines = (rest + Buffer.from(bytes)).split('\n');
-        rest = lines.pop();
-        for (const line of lines) onLine(connection, line);
-      };
-      return { onData, onClose() {} };
-    };
-    host.network.listen(7000, accept, () => {});
-    return { stop: () => host.exit(0, 'done') };
-  };
-  // DRBG lists that folder for entropy, so the probe's own temporary files go elsewhere.
-  const command = ['java', '-Djava.io.tmpdir=/ordeal/tmp', 'Probe'];
-  const env = { DATA: '{{scratch}}', FEATURES: features };
-  const { result, plan } = await trial(
-    {
-      name: 'probe',
-      description: 'What a restored process sees.',
-      cluster: false,
-      sharedFiles: false,
-      machines: {
-        driver: { program },
-        probe: { command, cwd, env, mayIdle: true },
-      },
-      phases: { warmUpMs: 2_000, chaosMs: 60_000, calmMs: 0 },
-      faults: {
-        script: [fault('crash', 1_000), fault('crash', 21_000), fault('power-loss', 41_000)],
-      },
-      ...fields,
-    },
-    { seed },
-  );
+async function run({ seed = '1', ...given } = {}) {
+  const { scenario, seen } = probeScenario(cwd, given);
+  const { result, plan } = await trial(scenario, { seed });
   const distinct = (name) => new Set(seen.map((one) => one[name])).size;
   const warned = (rule) => result.warnings?.find((one) => one.rule === rule)?.message;
   return { result, plan, seen, distinct, warned };
+}
+
+/** Runs seeds 1 and 2 with the command, behind `prefix`. Returns their digests. */
+function digestsOfCommand(workers, prefix = []) {
+  const [file, results] = [join(folder, 'probe.ts'), join(folder, 'results.json')];
+  const source = `import { probeScenario } from '${join(import.meta.dirname, 'probe.ts')}';
+    export default probeScenario('${cwd}').scenario;`;
+  fs.writeFileSync(file, source);
+  const ordeal = [process.execPath, join(import.meta.dirname, '../../../bin/ordeal.js')];
+  const words = ['run', file, '--runs', '2', '-j', workers, '--reporter', `json=${results}`];
+  const [program, ...rest] = [...prefix, ...ordeal, ...words];
+  execFileSync(program, rest, { cwd: folder });
+  const { runs } = JSON.parse(fs.readFileSync(results, 'utf8'));
+  expect(runs.map(({ snapshots }) => snapshots)).toEqual([true, true]);
+  return Object.fromEntries(runs.map(({ seed, digest }) => [seed, digest]));
 }
 
 describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapshots', () => {
@@ -115,6 +84,21 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     digests.push((await run()).result.digest);
     fs.rmSync(cache);
     expect(new Set(digests).size).toBe(1);
+  });
+
+  it('has the same digests if two workers fill a cold cache', () => {
+    fs.rmSync(cache, { recursive: true, force: true });
+    expect(digestsOfCommand('2')).toEqual(digestsOfCommand('1'));
+    expect(fs.readdirSync(cache).filter((name) => name.endsWith('.draft'))).toEqual([]);
+  });
+
+  it('has the same digests if the disk of the cache becomes full', () => {
+    fs.mkdirSync(cache, { recursive: true });
+    const onDiskOf = (size) => {
+      const script = `mount -t tmpfs -o size=${size} none "$0" && exec "$@"`;
+      return digestsOfCommand('1', ['unshare', '-rm', 'sh', '-c', script, cache]);
+    };
+    expect(onDiskOf('1m')).toEqual(onDiskOf('1g'));
   });
 
   it.each([
@@ -185,6 +169,16 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     const { result, plan, warned } = await run({ check });
     expect([result.verdict, plan.snapshots]).toEqual(['pass', false]);
     expect(warned('snapshots-differed')).toContain('This result is from real starts');
+  });
+
+  it('names the failure with snapshots if real starts violate another property', async () => {
+    const check = (seen) => {
+      if (seen.length > 1 && seen[0].startedMs !== seen[1].startedMs) throw new Error('other');
+      return seen.length < 2;
+    };
+    const { result, plan, warned } = await run({ check });
+    expect([result.verdict, plan.snapshots]).toEqual(['fail', false]);
+    expect(warned('snapshots-differed')).toContain('with snapshots, the verdict was fail');
   });
 
   it('fails with snapshots if real starts confirm the failure', async () => {
