@@ -1,13 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -157,20 +149,6 @@ describe.runIf('privilege' in (await isolation())).each(['0', '1'])(
       ]);
       expect([readFileSync(join(cwd, 'given'), 'utf8'), local.reached]).toEqual(['', undefined]);
       expect(['/etc/ordeal', '/ordeal-app'].filter(existsSync)).toEqual([]);
-    });
-
-    it("does not see the user's snapshots, which hold the memory of other services", async () => {
-      const home = project();
-      vi.stubEnv('HOME', home);
-      vi.stubEnv('XDG_CACHE_HOME', '');
-      mkdirSync(join(home, '.cache/ordeal/snapshots'), { recursive: true });
-      writeFileSync(join(home, '.cache/ordeal/snapshots/image'), 'secret');
-      const first = `const list = (home) => fs.readdirSync(home + '/.cache/ordeal/snapshots');
-      console.log(JSON.stringify([os.homedir(), atob('${btoa(home)}')].map(list)))`;
-      const { result } = await trial(
-        served({ api: { command: serving(8080, first), cwd: project() } }),
-      );
-      expect(result.processes.at(-1).output).toEqual(['[[],[]]']);
     });
 
     it.each(['the project', '/tmp'])('shares a file in %s with read', async (place) => {

@@ -18,7 +18,7 @@ export const cacheFile = (name: string): string | null =>
 /** The folder that all projects of the user share. Null if it cannot be written. */
 export function userCacheFolder(): string | null {
   try {
-    const folder = userCachePath();
+    const folder = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'ordeal');
     mkdirSync(folder, { recursive: true });
     accessSync(folder, fs.constants.W_OK);
     return folder;
@@ -26,10 +26,6 @@ export function userCacheFolder(): string | null {
     return null;
   }
 }
-
-/** That folder may not exist. */
-export const userCachePath = (): string =>
-  join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'ordeal');
 
 /** Null if the file is missing or damaged. */
 export function readCached(path: string): Uint8Array | null {

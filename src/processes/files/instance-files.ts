@@ -10,7 +10,6 @@ import { addressOf } from '../../node-runtime/modules/addresses.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
 import { cwdOf, mapTexts, pathsOf } from '../launch.ts';
-import { existingSnapshotFolder } from '../snapshots/cache.ts';
 import { isRoot } from '../user.ts';
 import { cachePath, type Workspace } from '../workspace.ts';
 import { protectFiles, protectKernel } from './host-protection.ts';
@@ -93,7 +92,6 @@ export class InstanceFiles {
       this.linkSiblings(this.#project, fixedProject);
     }
     for (const { source, at } of mounts.filter((one) => !isInProject(one))) this.#add(source, at);
-    this.#hideSnapshots();
   }
 
   /** On the host. */
@@ -228,15 +226,6 @@ export class InstanceFiles {
       this.root.write(`/ordeal/etc/${name}`, text);
       this.root.bind(join(this.root.path, 'ordeal/etc', name), resolved(`/etc/${name}`));
     }
-  }
-
-  /** Snapshots hold the memory of the user's other services. */
-  #hideSnapshots(): void {
-    const path = existingSnapshotFolder();
-    if (path === null || !isFolder(path)) return;
-    const { root } = this;
-    for (const at of new Set([path, this.#inside(path), this.toolInside(path)]))
-      if (root.mountAt(at) !== undefined) root.bindReadOnly(root.folder('/ordeal/empty'), at);
   }
 
   #addOverlays(): void {

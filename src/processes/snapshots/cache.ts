@@ -6,9 +6,9 @@
 
 import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { getOrCreate, groupBy } from '../../base/collections.ts';
-import { userCachePath } from '../../node-runtime/loader/disk-cache.ts';
+import { userCacheFolder } from '../../node-runtime/loader/disk-cache.ts';
 import type { Step } from './step.ts';
 
 const usualMostBytes = 2 ** 31;
@@ -21,17 +21,12 @@ const verified = new Map<string, string>();
 const parsed = new Map<string, readonly Step[]>();
 const mostParsed = 200;
 
-const snapshotPath = (): string => join(userCachePath(), 'snapshots');
-
-/** Its path without links, if it exists. */
-export const existingSnapshotFolder = (): string | null =>
-  attempt(() => fs.realpathSync(snapshotPath()));
-
 /** Null if the folder cannot be made, or if another user could read the memory in an image. */
 export function snapshotFolder(): string | null {
+  const parent = userCacheFolder();
+  if (parent === null) return null;
+  const folder = join(parent, 'snapshots');
   return attempt(() => {
-    const folder = snapshotPath();
-    fs.mkdirSync(dirname(folder), { recursive: true });
     fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
     const found = fs.lstatSync(folder);
     if (!found.isDirectory() || found.uid !== process.getuid!()) return null;
