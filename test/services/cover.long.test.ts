@@ -1,5 +1,6 @@
 /** The seeds that go through the table of effects and faults. */
 import { describe, expect, it } from 'vitest';
+import { runTrial } from '../../src/explain/explained-trial.ts';
 import { scenario, trial } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { redis } from '../../src/redis.ts';
@@ -138,4 +139,15 @@ it('cuts the power of each durable dependency in seed 8, and of no other', () =>
     ({ kind }) => kind === 'power-loss',
   );
   expect(new Set(cut.map(({ target }) => target))).toEqual(new Set(['db']));
+});
+
+it('restarts no service after the last fault of a control, and can end its chaos there', async () => {
+  const all = scenario(given(correct));
+  const { plan, chaosUs } = await runTrial(all, '2');
+  expect(plan.faults[0]).toMatchObject({ kind: 'at-each-effect', once: true });
+  const cutOff = async (more) =>
+    (await runTrial(all, '2', { plan, noFaultFromUs: chaosUs + 1, ...more })).result;
+  const [whole, brief] = [await cutOff({}), await cutOff({ endsFaultsEarly: true })];
+  expect([whole, brief].map(({ processes }) => processes[0].started)).toEqual([1, 1]);
+  expect(brief.virtualMs).toBeLessThan(whole.virtualMs / 3);
 });

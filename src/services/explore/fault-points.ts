@@ -22,6 +22,7 @@ type ArmedAtPoint = ArmedFault & { readonly fault: PointFault; readonly key: str
 /** The moments from which a control differs from its trial. */
 export interface ControlTimes {
   readonly noFaultFromUs?: Micros;
+  readonly endsFaultsEarly?: boolean;
   readonly syncsFromUs?: Micros;
 }
 

@@ -212,6 +212,12 @@ export class EachEffect {
     if (isBlocked || this.current !== undefined) this.#busyUs = nowUs;
     const isBusy = this.isOver || this.current !== undefined || isBlocked;
     if (!isBusy && this.#isRecovering()) return;
+    const { control, effects, isCutOff } = this.#points;
+    const hasActed = (this.current?.armed.actedOn ?? null) !== null;
+    if (isCutOff && control?.endsFaultsEarly && !hasActed && !effects.awaitsRecovery) {
+      this.#end();
+      return;
+    }
     this.#readyUs = isBusy || isRestarting ? null : (this.#readyUs ?? nowUs);
     if (isBusy || this.#awaitsKnown) return;
     // The other instances go on working, which says nothing about the start-up of this one.
@@ -228,7 +234,7 @@ export class EachEffect {
     const restarts = tries.filter(({ seen }) => seen === null).length;
     // The first restart shows the effects of a shutdown.
     const isWorthIt = restarts === 0 || (pending.length > 0 && tries.at(-1)!.seen !== null);
-    if (fault.once && isWorthIt && restarts < mostRestarts && !this.#isAtHangs)
+    if (fault.once && isWorthIt && restarts < mostRestarts && !this.#isAtHangs && !isCutOff)
       this.#restart(restarts);
     else this.#finish();
   }

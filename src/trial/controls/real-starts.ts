@@ -60,7 +60,7 @@ async function decided(trial: TrialStart): Promise<FinishedTrial> {
   // Each later fault may cost a start, so the first attempt ends with the story's last fault.
   const cutUs = ((failure && lastFaultUs(failure)) ?? Infinity) + marginUs;
   const cuts = told.faults.some(({ at }) => msToMicros(at) > cutUs);
-  if (cuts && recursIn(await real({ noFaultFromUs: cutUs }))) return first;
+  if (cuts && recursIn(await real({ noFaultFromUs: cutUs, endsFaultsEarly: true }))) return first;
   const second = await real({});
   if (second instanceof Error) throw second;
   if (recursIn(second)) return first;
@@ -71,7 +71,7 @@ async function decided(trial: TrialStart): Promise<FinishedTrial> {
   return isAlike ? second : withNote(second, judge(first, gapsOf(first)).result);
 }
 
-/** Whether `other` has each violation of `result`, and its failure after as many faults. */
+/** Whether `other` has each violation of `result`, and fails after the same number of faults. */
 function recurs(result: TrialResult, failure: ViolationReport, other: TrialResult): boolean {
   const keyOf = ({ property, about }: ViolationReport): string =>
     `${property} ${about.service} ${about.cause}`;

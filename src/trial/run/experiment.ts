@@ -45,6 +45,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly withStories?: (done: FinishedTrial) => TrialResult;
   /** For a control: no fault begins from this time on. Until then, the run is the same. */
   readonly noFaultFromUs?: number;
+  /** From then on, `at-each-effect` does not prolong the chaos phase, so fewer inputs are sent. */
+  readonly endsFaultsEarly?: boolean;
   /** For a control: from this time on, a power loss spares the unsynced writes of services. */
   readonly syncsFromUs?: number;
   /** Runs only the saved plan of a regression, as a trial with a trace does. */
