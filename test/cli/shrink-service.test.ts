@@ -29,14 +29,14 @@ async function shrunk(evidence, fails, mayCrash = false, fields = {}) {
   };
   const resultOf = (plan, isFailed) => ({
     plan,
-    signature: signatureOf(violation),
+    signature: isFailed ? signatureOf(violation) : null,
     mayCrash,
     sent: [],
     atRisk: [],
     timing: { chaosAtMs: 0, brokeAtMs: 15_000 },
     record: {
       wallMs: 1,
-      snapshots: plan.snapshots,
+      snapshots: plan.snapshots && isFailed !== 'with real starts',
       violations: isFailed ? [violation] : [],
       processes: [{ machine: 'app1' }],
       faults: plan.faults.map(({ atMs: at, target: machine }, id) => ({
@@ -109,4 +109,16 @@ it('shrinks again with real starts if the smallest plan fails only with snapshot
   const { plan } = await shrunk(crashed, fails, false, { snapshots: true });
   expect([plan.snapshots, needsPause(plan)]).toEqual([false, true]);
   expect(plan.faults.length).toBeLessThan(faults.length);
+});
+
+it('saves the plan with real starts if the confirmation replaced its trial', async () => {
+  const fails = (_plan, _options, candidate) => (candidate ? true : 'with real starts');
+  expect((await shrunk(crashed, fails, false, { snapshots: true })).plan.snapshots).toBe(false);
+});
+
+it('refuses to shrink a failure that does not recur with real starts', async () => {
+  const fails = (_plan, _options, candidate) => candidate !== undefined;
+  await expect(shrunk(crashed, fails, false, { snapshots: true })).rejects.toThrow(
+    'does not recur with real starts',
+  );
 });

@@ -109,7 +109,8 @@ export async function shrinkFailure(
     return {
       signature,
       before: { plan: first.plan, records: sent.length },
-      plan,
+      // The confirmation may have replaced the trial with snapshots.
+      plan: first.record.snapshots && !record.snapshots ? withRealStarts(plan) : plan,
       record,
       atRisk: atRisk.includes(signature.property),
       marks,
@@ -119,12 +120,13 @@ export async function shrinkFailure(
       cut,
     };
   }
-  // Real starts have confirmed the first plan, but not the smallest one.
+  // Real starts have not confirmed the smallest plan.
   if (first.record.snapshots) {
-    const withRealStarts = { ...subject, plan: { ...first.plan, snapshots: false } };
+    const again = { ...subject, plan: withRealStarts(first.plan) };
     const left = { ...limits, runs: limits.runs - runs, wallMs: untilMs - performance.now() };
-    const shrunk = await shrinkFailure(runner, withRealStarts, left, onRun);
-    if (shrunk !== null) return { ...shrunk, runs: runs + shrunk.runs };
+    const shrunk = await shrinkFailure(runner, again, left, onRun);
+    if (shrunk && breaks(shrunk.record, signature)) return { ...shrunk, runs: runs + shrunk.runs };
+    throw new UsageError('the failure does not recur with real starts: set snapshots: false');
   }
   if (first.record.realTime)
     throw new UsageError(
@@ -132,6 +134,8 @@ export async function shrinkFailure(
     );
   throw new Error('the smallest plan violates a different property');
 }
+
+const withRealStarts = (plan: BasePlan): BasePlan => ({ ...plan, snapshots: false }) as BasePlan;
 
 /** Runs it twice to its end, with the same digest, and once to the violation for its marks. */
 async function proven(
