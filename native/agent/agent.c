@@ -25,7 +25,7 @@ static void call(long number, long first, long second) {
 static int64_t new_seed(void) {
   int64_t seed = 0;
   call(__NR_getrandom, (long)&seed, sizeof seed);
-  /* One source of seeds is multiplied again and again, so an even one would decay to zero. */
+  /* Random.seedUniquifier is multiplied on each use, so it must not be zero. */
   return seed | 1;
 }
 

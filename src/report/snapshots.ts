@@ -9,7 +9,7 @@ export const snapshotLines = (records: readonly TrialResult[]): string =>
     .filter(([, runs]) => runs.every(({ snapshots, verdict }) => snapshots && verdict === 'pass'))
     .map(
       ([scenario]) =>
-        `Each start in ${printable(scenario)} came from a snapshot, so no id or time that a start-up takes was tested.\n` +
-        '  To test them, run with --runs 10, or set snapshots: false.\n\n',
+        `Each start in ${printable(scenario)} came from a snapshot, so ids and timestamps from a start-up were not tested.\n` +
+        '  To test them, set snapshots: false, or leave that field out and run with --runs 10.\n\n',
     )
     .join('');

@@ -133,14 +133,9 @@ async function replayIn(
     const problem = isKept ? saveComparison(folder, comparison) : null;
     if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
   }
-  if (
-    plan !== null &&
-    record.snapshots &&
-    record.verdict === 'fail' &&
-    record.digest !== recorded?.digest
-  )
+  if (record.snapshots && record.verdict === 'fail')
     process.stdout.write(
-      'This plan starts a JVM from a snapshot. To confirm the failure with real starts, set "snapshots" to false in it.\n',
+      'A JVM started from a snapshot. To replay with real starts, set "snapshots" to false in the plan.\n',
     );
   if (recorded === null && plan !== null) process.stdout.write(toolchainText(plan, record));
   if (recorded === null && record.realTime && plan !== null && record.verdict !== 'inconclusive')

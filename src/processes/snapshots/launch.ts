@@ -50,7 +50,7 @@ export class SnapshotLauncher {
     this.isAtFirstStart = isRunning && this.#starts === 0;
   }
 
-  /** How long the next start must wait, at that time of the trial. A late first start does not. */
+  /** How long the next start must wait. Only a first start waits, for at most `bootsAheadUs`. */
   delayAt(nowUs: Micros): Micros {
     const delayUs = firstStartsEveryUs - (nowUs % firstStartsEveryUs);
     return this.#starts === 0 && delayUs <= bootsAheadUs ? delayUs : 0;

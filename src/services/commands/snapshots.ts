@@ -9,7 +9,7 @@ export const beatUs = 20_000;
  * same times in each seed, and later starts read the same bytes.
  */
 export const firstStartsEveryUs = 5_000_000;
-/** Its machine starts this much earlier, which is more than the random delay of a first start. */
+/** The machine boots this long before the JVM's first start, to cover its random start delay. */
 export const bootsAheadUs = 200_000;
 
 /**

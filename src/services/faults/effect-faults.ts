@@ -69,7 +69,7 @@ export interface Seen extends Effect {
   isSteady: boolean;
   /** Whether it repeats without faults, if that is known. `isRepeated` also counts retries. */
   isKnownWork?: boolean;
-  /** A process has had it when it was ready. */
+  /** Whether the effect has occurred after a process became ready. */
   isAfterStartUp?: boolean;
 }
 

@@ -27,7 +27,7 @@ export function explorationPlan(
   const isWhole = faults.length === 0 || plan.activities !== undefined;
   return {
     ...plan,
-    // Each fault of an exploration has only one trial, so none may miss what only real starts show.
+    // Each fault is tried only once, so use real starts: a snapshot could hide its failure.
     ...(plan.snapshots && !scenario.snapshots && { snapshots: false }),
     phases: { ...scenario.phases, chaosMs: isWhole ? scenario.phases.chaosMs : 0 },
     faults: faults.map((one) => faultSchema.parse(one)),

@@ -91,7 +91,7 @@ export function drawPlan(
     phases,
     network,
     ...environmentOf(scenario),
-    ...(!isRealTime && snapshotsOf(scenario, seed)),
+    ...(!isRealTime && snapshotsOf(drawn, seed)),
     workload,
     faults: [...faults.script, ...strikes].sort((a, b) => a.atMs - b.atMs),
     ...(activities.length > 0 ? { activities } : {}),

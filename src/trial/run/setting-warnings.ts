@@ -4,6 +4,7 @@ import type { Facts } from '../../harness/run/verdict.ts';
 import { type Warning, Warnings } from '../../services/checks/warnings.ts';
 import { canUseSnapshots } from '../../services/commands/snapshots.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
+import type { Scenario } from '../scenario/scenario.ts';
 import { hasTimedClients } from '../scenario/service-fields.ts';
 import type { Experiment, KafkaOptions } from './experiment.ts';
 
@@ -27,7 +28,7 @@ export function settingWarnings(
 
 function noteIdleFields(
   warnings: Warnings,
-  { scenario, commands }: Experiment,
+  { scenario, given, commands }: Experiment,
   options: KafkaOptions,
 ): void {
   const fields = Object.keys(scenario.apache ?? {}).map((name) => `apache.${name}`);
@@ -41,7 +42,11 @@ function noteIdleFields(
     noteIdle('fileSystem', 'simulated brokers always get posix');
   if (scenario.snapshots && !Object.values(scenario.machines).some(canUseSnapshots))
     noteIdle('snapshots', 'no service has a command that begins with java');
-  if (scenario.snapshots && hasTimedClients(scenario))
+  if (
+    (given as Scenario | undefined)?.snapshots &&
+    !scenario.snapshots &&
+    hasTimedClients(scenario)
+  )
     noteIdle('snapshots', 'activities and workload.script need real starts');
   if (scenario.hostPath && !commands) noteIdle('hostPath', 'no machine has a command');
 }

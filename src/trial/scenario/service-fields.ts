@@ -295,4 +295,4 @@ function flowProblems(scenario: Scenario): string[] {
  * start, so they would act too early in a trial whose warm-up waits for a snapshot.
  */
 export const hasTimedClients = ({ activities, workload }: Scenario): boolean =>
-  activities.script.length > 0 || activities.random !== undefined || workload.script !== undefined;
+  activities.script.length > 0 || workload.script !== undefined;

@@ -38,7 +38,7 @@ it('explores with real starts, unless the scenario asks for snapshots', () => {
   expect([modeOf({}), modeOf({ snapshots: true })]).toEqual([false, true]);
 });
 
-it('skips the confirmation only of a failure with a confirmed service and cause', () => {
+it('skips the confirmation only if the same service and cause are already confirmed', () => {
   const loss = (service, cause) => ({
     property: 'flow-at-least-once',
     about: { service, cause },

@@ -133,7 +133,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(times[0][1].folderMs).not.toBe(times[1][1].folderMs);
   });
 
-  it('has as long a warm-up as with real starts, and says that it had no real start', async () => {
+  it('keeps the length of the warm-up, and reports that no seed used real starts', async () => {
     const phases = { warmUpMs: 5_000, chaosMs: 2_000, calmMs: 0 };
     const warmUpOf = async (snapshots) => {
       const { result, seen } = await run({
@@ -162,6 +162,20 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
   it.each([{ seed: '10' }, { snapshots: false }])('starts for real with %o', async (given) => {
     const { plan, distinct } = await run(given);
     expect([plan.snapshots, distinct('drawnAtStart')]).toEqual([false, 4]);
+  });
+
+  it('starts for real beside scripted records, and warns that the field has no effect', async () => {
+    const workload = { producers: 1, script: [{ by: 'p1', topic: 'a', key: 1, atMs: 5 }] };
+    const { plan, warned } = await run({
+      cluster: undefined,
+      topics: [{ name: 'a' }],
+      workload,
+      snapshots: true,
+      phases: { chaosMs: 1_000, calmMs: 0 },
+      faults: {},
+    });
+    expect(plan.snapshots).toBe(false);
+    expect(warned('setting-without-effect')).toContain('workload.script need real starts');
   });
 
   it('passes if only snapshots make it fail, as with an id from the time of its start', async () => {
