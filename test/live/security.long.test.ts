@@ -180,7 +180,9 @@ it.skipIf(kcat === null)('kcat reads with SCRAM, as far as it may', async () => 
   await expect(read('orders', 'wrong')).rejects.toThrow('due to invalid credentials');
 });
 
-it('stores no password, and the secret of the nodes only for its owner', () => {
+it('stores no password, and the secret of the nodes only for its owner', async () => {
+  // A running broker creates and renames files while the folder is read.
+  await kafka.close();
   const files = readdirSync(data, { recursive: true })
     .map((name) => join(data, name))
     .filter((path) => statSync(path).isFile());

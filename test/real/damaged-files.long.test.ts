@@ -38,7 +38,9 @@ beforeAll(async () => {
   await cluster.client.admin().createTopics(newTopics, { timeoutMs: 30_000 });
   await cluster.untilWhole(topics);
   await produce(0, count / 2);
-  cpSync(join(directory, 'orders-0'), older, { recursive: true });
+  // The broker is running, and may rename a temporary file during the copy.
+  const filter = (path) => !path.endsWith('.tmp');
+  cpSync(join(directory, 'orders-0'), older, { recursive: true, filter });
   await produce(count / 2, count);
 });
 
