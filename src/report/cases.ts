@@ -6,6 +6,7 @@ import { hasSuspicions, suspicionLines } from './checked-note.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
 import { withoutSecrets } from './printable.ts';
 import { type Reproduce, runKey, type SweepEnd } from './reporter.ts';
+import { snapshotNotices } from './snapshots.ts';
 import { evidenceLine, propertyLabel, violationInWords } from './text/words.ts';
 
 export interface TestCase {
@@ -18,7 +19,7 @@ export interface TestCase {
   /** Why it did not pass, the most important first. */
   readonly findings: readonly Finding[];
   readonly reproduce: string | null;
-  /** The allowed losses and the suspicions of a trial. */
+  /** The allowed losses and the suspicions of a trial, and what snapshots left untested. */
   readonly note?: string | null;
 }
 
@@ -31,6 +32,7 @@ interface Finding {
 export function casesOf(end: SweepEnd, reproduce: Reproduce): TestCase[] {
   const isMuted = mutedIn(end);
   const differences = new Map((end.differences ?? []).map((one) => [runKey(one), one.message]));
+  const untested = snapshotNotices(end.records);
   const trials = end.records.map((record): TestCase => {
     const difference = differences.get(runKey(record));
     const findings = findingsOf(record);
@@ -40,6 +42,7 @@ export function casesOf(end: SweepEnd, reproduce: Reproduce): TestCase[] {
     const notes = [
       record.expected === null && lossNote([record]),
       ...suspicionLines(record).map(withoutSecrets),
+      ...(untested.get(record.scenario) ?? []),
     ];
     if (hasSuspicions(record)) notes.push(`reproduce: ${reproduce(record)}`);
     return {

@@ -5,6 +5,7 @@ import { problemsOf } from './outcome.ts';
 import { printable } from './printable.ts';
 import type { Difference, Reporter, Reproduce } from './reporter.ts';
 import { stepsOf } from './services.ts';
+import { snapshotNotices } from './snapshots.ts';
 import { evidenceLine, propertyLabel, violationInWords } from './text/words.ts';
 
 /**
@@ -44,7 +45,10 @@ export function githubReporter(reproduce: Reproduce): Reporter {
         annotation(titled('not deterministic', one), [one.message]),
       );
       const problems = problemsOf(end).map(({ kind, message }) => annotation(kind, [message]));
-      return [...differences, ...problems].join('');
+      const untested = [...snapshotNotices(end.records).values()].map((lines) =>
+        annotation('no real starts', lines, undefined, 'warning'),
+      );
+      return [...differences, ...problems, ...untested].join('');
     },
   };
 }
