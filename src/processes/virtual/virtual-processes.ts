@@ -46,6 +46,7 @@ export class VirtualProcesses implements CommandRunner {
   readonly files = new Map<string, Sandbox['files']>();
   readonly isRealTime = false;
   whyInexact: string | null = null;
+  sharesJavaFiles = false;
   toolchain: Toolchain | undefined;
   wantedStacks: StackRequest | undefined;
   readonly refusedCalls = new Map<string, Set<string>>();
@@ -204,6 +205,7 @@ export class VirtualProcesses implements CommandRunner {
         ? new SnapshotLauncher(sandbox, sandboxParts, given.snapshots.newMasks)
         : undefined;
     if (snapshots) this.#launchers.set(name, snapshots);
+    else if (given.snapshots) this.sharesJavaFiles = true;
     const steps: IncarnationParts['steps'] = [];
     const setUp = (isPrepared: boolean): void => {
       steps.length = 0;

@@ -78,7 +78,9 @@ export interface CommandRunner {
   readonly sparedFiles?: ReadonlyMap<string, string>;
   /** The instances that began with snapshots, each with the reason if it went on without them. */
   readonly snapshots?: ReadonlyMap<string, string | undefined>;
-  /** Whether the first start-up of such an instance is under way. */
+  /** Whether an instance got no snapshots, because other processes can change its files. */
+  readonly sharesJavaFiles?: boolean;
+  /** Whether the first start-up of an instance with snapshots is under way. */
   readonly isAtFirstSnapshot?: boolean;
   /** On the virtual clock, the trial ends at that moment, because reading disturbs the process. */
   wantedStacks?: StackRequest | undefined;

@@ -28,7 +28,7 @@ export function settingWarnings(
 
 function noteIdleFields(
   warnings: Warnings,
-  { scenario, given, commands }: Experiment,
+  { scenario, given, plan, commands }: Experiment,
   options: KafkaOptions,
 ): void {
   const fields = Object.keys(scenario.apache ?? {}).map((name) => `apache.${name}`);
@@ -42,12 +42,13 @@ function noteIdleFields(
     noteIdle('fileSystem', 'simulated brokers always get posix');
   if (scenario.snapshots && !Object.values(scenario.machines).some(canUseSnapshots))
     noteIdle('snapshots', 'no service has a command that begins with java');
-  if (
-    (given as Scenario | undefined)?.snapshots &&
-    !scenario.snapshots &&
-    hasTimedClients(scenario)
-  )
+  const asksForSnapshots = (given as Scenario | undefined)?.snapshots;
+  if ((asksForSnapshots || plan.snapshots) && hasTimedClients(scenario))
     noteIdle('snapshots', 'activities and workload.script need real starts');
+  else if (asksForSnapshots && commands?.isRealTime)
+    noteIdle('snapshots', 'the trial ran in real time');
+  else if (asksForSnapshots && commands?.sharesJavaFiles && !commands.snapshots?.size)
+    noteIdle('snapshots', "a service that shares files, or uses the host's, needs real starts");
   if (scenario.hostPath && !commands) noteIdle('hostPath', 'no machine has a command');
 }
 

@@ -20,6 +20,7 @@ import { faultSchema } from '../faults/registry.ts';
 import { environmentFields, environmentOf } from './environment.ts';
 import { noWorkload } from './no-cluster.ts';
 import type { Scenario } from './scenario.ts';
+import { hasTimedClients } from './service-fields.ts';
 
 /** As many as there are names, for each of as many machines as a cluster may have. */
 const mostPoints = 200;
@@ -50,7 +51,7 @@ export type Plan = z.output<typeof planSchema>;
 
 /** The scenario as the plan has it run. */
 export function configured(scenario: Scenario, plan: Plan): Scenario {
-  return {
+  const planned = {
     ...scenario,
     ...environmentOf(plan),
     cluster: plan.cluster ?? scenario.cluster,
@@ -60,6 +61,7 @@ export function configured(scenario: Scenario, plan: Plan): Scenario {
     workload: plan.workload,
     activities: { script: plan.activities ?? [] },
   };
+  return planned.snapshots && hasTimedClients(planned) ? { ...planned, snapshots: false } : planned;
 }
 
 /** The file of a plan for `cluster: false` has no workload. */

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { trial } from '../../../src/index.ts';
 import { findProgram } from '../../../src/processes/launch.ts';
+import { githubReporter } from '../../../src/report/github.ts';
+import { junitReporter } from '../../../src/report/junit.ts';
 import { snapshotLines } from '../../../src/report/snapshots.ts';
 import { hasSupervisor } from '../kit.ts';
 import { fault, probeScenario } from './probe.ts';
@@ -141,7 +143,10 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
         faults: { script: [fault('crash', 0)] },
         snapshots,
       });
-      expect(snapshotLines([result]).includes('--runs 10')).toBe(snapshots);
+      const end = { records: [{ ...result, wallMs: 1 }], failures: [], replayed: [], idle: [] };
+      const reports = [junitReporter, githubReporter].map((one) => one(() => '').end(end));
+      for (const report of [snapshotLines([result]), ...reports])
+        expect(report.includes('--runs 10')).toBe(snapshots);
       return result.faults[0].at - (seen[0].atMs - Date.UTC(2026, 0));
     };
     expect(Math.abs((await warmUpOf(true)) - (await warmUpOf(false)))).toBeLessThan(500);
@@ -176,6 +181,28 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     });
     expect(plan.snapshots).toBe(false);
     expect(warned('setting-without-effect')).toContain('workload.script need real starts');
+  });
+
+  it('starts for real if scripted records are added to a plan with snapshots', async () => {
+    const { scenario, seen } = probeScenario(cwd, {
+      cluster: undefined,
+      topics: [{ name: 'a' }],
+      workload: { producers: 1, script: [{ by: 'p1', topic: 'a', key: 1, atMs: 5 }] },
+      phases: { chaosMs: 5_000, calmMs: 0 },
+      faults: { script: [fault('crash', 1_000)] },
+    });
+    const { plan } = await trial(scenario, { seed: '1' });
+    const { result } = await trial(scenario, { seed: '1', plan: { ...plan, snapshots: true } });
+    expect(new Set(seen.map(({ drawnAtStart }) => drawnAtStart)).size).toBe(2);
+    expect(result.warnings.map(({ message }) => message).join()).toContain('need real starts');
+  });
+
+  it('warns that the field has no effect if the machines share files', async () => {
+    const given = { sharedFiles: true, phases: { chaosMs: 1_000, calmMs: 0 }, faults: {} };
+    const warnedWith = async (snapshots) =>
+      (await run({ ...given, snapshots })).warned('setting-without-effect');
+    expect(await warnedWith(true)).toContain('a service that shares files');
+    expect(await warnedWith(undefined)).toBeUndefined();
   });
 
   it('passes if only snapshots make it fail, as with an id from the time of its start', async () => {
