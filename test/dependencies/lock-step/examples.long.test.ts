@@ -1,6 +1,7 @@
 /** The examples pass, and fail at their planted bugs. A failure replays without its server. */
 
 import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -80,6 +81,7 @@ it.skipIf(lacks(payments('mongodb', false).machines.db)).each(['SIGINT', 'SIGKIL
     ];
     const options = { cwd: root, env: { ...process.env, TMPDIR }, stdio: 'ignore', detached: true };
     const child = spawn(process.execPath, ['bin/ordeal.js', ...words], options);
+    const exited = once(child, 'exit');
     const servers = () =>
       spawnSync('ps', ['-eo', 'args'], { encoding: 'utf8' })
         .stdout.split('\n')
@@ -87,6 +89,8 @@ it.skipIf(lacks(payments('mongodb', false).machines.db)).each(['SIGINT', 'SIGKIL
     await expect.poll(servers).toHaveLength(1);
     // The group includes the worker.
     process.kill(-child.pid, signal);
+    // After SIGINT, the command still writes its results.
+    await exited;
     await expect.poll(servers).toEqual([]);
     await expect
       .poll(() => readdirSync(TMPDIR).filter((one) => one.startsWith('ordeal-')))
