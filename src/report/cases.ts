@@ -32,7 +32,7 @@ interface Finding {
 export function casesOf(end: SweepEnd, reproduce: Reproduce): TestCase[] {
   const isMuted = mutedIn(end);
   const differences = new Map((end.differences ?? []).map((one) => [runKey(one), one.message]));
-  const untested = snapshotNotices(end.records);
+  const untested = snapshotNotices(end);
   const trials = end.records.map((record): TestCase => {
     const difference = differences.get(runKey(record));
     const findings = findingsOf(record);

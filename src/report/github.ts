@@ -45,7 +45,7 @@ export function githubReporter(reproduce: Reproduce): Reporter {
         annotation(titled('not deterministic', one), [one.message]),
       );
       const problems = problemsOf(end).map(({ kind, message }) => annotation(kind, [message]));
-      const untested = [...snapshotNotices(end.records).values()].map((lines) =>
+      const untested = [...snapshotNotices(end).values()].map((lines) =>
         annotation('no real starts', lines, undefined, 'warning'),
       );
       return [...differences, ...problems, ...untested].join('');

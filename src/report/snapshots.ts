@@ -2,21 +2,25 @@
 
 import type { TrialResult } from '../trial/run/result.ts';
 import { printable } from './printable.ts';
-import { groupByScenario } from './reporter.ts';
+import { groupByScenario, type SweepEnd } from './reporter.ts';
 
-/** The lines of the notice, for each scenario whose trials all passed with snapshots. */
-export const snapshotNotices = (records: readonly TrialResult[]): Map<string, string[]> =>
+/** A regression tests one saved plan, so it is not meant to cover real starts. */
+const lacksRealStarts = ({ snapshots, verdict, regression }: TrialResult): boolean =>
+  snapshots === true && verdict === 'pass' && regression === undefined;
+
+/** The lines of the notice, by scenario. For a shard, only the merged report can decide. */
+export const snapshotNotices = ({ records, isShard }: SweepEnd): Map<string, string[]> =>
   new Map(
-    [...groupByScenario(records)]
-      .filter(([, runs]) => runs.every(({ snapshots, verdict }) => snapshots && verdict === 'pass'))
+    [...groupByScenario(isShard ? [] : records)]
+      .filter(([, runs]) => runs.every(lacksRealStarts))
       .map(([scenario]) => [
         scenario,
         [
-          `Each start in ${printable(scenario)} came from a snapshot, so ids and timestamps from a start-up were not tested.`,
-          'To test them, set snapshots: false, or leave that field out and run with --runs 10.',
+          `Each seed of ${printable(scenario)} ran with snapshots, which do not test the ids and timestamps of a start-up.`,
+          'To test them, run with --runs 10 and without a snapshots field, or set snapshots: false (in the plan, if it is saved).',
         ],
       ]),
   );
 
-export const snapshotLines = (records: readonly TrialResult[]): string =>
-  [...snapshotNotices(records).values()].map((lines) => `${lines.join('\n  ')}\n\n`).join('');
+export const snapshotLines = (end: SweepEnd): string =>
+  [...snapshotNotices(end).values()].map((lines) => `${lines.join('\n  ')}\n\n`).join('');

@@ -102,7 +102,7 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       const skew = skewTable(end.records);
       const warnings =
         warningLines(end.records) + standInLines(end.records) + regressionLines(end.records);
-      const services = `${serviceTable(end.records)}${effectLines(end.records)}${snapshotLines(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
+      const services = `${serviceTable(end.records)}${effectLines(end.records)}${snapshotLines(end)}${warnings}${warnings === '' ? '' : '\n'}`;
       return `\n${summary}${skew}${services}${coverage}${failures}${anomalies}${notCheckedLines(end.records, Boolean(end.coverage))}${closing(end, planned)}`;
     },
   };

@@ -111,7 +111,7 @@ it('shrinks again with real starts if the smallest plan fails only with snapshot
   expect(plan.faults.length).toBeLessThan(faults.length);
 });
 
-it('saves the plan with real starts if the confirmation replaced its trial', async () => {
+it('saves the plan with real starts if its result came from real starts', async () => {
   const fails = (_plan, _options, candidate) => (candidate ? true : 'with real starts');
   expect((await shrunk(crashed, fails, false, { snapshots: true })).plan.snapshots).toBe(false);
 });

@@ -141,7 +141,7 @@ it('cuts the power of each durable dependency in seed 8, and of no other', () =>
   expect(new Set(cut.map(({ target }) => target))).toEqual(new Set(['db']));
 });
 
-it('restarts no service after the last fault of a control, and can end its chaos there', async () => {
+it('restarts no service after noFaultFromUs, and ends early with endsFaultsEarly', async () => {
   const all = scenario(given(correct));
   const { plan, chaosUs } = await runTrial(all, '2');
   expect(plan.faults[0]).toMatchObject({ kind: 'at-each-effect', once: true });

@@ -93,7 +93,7 @@ export class StartUp implements ProgramLink {
   #step(nowUs: Micros): Message[] {
     const before = this.#progress;
     const { endUs, inputsUs, dueUs } = before;
-    // An immediate disk response runs a step now. Network inputs wait for the next beat.
+    // An immediate disk response runs a step now. Network inputs wait for a multiple of `beatUs`.
     const permits = nowUs <= endUs ? this.#inbox.filter(({ type }) => type === 'permit') : [];
     const beats = nextBeat(Math.max(0, nowUs - mostLateUs - inputsUs));
     const inputAtUs = this.#inbox.length > 0 ? inputsUs + beats : Infinity;

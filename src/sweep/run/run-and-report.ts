@@ -139,6 +139,7 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
     outputDirectory: directory,
     ...(Object.keys(totals.reads).length > 0 && { reads: totals.reads }),
     cut: totals.whyIncomplete(interrupted),
+    ...((settings.shard?.count ?? 1) > 1 && { isShard: true }),
     problems: [...problems.errors, ...notReplayed, ...totals.untested(interrupted)],
   };
   const { end, problem } = reports.end(found, lastFailedFile(start, found, prepared.failedBefore));

@@ -109,7 +109,7 @@ export async function shrinkFailure(
     return {
       signature,
       before: { plan: first.plan, records: sent.length },
-      // The confirmation may have replaced the trial with snapshots.
+      // If the result came from real starts, the saved plan has real starts too.
       plan: first.record.snapshots && !record.snapshots ? withRealStarts(plan) : plan,
       record,
       atRisk: atRisk.includes(signature.property),

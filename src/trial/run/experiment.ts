@@ -45,7 +45,7 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly withStories?: (done: FinishedTrial) => TrialResult;
   /** For a control: no fault begins from this time on. Until then, the run is the same. */
   readonly noFaultFromUs?: number;
-  /** From then on, `at-each-effect` does not prolong the chaos phase, so fewer inputs are sent. */
+  /** With `noFaultFromUs`: `at-each-effect` ends at that time, so the chaos phase is shorter. */
   readonly endsFaultsEarly?: boolean;
   /** For a control: from this time on, a power loss spares the unsynced writes of services. */
   readonly syncsFromUs?: number;

@@ -16,6 +16,14 @@ export function settingWarnings(
 ): Warning[] {
   const warnings = new Warnings();
   noteIdleFields(warnings, experiment, options);
+  const whyReal = whySnapshotsAreIdle(experiment);
+  // Real starts check no less than snapshots, so this is no gap.
+  if (whyReal)
+    warnings.advise(
+      'setting-without-effect',
+      'snapshots',
+      `snapshots has no effect, because ${whyReal}`,
+    );
   for (const [machine, why] of experiment.commands?.snapshots ?? [])
     if (why)
       warnings.add('no-snapshot', machine, `each start of ${machine} is slow, because ${why}`);
@@ -28,7 +36,7 @@ export function settingWarnings(
 
 function noteIdleFields(
   warnings: Warnings,
-  { scenario, given, plan, commands }: Experiment,
+  { scenario, commands }: Experiment,
   options: KafkaOptions,
 ): void {
   const fields = Object.keys(scenario.apache ?? {}).map((name) => `apache.${name}`);
@@ -40,16 +48,21 @@ function noteIdleFields(
     warnings.add('setting-without-effect', field, `${field} has no effect, because ${why}`);
   if (scenario.fileSystem === 'ext4' && !commands && instancesOf(scenario).size === 0)
     noteIdle('fileSystem', 'simulated brokers always get posix');
-  if (scenario.snapshots && !Object.values(scenario.machines).some(canUseSnapshots))
-    noteIdle('snapshots', 'no service has a command that begins with java');
-  const asksForSnapshots = (given as Scenario | undefined)?.snapshots;
-  if ((asksForSnapshots || plan.snapshots) && hasTimedClients(scenario))
-    noteIdle('snapshots', 'activities and workload.script need real starts');
-  else if (asksForSnapshots && commands?.isRealTime)
-    noteIdle('snapshots', 'the trial ran in real time');
-  else if (asksForSnapshots && commands?.sharesJavaFiles && !commands.snapshots?.size)
-    noteIdle('snapshots', "a service that shares files, or uses the host's, needs real starts");
   if (scenario.hostPath && !commands) noteIdle('hostPath', 'no machine has a command');
+}
+
+/** Null unless the user asked for snapshots, and every service started for real. */
+function whySnapshotsAreIdle({ scenario, given, plan, commands }: Experiment): string | null {
+  const isAsked = (given as Scenario | undefined)?.snapshots;
+  if ((isAsked || plan.snapshots) && hasTimedClients(scenario))
+    return 'activities and workload.script need real starts';
+  if (!isAsked) return null;
+  if (commands?.isRealTime) return 'the trial ran in real time';
+  if (!Object.values(scenario.machines).some(canUseSnapshots))
+    return 'no service has a command that begins with java';
+  if (commands?.sharesJavaFiles && !commands.snapshots?.size)
+    return "a service that shares files, or uses the host's, needs real starts";
+  return null;
 }
 
 function noteStrictDisks(warnings: Warnings, { world, commands }: Experiment): void {

@@ -145,8 +145,12 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
       });
       const end = { records: [{ ...result, wallMs: 1 }], failures: [], replayed: [], idle: [] };
       const reports = [junitReporter, githubReporter].map((one) => one(() => '').end(end));
-      for (const report of [snapshotLines([result]), ...reports])
+      for (const report of [snapshotLines(end), ...reports])
         expect(report.includes('--runs 10')).toBe(snapshots);
+      expect(snapshotLines({ ...end, isShard: true })).toBe('');
+      expect(snapshotLines({ records: [{ ...result, regression: { trials: 1, held: 1 } }] })).toBe(
+        '',
+      );
       return result.faults[0].at - (seen[0].atMs - Date.UTC(2026, 0));
     };
     expect(Math.abs((await warmUpOf(true)) - (await warmUpOf(false)))).toBeLessThan(500);
@@ -169,7 +173,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect([plan.snapshots, distinct('drawnAtStart')]).toEqual([false, 4]);
   });
 
-  it('starts for real beside scripted records, and warns that the field has no effect', async () => {
+  it('starts for real with workload.script, and warns that snapshots has no effect', async () => {
     const workload = { producers: 1, script: [{ by: 'p1', topic: 'a', key: 1, atMs: 5 }] };
     const { plan, warned } = await run({
       cluster: undefined,
@@ -183,7 +187,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(warned('setting-without-effect')).toContain('workload.script need real starts');
   });
 
-  it('starts for real if scripted records are added to a plan with snapshots', async () => {
+  it('starts for real if workload.script is added to a plan with snapshots', async () => {
     const { scenario, seen } = probeScenario(cwd, {
       cluster: undefined,
       topics: [{ name: 'a' }],
@@ -197,7 +201,17 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(result.warnings.map(({ message }) => message).join()).toContain('need real starts');
   });
 
-  it('warns that the field has no effect if the machines share files', async () => {
+  it('warns that snapshots has no effect in real time, and counts no gap for it', async () => {
+    const phases = { warmUpMs: 0, chaosMs: 100, calmMs: 0 };
+    const { scenario } = probeScenario(cwd, { snapshots: true, phases, faults: {} });
+    scenario.machines.probe.realTime = true;
+    const { result } = await trial(scenario, { seed: '1' });
+    expect(result.warnings.filter(({ subject }) => subject === 'snapshots')).toMatchObject([
+      { class: 'advice', count: 1, message: expect.stringContaining('ran in real time') },
+    ]);
+  });
+
+  it('warns that snapshots has no effect if the machines share files', async () => {
     const given = { sharedFiles: true, phases: { chaosMs: 1_000, calmMs: 0 }, faults: {} };
     const warnedWith = async (snapshots) =>
       (await run({ ...given, snapshots })).warned('setting-without-effect');
