@@ -27,7 +27,7 @@ export type Files = Readonly<Record<string, string>>;
 
 /** One shard's part of a whole, for `ordeal report --merge`. */
 export function blobReporter(reproduce: Reproduce, storeOf: (id: string) => Files): Reporter {
-  return documentReporter((start, end) => {
+  return documentReporter((start, { isShard: _, ...end }) => {
     const failed = end.records.filter(({ verdict }) => verdict !== 'pass');
     const blob: Blob = {
       is: 'ordeal-blob',

@@ -119,7 +119,7 @@ export interface SweepEnd {
   readonly reads?: Readonly<Record<string, string>>;
   /** Why there are fewer records than the start promised; null when all ran. */
   readonly cut: 'interrupted' | 'enough failures' | 'out of time' | null;
-  /** Set if other shards run the other seeds. A merged sweep does not have it. */
+  /** Set if other shards run the other seeds. It is not stored, so a merge lacks it. */
   readonly isShard?: boolean;
   /** Errors and missing parts. `problemsOf` adds the problems that follow from the other fields. */
   readonly problems?: readonly SweepProblem[];

@@ -94,6 +94,29 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(fs.readdirSync(cache).filter((name) => name.endsWith('.draft'))).toEqual([]);
   });
 
+  it('leaves the notice about real starts to the merge, and stores no field for it', () => {
+    const [file, blobs] = [join(folder, 'probe.ts'), join(folder, 'blobs')];
+    const source = `import { probeScenario } from '${join(import.meta.dirname, 'probe.ts')}';
+      export default probeScenario('${cwd}', { phases: { chaosMs: 1000, calmMs: 0 }, faults: {} }).scenario;`;
+    fs.writeFileSync(file, source);
+    const bin = join(import.meta.dirname, '../../../bin/ordeal.js');
+    const ctrfOf = (...words) => {
+      const report = join(folder, 'ctrf.json');
+      fs.rmSync(report, { force: true });
+      execFileSync(process.execPath, [bin, ...words, '--reporter', `ctrf=${report}`], {
+        cwd: folder,
+      });
+      return fs.readFileSync(report, 'utf8');
+    };
+    for (const index of [1, 2]) {
+      const blob = join(blobs, `${index}.json`);
+      const shard = ['--runs', '2', '--shard', `${index}/2`, '--reporter', `blob=${blob}`];
+      expect(ctrfOf('run', file, ...shard)).not.toContain('--runs 10');
+      expect(JSON.parse(fs.readFileSync(blob, 'utf8')).end).not.toHaveProperty('isShard');
+    }
+    expect(ctrfOf('report', '--merge', blobs)).toContain('--runs 10');
+  });
+
   it('has the same digests if the disk of the cache becomes full', () => {
     fs.mkdirSync(cache, { recursive: true });
     const onDiskOf = (size) => {
