@@ -53,6 +53,10 @@ static void edit_auxiliary_vector(Thread *t) {
     lists += word == 0;
   for (Elf64_auxv_t one; peek(t, at, &one, sizeof one) && one.a_type != AT_NULL; at += sizeof one) {
     if (one.a_type == AT_SYSINFO_EHDR) poke(t, at + sizeof word, &(u64){VDSO_ADDRESS}, sizeof word);
+    if (has_emulated_ids && one.a_type >= AT_UID && one.a_type <= AT_EGID) {
+      const u64 ids[] = {t->ids.users[0], t->ids.users[1], t->ids.groups[0], t->ids.groups[1]};
+      poke(t, at + sizeof word, &ids[one.a_type - AT_UID], sizeof word);
+    }
     if (one.a_type == AT_RANDOM) fill_randomly(t, one.a_un.a_val, 16);
   }
 }

@@ -10,9 +10,10 @@ static void write_file(const char *path, const char *text) {
   if (write(fd, text, strlen(text)) < 0) fail(path);
 }
 
+/* With emulated ids, the user is root inside, so that programs keep their capabilities. */
 static void map_id(const char *path, unsigned id) {
   char line[64];
-  snprintf(line, sizeof line, "%u %u 1", id, id);
+  snprintf(line, sizeof line, "%u %u 1", has_emulated_ids ? 0 : id, id);
   write_file(path, line);
 }
 

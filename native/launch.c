@@ -55,9 +55,9 @@ static _Noreturn void become_program(char **words, char **variables, int output,
 }
 
 /* The process is stopped before its execve. `inherit`, if given, arranges its descriptors. */
-Process *launch(char **words, char **variables, void (*inherit)(void)) {
-  int output[2], gate[2];
-  if (pipe(output) || pipe(gate)) fail("pipe");
+Process *launch_writing_to(int output, char **words, char **variables, void (*inherit)(void)) {
+  int gate[2];
+  if (pipe(gate)) fail("pipe");
   if (personality(ADDR_NO_RANDOMIZE) < 0) fail("turn off address randomization");
   raise_descriptor_limit();
   pid_t pid = fork();
@@ -65,7 +65,7 @@ Process *launch(char **words, char **variables, void (*inherit)(void)) {
   if (pid == 0) {
     close(gate[1]);
     if (read(gate[0], &(char){0}, 1) < 0) _exit(CANNOT_EXECUTE);
-    become_program(words, variables, output[1], inherit);
+    become_program(words, variables, output, inherit);
   }
   long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
                  PTRACE_O_TRACEEXEC | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD;
@@ -73,9 +73,17 @@ Process *launch(char **words, char **variables, void (*inherit)(void)) {
   TEMP_FAILURE_RETRY(waitpid(pid, NULL, __WALL));
   close(gate[0]);
   close(gate[1]);
+  return add_process(pid, NULL)->process;
+}
+
+/* The same for the machine's own program, whose output goes to the simulation. */
+Process *launch(char **words, char **variables, void (*inherit)(void)) {
+  int output[2];
+  if (pipe(output)) fail("pipe");
+  Process *p = launch_writing_to(output[1], words, variables, inherit);
   close(output[1]);
   inode_of(output[0])->is_output = true;
   fcntl(output[0], F_SETFL, O_NONBLOCK);
   add_relay(OUTPUT_ID, output[0], NULL, 0);
-  return add_process(pid, NULL)->process;
+  return p;
 }

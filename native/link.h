@@ -28,8 +28,8 @@ typedef enum {
   M_DNS, /* a query or its response; id: the resolver's port */
   /* From the supervisor. */
   M_CONNECT,     /* id: a new connection, above 0; bytes: the IP address; value: the port */
-  M_LISTEN,      /* value: the port */
-  M_UNLISTEN,    /* value: the port */
+  M_LISTEN,      /* value: the port; id: 1 if it listens only on loopback */
+  M_UNLISTEN,    /* the same */
   M_TIMEOUTS,    /* id: a connection; bytes: see `report_timeouts` */
   M_REFUSED,     /* bytes: the name of a system call */
   M_EXIT,        /* value: the exit code, as a shell reports it */
@@ -66,6 +66,9 @@ typedef enum {
   /* To launcher.c. texts: the input and the output of a new supervisor. */
   M_FIFOS,
   M_FORK,
+  /* For a machine from an image. */
+  M_IDS,   /* the first message, if any. bytes: see `emulate_ids` */
+  M_CHECK, /* texts: a health check. From the supervisor, value: its exit code; bytes: its output */
 } MessageType;
 
 /* If a mount with MAY_BIND fails, its source is bound instead. */

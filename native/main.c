@@ -1,5 +1,6 @@
 /* Usage: supervisor [--launcher] INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h.
- * `supervisor --calls` lists the system calls with their classes. */
+ * `supervisor --calls` lists the system calls with their classes. For `--owners`, see
+ * files/owners.c. */
 #include "snapshot/snapshot.h"
 
 /* The program may get this far ahead of the simulation, which saves round trips. */
@@ -19,11 +20,19 @@ static void add_text(Buffer *list, const char *text) {
   append(list, &copy, sizeof copy);
 }
 
+static Buffer variables;
+
 static void set_up(void) {
-  static Buffer words, variables;
+  static Buffer words;
   Message m;
-  const char *texts;
-  while ((texts = read_message(&m)) && m.type != M_START) {
+  const char *texts = read_message(&m);
+  if (texts && m.type == M_IDS) {
+    emulate_ids(texts, m.length);
+    texts = read_message(&m);
+  }
+  enter_namespaces();
+  sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
+  for (; texts && m.type != M_START; texts = read_message(&m)) {
     if (m.type == M_MOUNT)
       add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), m.id);
     else if (m.type == M_DEFER) defer_launch(texts);
@@ -81,6 +90,7 @@ int main(int count, char **words) {
     print_calls();
     return 0;
   }
+  if (count == 2 && strcmp(words[1], "--owners") == 0) return store_owners();
   bool is_launcher = count == 4 && strcmp(words[1], "--launcher") == 0;
   if (count != 3 && !is_launcher) {
     fputs("Ordeal starts this program to run a process on its virtual clock.\n", stderr);
@@ -88,8 +98,6 @@ int main(int count, char **words) {
   }
   open_link(words[count - 2], words[count - 1]);
   if (is_launcher) serve_as_launcher();
-  enter_namespaces();
-  sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
   set_up();
   signal(SIGPIPE, SIG_IGN);
   start_watchdog();
@@ -107,6 +115,7 @@ int main(int count, char **words) {
     case M_STALL: set_stalls(bytes); break;
     case M_DISK: set_disk_mode((int)m.value); break;
     case M_PERMIT: permit(m.id, (int)m.value); break;
+    case M_CHECK: start_health_check(bytes, m.length, (char **)variables.bytes); break;
     case M_EDIT: edit_file(bytes); break;
     case M_LAUNCH:
     case M_SAVE:

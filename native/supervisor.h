@@ -22,6 +22,19 @@ typedef struct Thread Thread;
 typedef enum { WAITS, DONE } Progress;
 typedef Progress Handler(Thread *t);
 
+#define MOST_GROUPS 64
+/* In a call that sets ids, the id that is to stay as it is. */
+#define UNCHANGED_ID (~0U)
+
+/* The emulated ids of a thread: the real, the effective and the saved one, and its other groups. */
+typedef struct {
+  unsigned users[3], groups[3], other_count, others[MOST_GROUPS];
+} Ids;
+
+typedef struct {
+  unsigned user, group;
+} Owner;
+
 /* Neither a Process nor a Thread is freed, so a pointer to one stays valid. */
 typedef struct Process {
   pid_t pid;
@@ -92,6 +105,7 @@ struct Thread {
   Nanos stalled_until;
   /* The host's core to which it is pinned, or -1. */
   int core;
+  Ids ids;
 };
 
 extern Page *page;
@@ -110,7 +124,21 @@ void serve_as_launcher(void);
 /* launch.c */
 void set_user(uid_t user, gid_t group);
 void raise_descriptor_limit(void);
+Process *launch_writing_to(int output, char **words, char **variables, void (*inherit)(void));
 Process *launch(char **words, char **variables, void (*inherit)(void));
+
+/* health-check.c */
+void start_health_check(const char *texts, size_t length, char **variables);
+bool report_health_check(const Process *ended, int code);
+
+/* calls/ids.c */
+extern bool has_emulated_ids;
+/* Those of each program that the supervisor starts. */
+extern Ids first_ids;
+void emulate_ids(const char *numbers, size_t length);
+Owner owner_of_thread(const Thread *t);
+bool is_in_group(const Thread *t, unsigned group);
+void save_effective_ids(Thread *t);
 
 /* threads.c */
 /* In the order of creation. Those that are GONE stay until `forget_gone_threads`. */

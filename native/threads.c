@@ -12,7 +12,8 @@ Thread *add_thread(pid_t tid, Process *process) {
   Thread **last = &threads;
   while (*last) last = &(*last)->next;
   *last = NEW(Thread);
-  **last = (Thread){.tid = tid, .process = process, .deadline = NEVER, .core = -1};
+  **last =
+      (Thread){.tid = tid, .process = process, .deadline = NEVER, .core = -1, .ids = first_ids};
   return *last;
 }
 
@@ -56,8 +57,9 @@ static void on_end(pid_t tid, int status) {
     p->has_ended = true;
     close(p->pidfd);
     release_vforker(p);
+    int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
     if (p->parent) notice_signals(p->parent, 0);
-    else exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    else if (!report_health_check(p, code)) exit_code = code;
   }
 }
 
@@ -125,6 +127,7 @@ void on_clone(Thread *t, int event) {
   early_child = 0;
   u64 flags = number_of(t) == SYS_clone ? arg(t, 0) : 0;
   Thread *child = flags & CLONE_THREAD ? add_thread(tid, t->process) : add_process(tid, t->process);
+  child->ids = t->ids;
   if (flags & CLONE_CHILD_CLEARTID) child->exit_word = arg(t, 3);
   if (event != PTRACE_EVENT_VFORK) return;
   child->process->vforker = t;
@@ -138,6 +141,7 @@ void on_exec(Thread *t) {
     if (other != t && other->process == t->process) end_thread(other);
   t->tid = t->process->pid;
   t->exit_word = 0;
+  save_effective_ids(t);
   release_vforker(t->process);
   delete_posix_timers(t->process);
   t->process->is_jvm = false;

@@ -18,6 +18,7 @@ bool install_filter(void);
 
 /* dispatch.c */
 Handler dispatch, refuse;
+Handler *handler_of(long number);
 const char *call_name(long number);
 void print_calls(void);
 Progress respond(Thread *t, long result);
@@ -93,6 +94,10 @@ bool catches(const Thread *t, int signal);
 
 /* processes.c */
 Handler on_wait, on_exit_call, on_set_tid_address;
+
+/* ids.c */
+Handler on_get_id, on_get_ids, on_set_id, on_set_two_ids, on_set_three_ids;
+Handler on_getgroups, on_setgroups, on_peer_credentials;
 
 /* host.c */
 Handler on_getrandom, on_getaffinity, on_getcpu, on_getrusage, on_times, on_sysinfo, on_uname;

@@ -13,6 +13,10 @@ const char *call_name(long number) {
   return call_of(number).name ? call_of(number).name : text;
 }
 
+Handler *handler_of(long number) {
+  return call_of(number).class == PASSED && !has_emulated_ids ? NULL : call_of(number).handler;
+}
+
 Progress refuse(Thread *t) {
   const char *name = call_name(number_of(t));
   emit(M_REFUSED, 0, 0, name, strlen(name));
@@ -23,7 +27,7 @@ Progress dispatch(Thread *t) {
   SystemCall call = call_of(number_of(t));
   if (t->call.continuation) return t->call.continuation(t);
   note_call(t);
-  if (call.handler) return call.handler(t);
+  if (handler_of(number_of(t))) return call.handler(t);
   if (number_of(t) == AGENT_CALL) return on_agent_call(t);
   /* The program may have a filter of its own. */
   return call.class == PASSED ? DONE : refuse(t);

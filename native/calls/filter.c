@@ -21,7 +21,8 @@ static const struct {
 
 static unsigned action_of(unsigned number) {
   switch (number < MOST_CALLS ? system_calls[number].class : UNKNOWN) {
-  case PASSED: return must_note_call(number) ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW;
+  case PASSED:
+    return must_note_call(number) || handler_of(number) ? SECCOMP_RET_TRACE : SECCOMP_RET_ALLOW;
   case SKIPPED: return SECCOMP_RET_ERRNO;
   case ABSENT: return SECCOMP_RET_ERRNO | ENOSYS;
   default: return SECCOMP_RET_TRACE;

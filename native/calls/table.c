@@ -6,6 +6,8 @@
 #define EMULATE(name, handler) [SYS_##name] = {EMULATED, #name, handler}
 /* The kernel runs it. */
 #define PASS(name) [SYS_##name] = {PASSED, #name, NULL}
+/* The kernel runs it, unless the ids are emulated. */
+#define OF_IDS(name, handler) [SYS_##name] = {PASSED, #name, handler}
 /* It succeeds without effect. */
 #define SKIP(name) [SYS_##name] = {SKIPPED, #name, NULL}
 /* It fails with ENOSYS, as on a kernel without it. */
@@ -116,9 +118,13 @@ const SystemCall system_calls[MOST_CALLS] = {
 
     /* The state of the trial's own processes, within a container's capabilities. */
     PASS(getpid), PASS(getppid), PASS(gettid), PASS(getpgid), PASS(setpgid), PASS(getpgrp),
-    PASS(getsid), PASS(setsid), PASS(getuid), PASS(geteuid), PASS(getresuid), PASS(getgid),
-    PASS(getegid), PASS(getresgid), PASS(getgroups), PASS(setuid), PASS(setreuid), PASS(setresuid),
-    PASS(setfsuid), PASS(setgid), PASS(setregid), PASS(setresgid), PASS(setfsgid), PASS(setgroups),
+    PASS(getsid), PASS(setsid),
+    OF_IDS(getuid, on_get_id), OF_IDS(geteuid, on_get_id), OF_IDS(getresuid, on_get_ids),
+    OF_IDS(getgid, on_get_id), OF_IDS(getegid, on_get_id), OF_IDS(getresgid, on_get_ids),
+    OF_IDS(setuid, on_set_id), OF_IDS(setreuid, on_set_two_ids), OF_IDS(setfsuid, on_get_id),
+    OF_IDS(setgid, on_set_id), OF_IDS(setregid, on_set_two_ids), OF_IDS(setfsgid, on_get_id),
+    OF_IDS(setresuid, on_set_three_ids), OF_IDS(setresgid, on_set_three_ids),
+    OF_IDS(getgroups, on_getgroups), OF_IDS(setgroups, on_setgroups),
     PASS(capget), PASS(capset), PASS(getrlimit), PASS(setrlimit), PASS(prlimit64),
     PASS(getpriority), PASS(setpriority), PASS(ioprio_get), PASS(ioprio_set), PASS(sched_getparam),
     PASS(sched_setparam), PASS(sched_getscheduler), PASS(sched_setscheduler), PASS(sched_getattr),

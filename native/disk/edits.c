@@ -16,8 +16,9 @@ static bool create(const FileCall *call, const char *path, const char *source) {
   unlink(path);
   if (S_ISLNK(call->mode)) return symlink(source, path) == 0;
   if (S_ISDIR(call->mode) ? mkdir(path, 0) : mknod(path, S_IFREG, 0)) return false;
+  SCOPED_FD own = open(path, O_PATH | O_NOFOLLOW);
   /* A user namespace cannot name other users. */
-  if (chown(path, call->user, call->group) && errno != EINVAL) return false;
+  if (!set_owner(own, (Owner){call->user, call->group}) && errno != EINVAL) return false;
   return chmod(path, call->mode & ALLPERMS) == 0;
 }
 
@@ -40,8 +41,7 @@ static bool set_attributes(const FileCall *call, const char *path) {
   SCOPED_FD own = open(path, O_PATH | O_NOFOLLOW);
   FileCall now = file_call(D_ATTRIBUTES, own);
   /* A folder of the host may refuse any change, even one to what it has. */
-  if ((now.user != call->user || now.group != call->group) && chown(path, call->user, call->group))
-    return false;
+  if (!set_owner(own, (Owner){call->user, call->group})) return false;
   if (now.mode != call->mode && chmod(path, call->mode & ALLPERMS)) return false;
   return call->position < 0 || utimensat(AT_FDCWD, path, times, 0) == 0;
 }

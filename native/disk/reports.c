@@ -20,7 +20,7 @@ void set_disk_mode(int mode) {
 
 FileCall file_call(FileCallKind kind, int own) {
   struct stat file = {0};
-  fstat(own, &file);
+  stat_with_owner(own, &file);
   return (FileCall){.kind = kind,
                     .size = file.st_size,
                     .inode = (int64_t)file.st_ino,

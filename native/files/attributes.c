@@ -28,7 +28,21 @@ Progress on_access(Thread *t) {
   return DONE;
 }
 
+/* A link, a socket or a pipe belongs to whoever asks. */
+static void show_owner(const Thread *t, struct stat *file, const Path *path) {
+  Owner owner = S_ISCHR(file->st_mode) ? (Owner){0} : owner_of_thread(t);
+  if (can_have_owner(file->st_mode)) {
+    struct stat found = {0};
+    SCOPED_FD own = number_of(t) == SYS_fstat ? borrow(t, arg(t, 0)) : find_file(t, path, 0);
+    stat_with_owner(own, &found);
+    if (!starts_with(path->text, "/proc/")) owner = (Owner){found.st_uid, found.st_gid};
+  }
+  file->st_uid = owner.user;
+  file->st_gid = owner.group;
+}
+
 static void normalize(const Thread *t, struct stat *file, const Path *path) {
+  if (has_emulated_ids) show_owner(t, file, path);
   Inode *inode = inode_for(file);
   inode->is_library |= has_fixed_time(path->text);
   show_times(file, inode);
@@ -70,6 +84,8 @@ Progress on_statx(Thread *t) {
       .st_ino = x.stx_ino,
       .st_mode = x.stx_mode,
       .st_nlink = x.stx_nlink,
+      .st_uid = x.stx_uid,
+      .st_gid = x.stx_gid,
       .st_size = (off_t)x.stx_size,
       .st_mtim = {x.stx_mtime.tv_sec, x.stx_mtime.tv_nsec},
   };
@@ -78,8 +94,8 @@ Progress on_statx(Thread *t) {
       .stx_mask = STATX_BASIC_STATS,
       .stx_blksize = file.st_blksize,
       .stx_nlink = file.st_nlink,
-      .stx_uid = x.stx_uid,
-      .stx_gid = x.stx_gid,
+      .stx_uid = file.st_uid,
+      .stx_gid = file.st_gid,
       .stx_mode = x.stx_mode,
       .stx_ino = file.st_ino,
       .stx_size = file.st_size,

@@ -80,6 +80,7 @@ static bool perform_on_entry(Thread *t, bool creates, const Path *path, int befo
   if (replaced) replaced->is_removed = fstat(before, &file) || file.st_nlink == 0;
   SCOPED_FD after = find_file(t, path, O_NOFOLLOW);
   SCOPED_FD parent = find_parent(t, path);
+  if (creates) own_new_file(t, after);
   if (creates) touch_new(after);
   else touch_attributes(after);
   touch_content(parent);
@@ -126,6 +127,15 @@ static Progress change_entry(Thread *t, const Change *change, const Path *path, 
   return DONE;
 }
 
+static long perform_on_attributes(Thread *t, const Change *change, int own) {
+  if (!has_emulated_ids || own < 0 || !strstr(call_name(number_of(t)), "chown"))
+    return perform(t, NULL);
+  int at = 1 + (change->text_at == NO_ARGUMENT ? change->folder_at : change->text_at);
+  long result = change_owner(t, own, (Owner){arg(t, at), arg(t, at + 1)});
+  respond(t, result);
+  return result;
+}
+
 Progress on_change(Thread *t) {
   const Change *change = &changes[number_of(t)];
   Path path;
@@ -139,7 +149,7 @@ Progress on_change(Thread *t) {
   case CONTENT: return fstat(own, &file) || !S_ISREG(file.st_mode) ? DONE : change_content(t, own);
   case ATTRIBUTES:
     if (strstr(call_name(number_of(t)), "xattr")) note_unrepeatable();
-    if (perform(t, NULL) == 0) touch_attributes(own);
+    if (perform_on_attributes(t, change, own) == 0) touch_attributes(own);
     break;
   case TIMES:
     if (perform(t, NULL) == 0) set_times(t, own, arg(t, change->text_at + 1));

@@ -31,6 +31,14 @@ Handler on_access, on_stat, on_statx, on_statfs;
 /* changes.c */
 Handler on_change, on_path_bind;
 
+/* owners.c */
+bool can_have_owner(mode_t mode);
+int stat_with_owner(int own, struct stat *file);
+bool set_owner(int own, Owner owner);
+void own_new_file(const Thread *t, int own);
+long change_owner(const Thread *t, int own, Owner wanted);
+int store_owners(void);
+
 /* mappings.c */
 Handler on_shared_mmap, on_mremap, on_msync;
 void restore_mapped_times(void);

@@ -55,6 +55,7 @@ static Progress open_changing(Thread *t, u64 flags, const Path *path, int before
   if (fd == -ENOENT) record_missing(path);
   SCOPED_FD own = fd < 0 ? -1 : borrow(t, fd);
   if (fstat(own, &file) || !S_ISREG(file.st_mode)) return DONE;
+  if (is_new) own_new_file(t, own);
   if (is_new) touch_new(own);
   else touch_content(own);
   if (is_new) call = file_call(D_CREATE, own);

@@ -36,6 +36,14 @@ static void copy_value(int file, const char *status, const char *label, const ch
   dprintf(file, "%.*s%s", (int)strcspn(value, "\n"), value, end);
 }
 
+/* The emulated ids of the thread `tid`, which `t` has asked for. */
+static void print_ids(int file, const Thread *t, pid_t tid, bool are_users) {
+  for (const Thread *other = threads; other; other = other->next)
+    if (other->tid == tid && other->state != GONE) t = other;
+  const unsigned *ids = are_users ? t->ids.users : t->ids.groups;
+  dprintf(file, "%u\t%u\t%u\t%u\n", ids[0], ids[1], ids[2], ids[1]);
+}
+
 /* `stat` or `status`, with the thread's identity and fixed usage. */
 static const char *describe(const Thread *t, pid_t tid, const char *name) {
   static const char *const labels[] = {
@@ -48,7 +56,9 @@ static const char *describe(const Thread *t, pid_t tid, const char *name) {
   if (strcmp(name, "status") == 0) {
     for (size_t i = 0; i < COUNT(labels); i++) {
       dprintf(file, "%s\t", labels[i]);
-      copy_value(file, status, labels[i], "\n");
+      bool is_id = has_emulated_ids && strstr("Uid: Gid:", labels[i]);
+      if (is_id) print_ids(file, t, tid, *labels[i] == 'U');
+      else copy_value(file, status, labels[i], "\n");
     }
     dprintf(file, "State:\t%s\nTracerPid:\t0\nVmSize:\t4 kB\nVmRSS:\t4 kB\nVmData:\t4 kB\n", state);
     dprintf(file, "voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n");
@@ -102,7 +112,8 @@ const char *system_file_for(const Thread *t, const Path *path) {
       strcmp(text, "/etc/hostname") == 0)
     return fixed("", text);
   /* A JVM reads its user's name and home at each start, and ignores USER and HOME. */
-  if (t->process->is_jvm && strcmp(text, "/etc/passwd") == 0) return fixed("/etc/", "jvm-passwd");
+  if (t->process->is_jvm && !has_emulated_ids && strcmp(text, "/etc/passwd") == 0)
+    return fixed("/etc/", "jvm-passwd");
   if (*text && *text != '/' && path->folder != AT_FDCWD) {
     SCOPED_FD own = borrow(t, path->folder);
     name_of(own, folder);

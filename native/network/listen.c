@@ -9,6 +9,12 @@
 
 static Socket *bound;
 
+static bool is_on_loopback(const Socket *s) {
+  const struct in6_addr *ip = &s->own.ip;
+  return IN6_IS_ADDR_LOOPBACK(ip) ||
+         (IN6_IS_ADDR_V4MAPPED(ip) && ip->s6_addr[12] == IN_LOOPBACKNET);
+}
+
 /* Also frees their ports. */
 void report_closed_listeners(void) {
   for (Socket **at = &bound; *at;) {
@@ -17,7 +23,7 @@ void report_closed_listeners(void) {
       at = &s->next;
       continue;
     }
-    if (s->state == LISTENING) emit(M_UNLISTEN, 0, s->own.port, NULL, 0);
+    if (s->state == LISTENING) emit(M_UNLISTEN, is_on_loopback(s), s->own.port, NULL, 0);
     *at = s->next;
   }
 }
@@ -93,7 +99,7 @@ Progress on_listen(Thread *t) {
   if (is_in_use(s)) return respond(t, -EADDRINUSE);
   if (listen(own, MOST_WAITING)) fail("listen");
   s->state = LISTENING;
-  emit(M_LISTEN, 0, s->own.port, NULL, 0);
+  emit(M_LISTEN, is_on_loopback(s), s->own.port, NULL, 0);
   return respond(t, 0);
 }
 

@@ -100,8 +100,9 @@ static Progress get_info(Thread *t, const Socket *s, int own) {
 Progress on_getsockopt(Thread *t) {
   SCOPED_FD own = borrow(t, arg(t, 0));
   Socket *s = inode_of(own)->socket;
-  if (!s) return DONE;
   int level = (int)arg(t, 1), name = (int)arg(t, 2), value;
+  bool asks_for_peer = has_emulated_ids && level == SOL_SOCKET && name == SO_PEERCRED;
+  if (!s) return asks_for_peer ? on_peer_credentials(t) : DONE;
   serve_local_relays();
   if (level == IPPROTO_TCP && name == TCP_INFO) return get_info(t, s, own);
   if (!works_on_unix(level, name)) value = option_of(s, level, name);

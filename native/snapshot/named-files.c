@@ -58,6 +58,10 @@ static u64 version_of(const char *path, bool is_listed) {
   long length = readlink(path, target, sizeof target);
   if (length > 0) add_to_hash(&hash, target, length);
   if (stat(path, &file)) return hash + errno;
+  if (has_emulated_ids) {
+    SCOPED_FD own = open(path, O_PATH);
+    stat_with_owner(own, &file);
+  }
   u64 facts[6] = {file.st_mode, (u64)file.st_uid << 32 | file.st_gid};
   if (is_listed) facts[2] = hash_of_names(path);
   if (S_ISDIR(file.st_mode) && is_stamped(&file)) {

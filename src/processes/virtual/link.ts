@@ -13,7 +13,7 @@ export const messageTypes = [
   ...(['disk', 'ask', 'permit', 'begin', 'old', 'new', 'changed'] as const),
   ...(['edit', 'flush', 'path', 'stall'] as const),
   ...(['defer', 'launch', 'save', 'release', 'version'] as const),
-  ...(['touched', 'client', 'unrepeatable', 'fifos', 'fork'] as const),
+  ...(['touched', 'client', 'unrepeatable', 'fifos', 'fork', 'ids', 'check'] as const),
 ];
 
 export interface Message {
