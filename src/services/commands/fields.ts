@@ -19,6 +19,26 @@ const asList = "expected the program and its arguments as a list, such as ['pyth
 
 export const commandSchema = z.array(z.string().max(100_000), asList).min(1, asList).max(200);
 
+/** In the order of their numbers on Linux, from 1. */
+const signals =
+  'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS';
+const [firstRealTimeSignal, lastSignal] = [34, 64];
+
+/** Reads `SIGINT`, `INT`, `2` and `SIGRTMIN+3`, as Docker does. Undefined for any other text. */
+export function signalNumberOf(text: string): number | undefined {
+  const name = text.toUpperCase().replace(/^SIG/, '');
+  const realTime = /^RTMIN(\+\d+)?$/.exec(name);
+  const named = realTime
+    ? firstRealTimeSignal + Number(realTime[1] ?? 0)
+    : signals.split(' ').indexOf(name) + 1;
+  const number = /^\d+$/.test(name) ? Number(name) : named;
+  return number >= 1 && number <= lastSignal ? number : undefined;
+}
+
+export const stopSignalSchema = z
+  .string()
+  .refine((text) => signalNumberOf(text) !== undefined, 'expected a signal, such as SIGINT');
+
 export const serverFields = z.strictObject({
   /** Services reach it at `<machine>:<port>`. The process itself must listen on `{{port}}`. */
   port: z.int().min(1).max(65_535),

@@ -1,7 +1,7 @@
 /** What the fields of a `command` must agree with. */
 
-import type { HasMachines } from '../machines/schema.ts';
-import { dependenciesOf, instancesOf } from '../machines/schema.ts';
+import type { HasMachines, OwnMachine } from '../machines/schema.ts';
+import { dependenciesOf, instancesOf, isReal } from '../machines/schema.ts';
 import { placeholder } from './fields.ts';
 
 export function* commandProblems(given: HasMachines): Iterable<string> {
@@ -15,8 +15,9 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
     ...[...instancesOf(given).values()].flat().map((name) => `address:${name}`),
   ];
   for (const [name, machine] of Object.entries(given.machines)) {
-    const { command, args, env, server } = machine;
-    if (command === undefined) {
+    const { command, args, env, server, entrypoint } = machine;
+    for (const problem of imageProblems(machine)) yield `machines.${name}.${problem}`;
+    if (!isReal(machine)) {
       for (const field of [
         'server',
         'realNetwork',
@@ -48,7 +49,14 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
       yield `machines.${name}.realNetwork: it runs in real time on the host's files: remove mounts, hostFiles and realTime`;
     for (const path of paths.filter((one) => /^\/+((proc|sys|dev|ordeal)(\/|$)|$)|\0/.test(one)))
       yield `machines.${name}.mounts: ${JSON.stringify(path)} cannot be replaced: choose another path`;
-    const texts = { command, args, env: Object.entries(env), 'server.prepare': server?.prepare };
+    const texts = {
+      command,
+      entrypoint,
+      args,
+      env: Object.entries(env),
+      'server.prepare': server?.prepare,
+      healthCheck: machine.healthCheck || [],
+    };
     for (const [field, text = []] of Object.entries(texts)) {
       if (text.join().includes('\0')) yield `machines.${name}.${field}: remove its NUL character`;
       for (const [whole, word] of text.join().matchAll(placeholder))
@@ -56,4 +64,16 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
           yield `machines.${name}.${field}: ${whole} is unknown: use ${known.map((one) => `{{${one}}}`).join(', ')}`;
     }
   }
+}
+
+function* imageProblems(machine: OwnMachine): Iterable<string> {
+  if (machine.image === undefined) {
+    for (const field of ['entrypoint', 'workdir', 'stopSignal', 'healthCheck'] as const)
+      if (machine[field] !== undefined) yield `${field}: it needs an image: add one, or remove it`;
+    if (machine.user?.includes(':')) yield 'user: a group needs an image: give only the name';
+    return;
+  }
+  for (const field of ['realNetwork', 'realTime', 'hostFiles'] as const)
+    if (machine[field])
+      yield `${field}: an image runs on the virtual clock and on its own files: remove it`;
 }

@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { AssertionError } from '../../base/assert.ts';
 import type { Host, RunningProgram } from '../../host/host.ts';
 import { nodeVersionAdvice, nodeVersionPattern } from '../../node-runtime/process/node-version.ts';
-import { commandSchema, serverFields } from '../commands/fields.ts';
+import { commandSchema, serverFields, stopSignalSchema } from '../commands/fields.ts';
 import { type Dependency, type DependencyMachine, dependencySchema } from '../dependency.ts';
 import { livenessProbeSchema } from './liveness-probe.ts';
 import type { ProcessTrial } from './process-trial.ts';
@@ -43,7 +43,7 @@ export const serverSchema = serverFields.extend({
     .optional(),
 });
 
-/** One of `entry`, `command`, `program` and `dependency` says what runs. */
+/** One of `entry`, `command`, `image`, `program` and `dependency` says what runs. */
 export const machineSchema = z.strictObject({
   /** A JavaScript or TypeScript file: `new URL('../src/main.ts', import.meta.url)`, or a path. */
   entry: fileSchema.optional(),
@@ -51,6 +51,27 @@ export const machineSchema = z.strictObject({
   previousEntry: fileSchema.optional(),
   /** A program and its arguments, which run as a real process, instead of `entry`. */
   command: commandSchema.optional(),
+  /**
+   * A container [image](../guides/images.md) to run: a name that Docker or Podman knows, or the path
+   * of an OCI or `docker save` archive. A `command` then replaces the image's command.
+   */
+  image: fileSchema.optional(),
+  /** Replaces the entry point of the `image`, and removes its command. It may be empty. */
+  entrypoint: z.array(z.string().max(100_000)).max(200).optional(),
+  /** Replaces the working directory of the `image`. */
+  workdir: z
+    .string()
+    .regex(/^\/[^\0]*$/, 'expected an absolute path')
+    .optional(),
+  /** Replaces the stop signal of the `image`, as in `'SIGINT'`. */
+  stopSignal: stopSignalSchema.optional(),
+  /**
+   * Replaces the health check of the `image`: a command that runs on the machine until it succeeds.
+   * A server is not ready before then, and `dependsOn` waits for it. `false` turns it off.
+   */
+  healthCheck: z.union([z.literal(false), commandSchema]).optional(),
+  /** The entries of `machines` that must be ready before this one first starts. */
+  dependsOn: z.array(z.string()).max(mostMachines).optional(),
   /** Makes the `command` a server that services depend on, such as a database. */
   server: serverSchema.optional(),
   /** If true, the `command` is not isolated: it uses the host's network, names and /tmp. */
@@ -61,10 +82,13 @@ export const machineSchema = z.strictObject({
   hostFiles: z.boolean().optional(),
   /** By path, the file or folder that a `command` finds there. Both can be relative to `cwd`. */
   mounts: z.record(z.string().min(1), fileSchema).optional(),
-  /** Under root, the `command` runs as this user, such as `nobody`, who then owns `{{scratch}}`. */
+  /**
+   * Under root, the `command` runs as this user, such as `nobody`, who then owns `{{scratch}}`. With
+   * an `image`, it replaces the image's user, needs no root, and may be numeric, as in `1000:1000`.
+   */
   user: z
     .string()
-    .regex(/^[\w.-]{1,32}$/, 'expected the name of a user')
+    .regex(/^[\w.-]{1,32}(:[\w.-]{1,32})?$/, 'expected the name of a user')
     .optional(),
   /** If false, an isolated `command` gets no variables for its servers and its port. */
   defaultEnv: z.boolean().optional(),
@@ -135,8 +159,12 @@ export interface HasMachines {
 export const servicesIn = ({ machines }: HasMachines): OwnMachines =>
   Object.fromEntries(Object.entries(machines).filter(([, one]) => !one.dependency && !one.server));
 
+/** Whether it runs as a real process. */
+export const isReal = ({ command, image }: Pick<OwnMachine, 'command' | 'image'>): boolean =>
+  command !== undefined || image !== undefined;
+
 export const hasCommands = ({ machines }: HasMachines): boolean =>
-  Object.values(machines).some(({ command }) => command !== undefined);
+  Object.values(machines).some(isReal);
 
 export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, Dependency> =>
   new Map(
@@ -197,10 +225,10 @@ export function machineProblems(given: HasMachines): string[] {
     const before = all.findIndex((other) => other.machine === machine);
     return before === index ? [] : [`machines.${name}: "${machine}" is there twice`];
   });
-  for (const [name, { entry, program, command }] of Object.entries(servicesIn(given)))
-    if ([entry, program, command].filter((one) => one !== undefined).length !== 1)
+  for (const [name, { entry, program, command, image }] of Object.entries(servicesIn(given)))
+    if ([entry, program, command ?? image].filter((one) => one !== undefined).length !== 1)
       problems.push(
-        `machines.${name}: give either entry or program, or a command for a real process`,
+        `machines.${name}: give either entry or program, or a command or an image for a real process`,
       );
   for (const [name, machine] of Object.entries(given.machines))
     for (const field of ['nodeVersion', 'runtime', 'envFiles', 'modules', 'previousEntry'] as const)
@@ -228,6 +256,12 @@ const fieldsOfServers = [
   'defaultEnv',
   'mounts',
   'user',
+  'image',
+  'entrypoint',
+  'workdir',
+  'stopSignal',
+  'healthCheck',
+  'dependsOn',
 ];
 
 /** The fields of a service have no effect on a dependency. */
