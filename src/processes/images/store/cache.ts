@@ -1,0 +1,141 @@
+/**
+ * The unpacked images of the user. Each has a folder, named by its hash, that appears and
+ * disappears by a rename. Its users hold a shared lock on it. Only the process that holds the lock
+ * on the whole cache adds or removes images, and it works in the folder `draft`.
+ */
+
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { userCacheFolder } from '../../../node-runtime/loader/disk-cache.ts';
+import { type Image, ImageError } from '../image.ts';
+import { type Description, hashOf } from './configuration.ts';
+import { lock } from './locks.ts';
+import { showProgress } from './tools.ts';
+import { normalizeTree, removeTree, statOf, storeOwners } from './tree.ts';
+
+interface Stored extends Omit<Image, 'root'> {
+  readonly bytes: number;
+  /** The state of the file `witness`, which has an owner. A copy may have lost the owners. */
+  readonly witness: string;
+}
+
+/** The folders that this process has locked, until it ends. */
+const used = new Set<string>();
+
+/** Private, because an image may hold secrets and programs that set the user id. */
+export function cacheFolder(): string {
+  const [parent, user] = [userCacheFolder(), process.getuid!()];
+  const spare = join(tmpdir(), `ordeal-images-${user}`);
+  for (const folder of parent === null ? [spare] : [join(parent, 'images'), spare]) {
+    try {
+      fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+      const stats = (folder === spare ? fs.lstatSync : fs.statSync)(folder);
+      if (!stats.isDirectory() || stats.uid !== user) continue;
+      if ((stats.mode & 0o7777) !== 0o700) fs.chmodSync(folder, 0o700);
+      return fs.realpathSync(folder);
+    } catch {
+      // The next folder may do.
+    }
+  }
+  throw new ImageError('no folder can hold the images: set XDG_CACHE_HOME to a folder of yours');
+}
+
+/** Keeps the image from eviction until this process ends. Undefined if it is not in the cache. */
+export function useImage(cache: string, id: string): Image | undefined {
+  const folder = join(cache, hashOf(id));
+  const held = used.has(folder) ? null : lock(folder, 'shared');
+  if (held === undefined) return undefined;
+  const stored = storedIn(folder);
+  if (stored === undefined) {
+    if (held !== null) fs.closeSync(held);
+    used.delete(folder);
+    return undefined;
+  }
+  used.add(folder);
+  fs.utimesSync(folder, new Date(), new Date());
+  return { id, root: join(folder, 'root'), settings: stored.settings };
+}
+
+/** Runs `work` while no other process changes the cache. `draft` may hold what a killed one left. */
+export function withCacheLock<T>(cache: string, work: (draft: string) => T): T {
+  let held = lock(cache, 'exclusive if free');
+  if (held === undefined) showProgress('Waiting for another process that unpacks an image');
+  held ??= lock(cache, 'exclusive')!;
+  try {
+    return work(join(cache, 'draft'));
+  } finally {
+    fs.closeSync(held);
+  }
+}
+
+/** Needs the cache's lock. `unpack` creates the folder that it gets. */
+export function addImage(
+  cache: string,
+  draft: string,
+  { id, created, settings }: Description,
+  unpack: (root: string) => void,
+): Image {
+  const [folder, made, most] = [join(cache, hashOf(id)), join(draft, 'image'), mostBytes()];
+  if (statOf(folder) && !removeIfUnused(folder, draft))
+    throw new ImageError(`${folder} has changed while a process uses it: end that process`);
+  fs.mkdirSync(made, { recursive: true, mode: 0o700 });
+  fs.writeFileSync(join(made, 'witness'), '');
+  const { ok, problem } = storeOwners(`1 1 ${made}/witness\0`);
+  if (!ok)
+    throw new ImageError(
+      `${cache} cannot store the owners of an image's files (${problem}): set XDG_CACHE_HOME ` +
+        'to a folder on a file system with extended attributes, such as ext4, XFS or Btrfs',
+    );
+  unpack(join(made, 'root'));
+  const bytes = normalizeTree(join(made, 'root'), created);
+  const stored: Stored = { id, settings, bytes, witness: witnessOf(made) };
+  fs.writeFileSync(join(made, 'image.json'), JSON.stringify(stored));
+  evict(cache, draft, most - bytes);
+  fs.renameSync(made, folder);
+  return useImage(cache, id)!;
+}
+
+function mostBytes(): number {
+  const text = process.env.ORDEAL_IMAGE_CACHE_GB || '20';
+  if (/^\d+(\.\d+)?$/.test(text)) return Number(text) * 1e9;
+  throw new ImageError(`ORDEAL_IMAGE_CACHE_GB is "${text}": set it to a number, such as 20`);
+}
+
+function evict(cache: string, draft: string, room: number): void {
+  const images = fs
+    .readdirSync(cache)
+    .filter((name) => /^[0-9a-f]{64}$/.test(name))
+    .map((name) => join(cache, name))
+    .map((folder) => ({ folder, bytes: storedIn(folder)?.bytes, usedAt: statOf(folder)!.mtimeMs }))
+    .sort((a, b) => a.usedAt - b.usedAt);
+  let total = images.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
+  for (const { folder, bytes } of images)
+    if ((bytes === undefined || total > room) && removeIfUnused(folder, draft)) total -= bytes ?? 0;
+}
+
+function removeIfUnused(folder: string, draft: string): boolean {
+  const held = lock(folder, 'exclusive if free');
+  if (held === undefined) return false;
+  try {
+    fs.renameSync(folder, join(draft, 'evicted'));
+  } finally {
+    fs.closeSync(held);
+  }
+  removeTree(join(draft, 'evicted'));
+  return true;
+}
+
+function witnessOf(folder: string): string {
+  const { ino, ctimeMs } = fs.statSync(join(folder, 'witness'));
+  return `${ino} ${Math.floor(ctimeMs / 1000)}`;
+}
+
+function storedIn(folder: string): Stored | undefined {
+  try {
+    const stored: Stored = JSON.parse(fs.readFileSync(join(folder, 'image.json'), 'utf8'));
+    return stored.witness === witnessOf(folder) && statOf(`${folder}/root`) ? stored : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,49 @@
+/** Runs the programs that fetch and flatten images, and prints progress. */
+
+import { spawnSync } from 'node:child_process';
+import { writeSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
+
+export interface Outcome {
+  readonly ok: boolean;
+  readonly output: string;
+  /** The end of its error output, on one line. */
+  readonly problem: string;
+}
+
+export interface RunOptions {
+  /** A text, or the descriptor of a file. */
+  readonly input?: string | number;
+  /** Sends all of its output to this process's stderr. */
+  readonly showsProgress?: boolean;
+  readonly timeoutMs?: number;
+}
+
+export function run(program: string, args: readonly string[], options: RunOptions = {}): Outcome {
+  const { input = '', showsProgress, timeoutMs } = options;
+  const output = showsProgress ? 2 : 'pipe';
+  const { status, signal, error, stdout, stderr } = spawnSync(program, args, {
+    ...(typeof input === 'string' && { input }),
+    stdio: [typeof input === 'string' ? 'pipe' : input, output, output],
+    env: { ...process.env, LC_ALL: 'C' },
+    encoding: 'utf8',
+    maxBuffer: 2 ** 26,
+    timeout: timeoutMs,
+    killSignal: 'SIGKILL',
+  });
+  const lines = (stderr ?? '').trim().split('\n').slice(-3).join(' ');
+  const problem = lines || error?.message || `it ended with ${signal ?? `code ${status}`}`;
+  return { ok: status === 0, output: stdout ?? '', problem: printable(problem).slice(-500) };
+}
+
+/** An archive's names and a program's output can hold control characters. */
+export const printable = (text: string): string =>
+  stripVTControlCharacters(text).replace(/\p{Cc}/gu, ' ');
+
+export function showProgress(text: string): void {
+  try {
+    writeSync(2, `${printable(text)}\n`);
+  } catch {
+    // The reader of stderr is gone or slow.
+  }
+}
