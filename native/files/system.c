@@ -108,11 +108,12 @@ static const char *proc_file_for(const Thread *t, char *rest) {
 const char *system_file_for(const Thread *t, const Path *path) {
   const char *text = path->text;
   char folder[PATH_MAX] = "", whole[2 * PATH_MAX];
-  if (strcmp(text, "/etc/localtime") == 0 || strcmp(text, "/etc/timezone") == 0 ||
-      strcmp(text, "/etc/hostname") == 0)
-    return fixed("", text);
+  /* An image has its own time zone and users. */
+  bool is_of_host = !has_emulated_ids;
+  bool is_zone = strcmp(text, "/etc/localtime") == 0 || strcmp(text, "/etc/timezone") == 0;
+  if ((is_zone && is_of_host) || strcmp(text, "/etc/hostname") == 0) return fixed("", text);
   /* A JVM reads its user's name and home at each start, and ignores USER and HOME. */
-  if (t->process->is_jvm && !has_emulated_ids && strcmp(text, "/etc/passwd") == 0)
+  if (t->process->is_jvm && is_of_host && strcmp(text, "/etc/passwd") == 0)
     return fixed("/etc/", "jvm-passwd");
   if (*text && *text != '/' && path->folder != AT_FDCWD) {
     SCOPED_FD own = borrow(t, path->folder);

@@ -59,6 +59,8 @@ static u64 settings_of(const Thread *t) {
 
 const char *check_settings(const Thread *t) {
   if (!first_settings) return "it has not loaded Ordeal's agent";
+  /* An entry script may have set it before the agent started. */
+  if (!strstr(read_proc(t, "status"), "Umask:\t0022")) return "it has changed its umask";
   return settings_of(t) == first_settings ? NULL : "it has changed its user, root or limits";
 }
 

@@ -66,7 +66,8 @@ function isExecutable(path: string): boolean {
 /** Throws InvalidInputError for a command that cannot start. */
 export function checkCommands({ machines }: HasMachines): void {
   for (const [name, settings] of Object.entries(machines)) {
-    const [problem] = settings.command ? problemsOf(settings, cwdOf(settings)) : [];
+    const isOfHost = settings.command && settings.image === undefined;
+    const [problem] = isOfHost ? problemsOf(settings, cwdOf(settings)) : [];
     if (problem !== undefined) throw new InvalidInputError(`machines.${name}.${problem}`);
   }
 }
@@ -122,8 +123,10 @@ export function launchesOf(
 ): Launch[] {
   const own = launchOf(settings);
   const { MACHINE = '', INSTANCE = '' } = defaultEnv;
-  const hasDefaults = moved !== null || settings.defaultEnv !== false;
-  const listening = {
+  const isImage = settings.image !== undefined;
+  // An entry script acts on variables such as PGHOST.
+  const hasDefaults = moved !== null || (settings.defaultEnv ?? !(isImage && settings.server));
+  const listening = !isImage && {
     HOST: loopback,
     SERVER_ADDRESS: loopback,
     PORT: '{{port}}',

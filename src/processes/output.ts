@@ -21,5 +21,5 @@ export class LineReader {
   }
 }
 
-export const exitReason = (code: number, isStopping: boolean): string =>
-  isStopping && [0, 143].includes(code) ? 'SIGTERM' : `exit code ${code}`;
+export const exitReason = (code: number, isStopping: boolean, stopSignal = 15): string =>
+  isStopping && [0, 128 + stopSignal].includes(code) ? 'SIGTERM' : `exit code ${code}`;

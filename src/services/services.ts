@@ -45,6 +45,8 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   readonly onServersReady: (() => void)[] = [];
   /** The real servers that have opened a connection, and their peers. */
   readonly connectedServers = new Set<string>();
+  /** The servers that have not started yet, because of their `dependsOn`. */
+  readonly waitingServers = new Set<string>();
   /** The paths of the `file` ends. */
   readonly fileEnds: string[] = [];
   /** Only `init` sets it, to learn what the processes of a machine serve, read and print. */

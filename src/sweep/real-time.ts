@@ -2,11 +2,12 @@
 
 import { dayMs } from '../harness/scenario/scenario.ts';
 import { packageAround } from '../node-runtime/loader/resolve.ts';
+import { needsVirtualClock } from '../processes/images/with-images.ts';
 import { cwdOf } from '../processes/launch.ts';
 import { RealProcesses } from '../processes/real-processes.ts';
 import { whyRealTime } from '../processes/virtual/availability.ts';
 import { VirtualProcesses } from '../processes/virtual/virtual-processes.ts';
-import type { HasMachines } from '../services/machines/schema.ts';
+import { type HasMachines, isReal } from '../services/machines/schema.ts';
 import { installGuard, sealProcess } from '../sim/guard.ts';
 import { latestPumped } from '../sim/pump.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
@@ -15,7 +16,7 @@ import { UsageError } from './exit.ts';
 /** Makes the `cwd` of each command absolute, from the project of the scenario's file. */
 export function placeCommands({ machines }: HasMachines, file: string): void {
   for (const machine of Object.values(machines))
-    if (machine.command) machine.cwd = cwdOf(machine, packageAround(file)?.directory);
+    if (isReal(machine)) machine.cwd = cwdOf(machine, packageAround(file)?.directory);
 }
 
 /** `why` is the reason for real time, or null for the virtual clock. */
@@ -66,5 +67,7 @@ export async function runWithProcesses<T>(
       removeGuard();
     }
   }
+  if (Object.values(scenario.machines).some(({ image }) => image))
+    throw needsVirtualClock(scenario, why);
   return run(withRealProcesses(options, why));
 }

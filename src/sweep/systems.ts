@@ -13,6 +13,7 @@ import { planOfScenario } from '../harness/scenario/regression.ts';
 import type { SearchRules } from '../harness/search/rules.ts';
 import type { System } from '../harness/system.ts';
 import type { TrialHistory } from '../kafka-services/history.ts';
+import { withImages } from '../processes/images/with-images.ts';
 import { checkCommands } from '../processes/launch.ts';
 import { realServers } from '../processes/lock-step/servers.ts';
 import { whyRealTime } from '../processes/virtual/availability.ts';
@@ -114,8 +115,8 @@ export function runAnyTrial(
   };
   const chosen =
     breaks || apache
-      ? ({ ...given, ...(breaks && { breaks }), ...(apache && { apache }) } as Scenario)
-      : given;
+      ? ({ ...withImages(given), ...(breaks && { breaks }), ...(apache && { apache }) } as Scenario)
+      : withImages(given);
   // The wrong steps that lead to an expected bug of Kafka stay suspicions.
   const run = (all: KafkaOptions): Promise<AnyOutcome> =>
     (locates ? runLocated : runTrial)(
@@ -129,5 +130,5 @@ export function runAnyTrial(
 /** Throws InvalidInputError if the trial cannot run. Runs nothing. */
 export function checkTrial(given: AnyScenario, seed: string, options: TrialOptions = {}): void {
   new Trial(systemOf(given), given, seed, options);
-  if (isKafka(given)) checkCommands(given);
+  if (isKafka(given)) checkCommands(withImages(given));
 }

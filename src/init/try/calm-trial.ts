@@ -1,5 +1,6 @@
 /** Runs a scenario without faults, with source lines and the output of its machines. */
 
+import { withImages } from '../../processes/images/with-images.ts';
 import { realServers } from '../../processes/lock-step/servers.ts';
 import { SimRandom } from '../../sim/random.ts';
 import type { TraceEntry } from '../../sim/trace.ts';
@@ -27,7 +28,7 @@ const calmMs = 5_500;
 const mostLines = 10_000;
 
 export function calmTrial(given: Scenario, watch: Watch): Promise<CalmTrial> {
-  const { plan: _, breaks: __, ...small } = smallOf(given);
+  const { plan: _, breaks: __, ...small } = smallOf(withImages(given));
   const scenario: Scenario = {
     ...small,
     ...withoutOwnChecks(given),

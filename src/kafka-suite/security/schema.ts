@@ -90,7 +90,10 @@ export type ScenarioSecurity = z.output<typeof securitySchema>;
 interface Secured {
   readonly security?: ScenarioSecurity | undefined;
   readonly machines: Readonly<
-    Record<string, { readonly entry?: unknown; readonly command?: unknown }>
+    Record<
+      string,
+      { readonly entry?: unknown; readonly command?: unknown; readonly image?: unknown }
+    >
   >;
 }
 
@@ -98,7 +101,11 @@ export function securityProblems({ security, machines }: Secured): string[] {
   if (security === undefined) return [];
   const { users, mechanisms, acls = [], quotas } = security;
   const problems: string[] = [];
-  if (Object.values(machines).every(({ entry, command }) => (entry ?? command) === undefined)) {
+  if (
+    Object.values(machines).every(
+      ({ entry, command, image }) => (entry ?? command ?? image) === undefined,
+    )
+  ) {
     problems.push(
       'security: it applies only to machines with an entry or a command: add one, or remove it',
     );

@@ -33,9 +33,6 @@ export function overlayOptions({ lower, upper }: Layers, work: string): string {
   return `${folders},workdir=${escaped(work)},userxattr,index=off,volatile`;
 }
 
-/** A larger file that cannot be part of an overlay stays the host's. */
-const mostCopiedBytes = 16 << 20;
-
 export const isWithin = (path: string, folder: string): boolean =>
   `${path}/`.startsWith(join(folder, '/'));
 
@@ -53,6 +50,8 @@ export class Root {
   readonly path: string;
   readonly mounts: Mount[] = [];
   readonly shared: SharedFiles | undefined;
+  /** A larger file that cannot be part of an overlay stays the host's. */
+  protected readonly mostCopiedBytes: number = 16 << 20;
   readonly #newFolder: () => string;
   /** The files and folders that are bound in place of an overlay. */
   readonly #copies = new Set<string>();
@@ -76,7 +75,7 @@ export class Root {
       this.#forEntries(folder, this.folder(folder), own, (path) =>
         own.some((one) => isWithin(one, path)) && isFolder(path) ? show(path) : this.bind(path),
       );
-    show('/');
+    if (!own.includes('/')) show('/');
   }
 
   /** Creates a folder that no mount covers, and returns its path on the host. */
@@ -124,7 +123,7 @@ export class Root {
     if (!isFolder(source)) {
       const copy = join(upper, 'copy');
       this.#copies.add(copy);
-      if (size <= mostCopiedBytes && isReadable(source)) fs.copyFileSync(source, copy);
+      if (size <= this.mostCopiedBytes && isReadable(source)) fs.copyFileSync(source, copy);
       this.bind(fs.existsSync(copy) ? copy : source, at);
       return;
     }

@@ -11,6 +11,7 @@ import {
 } from '../../services/commands/snapshots.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { supervisorPath } from '../virtual/executable.ts';
+import { withJvmOptions } from '../virtual/jvm-options.ts';
 import type { ProgramLink } from '../virtual/link.ts';
 import type { Sandbox, SandboxParts } from '../virtual/sandbox.ts';
 import { packageFile } from '../workspace.ts';
@@ -33,6 +34,8 @@ export class SnapshotLauncher {
   whyNot: string | undefined;
   /** Whether its first process is starting up, or is waiting for its time to start. */
   isAtFirstStart = false;
+  /** Whether its latest process is starting up. */
+  isStartingUp = false;
   readonly #sandbox: Sandbox;
   readonly #parts: SandboxParts;
   readonly #newMasks: () => ResponseMask[];
@@ -48,6 +51,7 @@ export class SnapshotLauncher {
   /** Call it when the machine begins a process, and when that has ended. */
   setRunning(isRunning: boolean): void {
     this.isAtFirstStart = isRunning && this.#starts === 0;
+    this.isStartingUp = false;
   }
 
   /** How long the next start must wait. Only a first start waits, for at most `bootsAheadUs`. */
@@ -59,14 +63,15 @@ export class SnapshotLauncher {
   start(given: Launch, seed: number): ProgramLink {
     const sandbox = this.#sandbox;
     if (this.whyNot !== undefined) return sandbox.start(given, seed);
-    const { machine, startDateMs, user, workspace } = this.#parts;
-    const launch = { ...given, words: given.words.toSpliced(1, 0, ...flags) };
+    const { machine, startDateMs, user, workspace, settings } = this.#parts;
+    const launch = withJvmOptions(given, flags);
     const cache = new SnapshotCache(snapshotFolder());
     const spareFolder = workspace.numberedFolder();
     const facts = [machine, startDateMs, user, sandbox.files.cwd, sandbox.host.placed(launch)];
     this.#starts++;
+    this.isStartingUp = true;
     return new StartUp({
-      identity: hashOf(JSON.stringify([hostIdentity(), facts])),
+      identity: hashOf(JSON.stringify([hostIdentity(), facts, settings.image, settings.user])),
       cache,
       spareFolder,
       wallUs: startDateMs * 1000 + firstStartsEveryUs,
@@ -76,7 +81,7 @@ export class SnapshotLauncher {
       masks: this.#newMasks(),
       leftovers: this.#leftovers,
       onEnd: (whyNoImage) => {
-        this.isAtFirstStart = false;
+        this.isAtFirstStart = this.isStartingUp = false;
         this.whyNot ??= whyNoImage;
       },
     });

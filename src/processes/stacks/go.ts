@@ -26,15 +26,24 @@ export const go: Runtime = {
     );
   },
 
-  fileOf({ path }, sources) {
-    if (isAbsolute(path)) return sources.at(path);
-    // With -trimpath, a path starts with the name of its module.
+  fileOf({ name, path }, sources) {
+    if (isAbsolute(path) && !sources.areCopied) return sources.at(path);
     return sources
       .endingIn('go.mod')
       .flatMap((file) => {
-        const name = /^module\s+"?([^\s"]+)/m.exec(readFileSync(file, 'utf8'))?.[1];
-        return path.startsWith(`${name}/`) ? join(dirname(file), path.slice(name!.length)) : [];
+        const module = /^module\s+"?([^\s"]+)/m.exec(readFileSync(file, 'utf8'))?.[1];
+        // With -trimpath, a path starts with the name of its module.
+        if (path.startsWith(`${module}/`)) return join(dirname(file), path.slice(module!.length));
+        // An image was built in a folder of its own. The name of a function has its package.
+        const isOwn = ['main.', `${module}.`, `${module}/`].some((one) => name.startsWith(one));
+        return isOwn && sources.areCopied
+          ? endsOf(path).map((end) => join(dirname(file), end))
+          : [];
       })
-      .find((file) => sources.at(file));
+      .find((file) => sources.has(file));
   },
 };
+
+/** The longest first. */
+const endsOf = (path: string): string[] =>
+  path.split('/').map((_, at, all) => all.slice(at).join('/'));

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { getOrCreate } from '../../base/collections.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { Stacks, UserStack } from '../../services/commands/stacks.ts';
-import type { InstanceFiles } from '../files/instance-files.ts';
 import { isReadable } from '../files/root.ts';
 import type { ProgramLink } from '../virtual/link.ts';
+import type { Sandbox } from '../virtual/sandbox.ts';
 import { go } from './go.ts';
 import { IsolatedProgram } from './isolated-program.ts';
 import { jvm, stacksAtWrites } from './jvm.ts';
@@ -23,7 +23,7 @@ const mostColumns = 200;
 /** The program cannot go on afterwards. */
 export function readStacks(
   link: ProgramLink,
-  files: InstanceFiles,
+  files: Sandbox['files'],
   followsDelivery: boolean,
 ): Stacks {
   if (followsDelivery) link.send('hold', 0);
@@ -61,6 +61,10 @@ export function readStacks(
     [
       own.length > 0 && own.every(({ line }) => line === 0),
       'it was built without line numbers: compile it with -g',
+    ],
+    [
+      sources.areCopied && own.length === 0,
+      'its image matches no source in the project: build it again, or set cwd to its build context',
     ],
     [
       has(go) && own.length === 0,

@@ -1,28 +1,41 @@
 /** The source files of a real process's project, on the host. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 import type { InstanceFiles } from '../files/instance-files.ts';
 import { isReadable, isWithin } from '../files/root.ts';
+import { ImageFiles } from '../images/image-files.ts';
 
 const foreign =
   /(^|\/)(\.[^/]*|node_modules|vendor|(site|dist)-packages|python\d\.\d+|[^/]+@v\d[^/]*)(\/|$)/;
 const mostEntries = 100_000;
 
 export class Sources {
-  readonly #files: InstanceFiles;
+  readonly #files: InstanceFiles | ImageFiles;
   #all: string[] | undefined;
 
-  constructor(files: InstanceFiles) {
+  constructor(files: InstanceFiles | ImageFiles) {
     this.#files = files;
+  }
+
+  /** An image has copies of the sources, or a program that was built from copies. */
+  get areCopied(): boolean {
+    return this.#files instanceof ImageFiles;
   }
 
   /** `path` is as the process sees it. */
   at(path: string): string | undefined {
-    const { project, hostCwd } = this.#files;
-    const file = resolve(hostCwd, this.#files.onHost(path));
-    const isOwn = isWithin(file, project) && !foreign.test(relative(project, file));
-    return isOwn && existsSync(file) ? file : undefined;
+    const file = resolve(this.#files.hostCwd, this.#files.onHost(path));
+    if (this.has(file)) return file;
+    return this.areCopied && !foreign.test(path)
+      ? this.originalOf(path, basename(path))
+      : undefined;
+  }
+
+  /** `file` is a path of the host. */
+  has(file: string): boolean {
+    const { project } = this.#files;
+    return isWithin(file, project) && !foreign.test(relative(project, file)) && existsSync(file);
   }
 
   /** Those in the process's directory, if it has any. */
@@ -33,7 +46,7 @@ export class Sources {
     return near.length > 0 ? near : all;
   }
 
-  /** The file of which an installer has put an equal copy at `path`. */
+  /** The file of which an installer or an image has put an equal copy at `path`. */
   originalOf(path: string, end: string): string | undefined {
     const copy = this.#files.onHost(path);
     return this.endingIn(end).find(

@@ -16,6 +16,9 @@ const fixedUser = 'ordeal';
 const [links, javaHome] = ['/ordeal/bin', '/ordeal/java-home'];
 const mostScriptBytes = 65_536;
 
+/** Not every processor can hide RDRAND and RDSEED from a program. */
+export const hiddenRandomness = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' };
+
 const fixedEnv = {
   // The last two folders have the programs that are installed during the trial.
   PATH: `${links}:${systemPath}:/ordeal/venv/bin:${fixedProject}/node_modules/.bin`,
@@ -23,8 +26,7 @@ const fixedEnv = {
   TZ: 'UTC',
   USER: fixedUser,
   LOGNAME: fixedUser,
-  // Not every processor can hide RDRAND and RDSEED from a program.
-  OPENSSL_ia32cap: '~0x4000000000000000:~0x40000',
+  ...hiddenRandomness,
 };
 
 /** A variable that only repeats its default below HOME is left out. */

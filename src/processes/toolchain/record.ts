@@ -8,7 +8,8 @@ import { getOrCreate } from '../../base/collections.ts';
 import type { Toolchain } from '../../services/commands/toolchain.ts';
 import { fixedProject, type InstanceFiles } from '../files/instance-files.ts';
 import { isFolder, isWithin } from '../files/root.ts';
-import type { FixedHost } from './fixed-host.ts';
+import { ImageFiles } from '../images/image-files.ts';
+import type { Sandbox } from '../virtual/sandbox.ts';
 
 /** A Python package counts as one file, and the standard library as part of its interpreter. */
 const pythonPackage = /^.*\/(?:site|dist)-packages\/[^/]+(?=.*\.py$)(?=\/)/;
@@ -25,9 +26,16 @@ interface Identity {
 /** By path, size and time. */
 const known = new Map<string, Identity>();
 
-export function toolchainOf(all: readonly { files: InstanceFiles; host: FixedHost }[]): Toolchain {
+export function toolchainOf(all: readonly Sandbox[]): Toolchain {
   const [files, ownFiles] = [new Map<string, string>(), new Map<string, string>()];
-  for (const instance of all.map((one) => one.files))
+  const ofHost: InstanceFiles[] = [];
+  for (const { files: instance, parts } of all)
+    if (instance instanceof ImageFiles) {
+      // A new image of a service is an edit of the user's code.
+      const recorded = parts.isServer ? files : ownFiles;
+      recorded.set(`the image of ${parts.machine}`, instance.image.id);
+    } else ofHost.push(instance);
+  for (const instance of ofHost)
     for (const path of loadedIn(instance)) {
       const identity = identityOf(instance.onHost(path));
       if (identity === undefined) continue;
@@ -41,7 +49,7 @@ export function toolchainOf(all: readonly { files: InstanceFiles; host: FixedHos
     kernel: release(),
     processor: /^model name\s*: (.*)/m.exec(cpu)?.[1] ?? 'unknown',
     isProcessorFixed: neededFlags.every((flag) => cpu.includes(` ${flag} `)),
-    userId: process.getuid!(),
+    userId: ofHost.length > 0 ? process.getuid!() : 0,
     variables: Object.assign({}, ...all.map(({ host }) => host.inherited)),
     files: Object.fromEntries([...files].sort()),
     ownFiles: Object.fromEntries([...ownFiles].sort()),

@@ -9,6 +9,7 @@ import { shellWord } from '../../base/shell-word.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { fixedProject } from '../files/instance-files.ts';
 import { isFolder, isReadable, isWithin } from '../files/root.ts';
+import { ImageFiles } from '../images/image-files.ts';
 import { cachedOutput } from './cached-output.ts';
 import type { Sandbox } from './sandbox.ts';
 
@@ -21,6 +22,7 @@ const excludes = /-Xshare|Archive|AOT|agent|module|--add-|bootclasspath|class\.l
 
 /** Call it before the sandbox starts anything. A launch that can have no archive stays as it is. */
 export function withClassArchive(launch: Launch, { files, host }: Sandbox): Launch {
+  if (files instanceof ImageFiles) return launch;
   const { words, env } = host.placed(launch);
   const at = words.indexOf('-jar');
   if (basename(words[0]!) !== 'java' || at < 0) return launch;

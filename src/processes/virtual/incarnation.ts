@@ -6,6 +6,7 @@ import type { Host, RunningProgram } from '../../host/host.ts';
 import type { Kernel } from '../../sim/kernel.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { RealDisk } from '../disk/real-disk.ts';
+import type { HealthCheck } from '../images/health-check.ts';
 import { exitReason, LineReader } from '../output.ts';
 import type { Addresses } from './addresses.ts';
 import { Connections } from './connections.ts';
@@ -20,6 +21,12 @@ export interface IncarnationParts {
   readonly machine: Machine;
   readonly disk: RealDisk;
   readonly server: Readiness | undefined;
+  /** Whether other machines cannot reach a port on loopback, as with a container. */
+  readonly hidesLoopback: boolean;
+  readonly health: HealthCheck | undefined;
+  readonly stopSignal: number;
+  /** Whether a start-up with snapshots is under way, which any other input would end. */
+  isAtSnapshot(): boolean;
   /** The commands that are still to run, in order. The last one is the machine's own. */
   readonly steps: ((seed: number) => ProgramLink)[];
   /** How long a start that is due now must still wait. */
@@ -38,7 +45,6 @@ export interface IncarnationParts {
 /** Computing takes no virtual time, so a delay stands for it. First starts differ little. */
 const leastStartUs = 40_000;
 const [firstDoublings, laterDoublings] = [2, 7];
-const sigterm = 15;
 
 export class VirtualIncarnation implements RunningProgram {
   readonly connections: Connections = new Connections((...all) => this.#stepper!.send(...all));
@@ -68,12 +74,17 @@ export class VirtualIncarnation implements RunningProgram {
       if (delayUs > 0) host.timers.after(delayUs, launch);
       else launch();
     });
+    parts.health?.start(
+      host,
+      (...all) => this.#stepper!.send(...all),
+      () => !!this.link && !parts.isAtSnapshot() && (!parts.server || this.listeners.isListening),
+    );
   }
 
   stop(): void {
     this.#isStopping = true;
-    if (this.#stepper) this.#stepper.send('signal', 0, sigterm);
-    else this.#exit(128 + sigterm);
+    if (this.#stepper) this.#stepper.send('signal', 0, this.#parts.stopSignal);
+    else this.#exit(128 + this.#parts.stopSignal);
   }
 
   get link(): ProgramLink | null | undefined {
@@ -115,8 +126,11 @@ export class VirtualIncarnation implements RunningProgram {
       const response = addresses.names.respond(bytes);
       if (response !== null) this.#stepper!.send('dns', id, 0, response);
     } else if (type === 'listen' || type === 'unlisten') {
-      if (steps.length === 1) this.listeners[type === 'listen' ? 'add' : 'remove'](value);
+      const isHidden = id === 1 && this.#parts.hidesLoopback;
+      if (steps.length === 1 && !isHidden)
+        this.listeners[type === 'listen' ? 'add' : 'remove'](value);
     } else if (type === 'exit') this.#exit(value);
+    else if (type === 'check') this.#parts.health!.apply(message);
     else if (type === 'ask' || type === 'changed')
       this.#parts.disk.apply(message, this.#host, this.#stepper!.send);
     else if (type === 'preempted') this.#parts.onPreempted();
@@ -138,7 +152,8 @@ export class VirtualIncarnation implements RunningProgram {
       return;
     }
     // Its last bytes leave first.
-    this.#host.timers.after(1_000, () => this.#host.exit(code, exitReason(code, this.#isStopping)));
+    const reason = exitReason(code, this.#isStopping, this.#parts.stopSignal);
+    this.#host.timers.after(1_000, () => this.#host.exit(code, reason));
   }
 }
 

@@ -7,6 +7,8 @@ import type { Connections } from './connections.ts';
 
 export interface Readiness {
   readonly port: number;
+  /** Where it must listen, if that is not `{{port}}`. */
+  readonly expectedAt?: string | undefined;
   /** Resolves with why the server is not ready, or with null. */
   readonly check: (() => Promise<string | null>) | undefined;
 }
@@ -37,7 +39,9 @@ export class Listeners {
   }
 
   get whyNotReady(): string | null {
-    return this.#isListening ? this.#whyWaiting : 'it does not listen on {{port}}';
+    return this.isListening
+      ? this.#whyWaiting
+      : `it does not listen on ${this.#server?.expectedAt ?? '{{port}}'}`;
   }
 
   add(port: number): void {
@@ -50,14 +54,14 @@ export class Listeners {
     this.#update();
   }
 
-  get #isListening(): boolean {
+  get isListening(): boolean {
     return this.#server ? this.routes.has(this.#server.port) : this.routes.size > 0;
   }
 
   #update(): void {
     const { routes } = this;
     if (this.#whyWaiting !== null) {
-      if (this.#isListening && !this.#isChecking) void this.#check();
+      if (this.isListening && !this.#isChecking) void this.#check();
       // The members of a cluster become ready only when they reach each other on other ports.
       routes.delete(this.#server!.port);
     }

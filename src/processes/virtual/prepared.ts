@@ -12,6 +12,7 @@ import { hashOfText } from '../../base/digest.ts';
 import { scratchPath } from '../../services/commands/fields.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { asks, fileCallIn, reportsPaths } from '../disk/messages.ts';
+import type { InstanceFiles } from '../files/instance-files.ts';
 import { empty, isReadable, isWithin } from '../files/root.ts';
 import { findTool } from '../launch.ts';
 import { cachePath } from '../workspace.ts';
@@ -37,14 +38,13 @@ export function prepareFromCache(parts: SandboxParts, launch: Launch, scratch: s
   const entry = cachePath(
     join('prepared', createHash('sha256').update(text).digest('hex').slice(0, 16)),
   );
-  if (isCurrent(entry, sandbox) && copy(join(entry, 'scratch'), scratch) && fs.existsSync(entry))
-    return true;
+  if (isCurrent(entry, sandbox) && copyEntry(entry, scratch)) return true;
   empty(scratch);
   sandbox.files.root.bind(scratch, scratchPath);
   const paths = runAlone(sandbox, launch, parts);
   if (paths === null) empty(scratch);
   else
-    store(
+    storeEntry(
       entry,
       scratch,
       paths.map((path) => [path, versionOf(path, sandbox)]),
@@ -88,7 +88,8 @@ function runAlone(sandbox: Sandbox, launch: Launch, parts: SandboxParts): string
   }
 }
 
-function versionOf(path: string, { files }: Sandbox): string {
+function versionOf(path: string, sandbox: Sandbox): string {
+  const files = sandbox.files as InstanceFiles;
   const isProgram = isWithin(path, '/ordeal/bin');
   const real = isProgram ? join(files.root.path, path) : files.onHost(path);
   if (notOfHost.test(real) || !isReadable(real)) return '';
@@ -107,10 +108,19 @@ function isCurrent(entry: string, sandbox: Sandbox): boolean {
 }
 
 /** With owners, modes and the exact times, which carry the virtual ones. */
-const copy = (from: string, to: string): boolean =>
-  spawnSync(findTool('cp') ?? 'cp', ['-aT', from, to]).status === 0;
+const copy = (from: string, to: string, flags: readonly string[]): boolean =>
+  spawnSync(findTool('cp') ?? 'cp', ['-aT', ...flags, from, to]).status === 0;
 
-function store(entry: string, scratch: string, inputs: readonly string[][]): void {
+/** Returns whether it has copied the whole entry. `flags` are for cp. */
+export const copyEntry = (entry: string, to: string, flags: readonly string[] = []): boolean =>
+  fs.existsSync(entry) && copy(join(entry, 'scratch'), to, flags) && fs.existsSync(entry);
+
+export function storeEntry(
+  entry: string,
+  scratch: string,
+  inputs: readonly string[][],
+  flags: readonly string[] = [],
+): void {
   let draft: string | undefined;
   try {
     fs.mkdirSync(dirname(entry), { recursive: true });
@@ -124,9 +134,15 @@ function store(entry: string, scratch: string, inputs: readonly string[][]): voi
     for (const [at, one] of old.entries()) fs.renameSync(one, join(draft, `old-${at}`));
     fs.mkdirSync(join(draft, 'new'));
     fs.writeFileSync(join(draft, 'new/inputs.json'), JSON.stringify(inputs));
-    if (copy(scratch, join(draft, 'new/scratch'))) fs.renameSync(join(draft, 'new'), entry);
+    if (copy(scratch, join(draft, 'new/scratch'), flags)) fs.renameSync(join(draft, 'new'), entry);
   } catch {
     // The cache is read-only, or another worker was first.
   }
-  if (draft) fs.rmSync(draft, { recursive: true, force: true });
+  if (draft) removeAll(draft);
+}
+
+/** A server may leave folders that are read-only. */
+function removeAll(folder: string): void {
+  spawnSync(findTool('chmod') ?? 'chmod', ['-R', 'u+rwX', folder]);
+  fs.rmSync(folder, { recursive: true, force: true });
 }

@@ -8,6 +8,9 @@ import type { Launch } from '../../services/commands/wiring.ts';
 import { inBytes } from '../disk/messages.ts';
 import { type FileParts, InstanceFiles } from '../files/instance-files.ts';
 import { isWithin } from '../files/root.ts';
+import { ImageFiles, type ImageMachine } from '../images/image-files.ts';
+import { ImageHost } from '../images/image-host.ts';
+import { imageOf } from '../images/opened.ts';
 import { loopback } from '../ports.ts';
 import { FixedHost, userOf } from '../toolchain/fixed-host.ts';
 import type { User } from '../user.ts';
@@ -26,34 +29,42 @@ export const fill = (text: string): string =>
 const texts = (...all: string[]): Buffer => Buffer.from(`${all.join('\0')}\0`);
 
 export interface SandboxParts extends Omit<FileParts, 'nameServer' | 'isSupervised'> {
+  readonly settings: ImageMachine;
   readonly startDateMs: number;
   /** Whether the shell's PATH and toolchain variables apply. */
   readonly inherits: boolean;
   readonly usesHostPath?: boolean;
+  readonly isServer?: boolean;
   readonly hasOwnServer?: boolean;
   readonly showsOwnTraffic?: boolean;
   readonly user?: User | undefined;
 }
 
 export class Sandbox {
-  readonly files: InstanceFiles;
-  readonly host: FixedHost;
-  readonly #parts: SandboxParts;
+  readonly files: InstanceFiles | ImageFiles;
+  readonly host: FixedHost | ImageHost;
+  readonly parts: SandboxParts;
   /** By the clock of the file system, which lags behind `Date.now`. */
   readonly #trialStartUs: number;
   readonly #bytecodeCache: string;
 
   constructor(parts: SandboxParts) {
-    this.#parts = parts;
+    this.parts = parts;
     this.#trialStartUs = Math.floor(statSync(parts.workspace.folder('.start')).mtimeMs) * 1000;
-    this.files = new InstanceFiles({ ...parts, nameServer: loopback, isSupervised: true });
-    const user = userOf(parts.inherits && parts.hasOwnServer === true);
-    this.host = new FixedHost(this.files, parts.launches, parts.inherits, user);
-    if (parts.inherits && parts.usesHostPath) this.host.useHostPath();
+    const image = imageOf(parts.settings);
+    if (image) {
+      this.files = new ImageFiles(image, parts.workspace, parts.machine, parts.settings);
+      this.host = new ImageHost(image, parts.machine, parts.settings.user);
+    } else {
+      this.files = new InstanceFiles({ ...parts, nameServer: loopback, isSupervised: true });
+      const user = userOf(parts.inherits && parts.hasOwnServer === true);
+      this.host = new FixedHost(this.files, parts.launches, parts.inherits, user);
+      if (parts.inherits && parts.usesHostPath) this.host.useHostPath();
+      addUser(this.files.root, user);
+    }
     this.#bytecodeCache = bytecodeCache(parts.workspace);
     this.files.root.bindReadOnly(this.#bytecodeCache, '/ordeal/bytecode');
     addSystemFiles(this.files.root, parts.machine, parts.startDateMs);
-    addUser(this.files.root, user);
   }
 
   /**
@@ -74,16 +85,17 @@ export class Sandbox {
 
   /** With `imageFolders`, the supervisor waits for the message `launch`. */
   start(launch: Launch, seed: number, imageFolders?: readonly [string, string]): Link {
-    const { workspace, machine, startDateMs, user } = this.#parts;
+    const { workspace, machine, startDateMs, user } = this.parts;
     const { root, cwd } = this.files;
     const { words, env } = this.host.placed(launch);
     const link = startSupervisor(workspace, root.shared?.prefix);
+    if (this.host instanceof ImageHost) link.send('ids', 0, 0, this.host.ids);
     for (const mount of root.mounts) {
       const flags = (mount.isFile ? 1 : 0) | (mount.isReadOnly ? 2 : 0) | (mount.mayFail ? 4 : 0);
       link.send('mount', flags, 0, texts(mount.source, mount.target, ...root.argumentsOf(mount)));
     }
     // The supervisor keeps only the connections to this address within the machine.
-    const own = this.#parts.showsOwnTraffic ? `${machine}.inner` : machine;
+    const own = this.parts.showsOwnTraffic ? `${machine}.inner` : machine;
     link.send('address', 0, bytesOfIp(addressOf(own, machine)).readUInt32BE());
     if (user) link.send('user', user.uid, user.gid);
     for (const word of words) link.send('word', 0, 0, texts(word));

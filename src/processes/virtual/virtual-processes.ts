@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { RealMachine } from '../../services/commands/fields.ts';
-import { scratchPath } from '../../services/commands/fields.ts';
+import { scratchPath, signalNumberOf } from '../../services/commands/fields.ts';
 import type {
   CommandMachine,
   CommandRunner,
@@ -18,8 +18,12 @@ import type { Wiring } from '../../services/commands/wiring.ts';
 import type { World } from '../../sim/world.ts';
 import { RealDisk } from '../disk/real-disk.ts';
 import { HiddenPaths } from '../files/hidden-paths.ts';
+import { InstanceFiles } from '../files/instance-files.ts';
 import { empty, type Root } from '../files/root.ts';
 import { SharedFiles } from '../files/shared-files.ts';
+import { startFromCache } from '../images/first-start.ts';
+import { HealthCheck } from '../images/health-check.ts';
+import { ImageFiles } from '../images/image-files.ts';
 import { checkCommands, launchesOf, mapTexts } from '../launch.ts';
 import { loopback, Ports } from '../ports.ts';
 import { SnapshotLauncher } from '../snapshots/launch.ts';
@@ -31,9 +35,9 @@ import { Addresses, newNameServer } from './addresses.ts';
 import { withClassArchive } from './class-archive.ts';
 import type { Peer } from './connections.ts';
 import { type IncarnationParts, VirtualIncarnation } from './incarnation.ts';
+import { withQuickCompiler } from './jvm-options.ts';
 import { OutsideCalls } from './outside-calls.ts';
 import { prepareFromCache } from './prepared.ts';
-import { withQuickCompiler } from './quick-compiler.ts';
 import { fill, Sandbox } from './sandbox.ts';
 
 /** A replay for stacks goes on for this long, so that the bytes of a delivery reach the link. */
@@ -43,7 +47,7 @@ export class VirtualProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};
   readonly shared = new Map<string, string>();
   readonly usedFixed = new Set<string>();
-  readonly files = new Map<string, Sandbox['files']>();
+  readonly files = new Map<string, InstanceFiles>();
   readonly isRealTime = false;
   whyInexact: string | null = null;
   sharesJavaFiles = false;
@@ -103,6 +107,7 @@ export class VirtualProcesses implements CommandRunner {
         this.#running.has(name)
           ? this.#running.get(name)!.listeners.whyNotReady
           : 'it is not running',
+      whyUnhealthy: () => parts.health?.whyUnhealthy ?? null,
       program: (host) => {
         const { incarnation } = machine;
         for (const [file, text] of Object.entries(given.files ?? {}))
@@ -154,9 +159,10 @@ export class VirtualProcesses implements CommandRunner {
       machine: { name },
     } = given;
     const launches = launchesOf(given, null);
-    const usesHostFiles = this.#wiring.usesHostFiles(given.name);
+    const isImage = settings.image !== undefined;
+    const usesHostFiles = !isImage && this.#wiring.usesHostFiles(given.name);
     const workspace = this.#workspace!;
-    const user = otherUserOf(settings);
+    const user = isImage ? undefined : otherUserOf(settings);
     const sandboxParts = {
       user,
       workspace,
@@ -171,14 +177,18 @@ export class VirtualProcesses implements CommandRunner {
       showsOwnTraffic: given.showsOwnTraffic === true,
       inherits: !given.ignoresShell,
       usesHostPath: this.#wiring.layout.usesHostPath === true,
+      isServer: settings.server !== undefined,
       hasOwnServer: Object.values(this.#wiring.layout.machines).some((one) => one.server),
     };
     const sandbox = new Sandbox(sandboxParts);
     this.#sandboxes.push(sandbox);
-    if (!given.ignoresShell) this.hiddenPaths.watch(given.name, sandbox.files);
-    const { root } = sandbox.files;
-    if (settings.setUp) this.#setUps.push(root);
-    else this.files.set(name, sandbox.files);
+    const { files } = sandbox;
+    const { root } = files;
+    if (files instanceof InstanceFiles) {
+      if (!given.ignoresShell) this.hiddenPaths.watch(given.name, files);
+      if (settings.setUp) this.#setUps.push(root);
+      else this.files.set(name, files);
+    }
     if (usesHostFiles) this.whyInexact ??= `${given.name} uses the host's files`;
     const port = await this.#serve(given);
     const scratch = giveTo(user, workspace.folder(name));
@@ -199,7 +209,7 @@ export class VirtualProcesses implements CommandRunner {
         at === launches.length - 1 ? withClassArchive(launch, sandbox) : launch,
       )
       .map((launch) => mapTexts(addresses.wired(launch), fill));
-    const sharesFiles = usesHostFiles || this.#sharedFiles !== undefined;
+    const sharesFiles = usesHostFiles || (this.#sharedFiles !== undefined && !isImage);
     const snapshots =
       given.snapshots && !sharesFiles
         ? new SnapshotLauncher(sandbox, sandboxParts, given.snapshots.newMasks)
@@ -209,12 +219,18 @@ export class VirtualProcesses implements CommandRunner {
     const steps: IncarnationParts['steps'] = [];
     const setUp = (isPrepared: boolean): void => {
       steps.length = 0;
-      for (const launch of wired.slice(Number(isPrepared)))
+      for (const launch of isPrepared ? wired.slice(-1) : wired)
         steps.push((seed) => (snapshots ?? sandbox).start(launch, seed));
     };
-    setUp(wired.length > 1 && !given.files && prepareFromCache(sandboxParts, wired[0]!, scratch));
+    const health =
+      settings.healthCheck &&
+      addresses.wired({ words: settings.healthCheck, env: {} }).words.map(fill);
+    if (files instanceof ImageFiles)
+      setUp(!!server && startFromCache({ ...sandboxParts, health }, wired, files, scratch));
+    else
+      setUp(wired.length > 1 && !given.files && prepareFromCache(sandboxParts, wired[0]!, scratch));
     const onProblem = (problem: string): void => {
-      this.#problem ??= `${name} ${problem}: set realTime: true`;
+      this.#problem ??= `${name} ${problem}${isImage ? '' : ': set realTime: true'}`;
     };
     const disk = new RealDisk({
       machine: given.machine,
@@ -234,7 +250,15 @@ export class VirtualProcesses implements CommandRunner {
       kernel: this.#world.network.kernel,
       machine: given.machine,
       disk,
-      server: server && { port: server.port, check: server.ready && check },
+      server: server && {
+        port: server.port,
+        expectedAt: isImage ? `port ${server.port} of an address other than loopback` : undefined,
+        check: server.ready && check,
+      },
+      hidesLoopback: isImage && server !== undefined,
+      health: health ? new HealthCheck(health) : undefined,
+      isAtSnapshot: () => snapshots?.isStartingUp === true,
+      stopSignal: signalNumberOf(settings.stopSignal ?? 'SIGTERM')!,
       steps,
       startDelayUs: () => snapshots?.delayAt(this.#world.now) ?? 0,
       onEnd() {

@@ -34,8 +34,9 @@ const neverReached = (service: string, address: string): string =>
   `${service} never reached ${address}, where nothing listens`;
 
 function remedyFor({ machines }: ServiceContext, service: string): string {
-  const { command, realNetwork } = machines[service]!;
-  const real = command && !realNetwork ? '. For the real network, set realNetwork: true' : '';
+  const { command, realNetwork, image } = machines[service]!;
+  const real =
+    command && !realNetwork && !image ? '. For the real network, set realNetwork: true' : '';
   return `add its machine and list it in addresses, or list it in stubs or in machines.${service}.mayNotReach${real}`;
 }
 

@@ -67,6 +67,8 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
 }
 
 function* imageProblems(machine: OwnMachine): Iterable<string> {
+  if (machine.setUp && machine.healthCheck)
+    yield 'healthCheck: a machine with setUp runs to its end: remove it';
   if (machine.image === undefined) {
     for (const field of ['entrypoint', 'workdir', 'stopSignal', 'healthCheck'] as const)
       if (machine[field] !== undefined) yield `${field}: it needs an image: add one, or remove it`;

@@ -51,6 +51,8 @@ export interface RunningCommand {
   settle?(): void;
   /** Null while the current process accepts connections. */
   whyNotReady(): string | null;
+  /** Null once its `healthCheck` has succeeded, or if it has none. */
+  whyUnhealthy?(): string | null;
 }
 
 export interface CommandRunner {

@@ -24,6 +24,10 @@ export interface ResponseMask {
 }
 
 /** Other programs start quickly, and a server or a set-up program seldom starts again. */
-export function canUseSnapshots({ command, server, setUp, realTime }: OwnMachine): boolean {
-  return /(^|\/)java$/.test(command?.[0] ?? '') && !server && !setUp && !realTime;
+export function canUseSnapshots(machine: OwnMachine): boolean {
+  const { command = [], image, env, server, setUp, realTime } = machine;
+  // An image often starts its JVM from an entry script.
+  const isInImage =
+    image !== undefined && ('JAVA_HOME' in env || /(^|[ /])java /.test(command.join(' ')));
+  return (/(^|\/)java$/.test(command[0] ?? '') || isInImage) && !server && !setUp && !realTime;
 }

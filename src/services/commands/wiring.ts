@@ -61,7 +61,9 @@ export class Wiring {
 
   /** The arguments and variables of all commands, which can name paths of the host. */
   get allSettings(): string {
-    const real = Object.values(this.layout.machines).filter(({ command }) => command);
+    const real = Object.values(this.layout.machines).filter(
+      ({ command, image }) => command && !image,
+    );
     return real
       .flatMap((machine) => {
         const { words, env } = launchOf(machine);

@@ -10,6 +10,7 @@ import { servingHttp } from '../effects/http/serving.ts';
 import { intercepted } from '../effects/intercept.ts';
 import { startServer } from '../servers/start.ts';
 import type { Services } from '../services.ts';
+import { startOrderOf } from './order.ts';
 import { dependenciesOf, instancesOf } from './schema.ts';
 import type { ServiceTrial } from './trial.ts';
 
@@ -116,10 +117,16 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
 }
 
 /** Throws Inconclusive if one does not become ready. */
-export async function awaitDependencies(trial: ServiceTrial, { context }: Services): Promise<void> {
-  const { world } = trial;
-  const hasTime = timeLimit(trial, readyWithinUs);
-  for (const [name, running] of context.dependencies) {
+export async function awaitDependencies(trial: ServiceTrial, services: Services): Promise<void> {
+  const { world, scenario, arena } = trial;
+  let hasTime = timeLimit(trial, readyWithinUs);
+  for (const name of startOrderOf(scenario)) {
+    const running = services.context.dependencies.get(name);
+    if (running === undefined) continue;
+    if (services.waitingServers.delete(name)) {
+      arena.supervisor.release(world.machine(name));
+      hasTime = timeLimit(trial, readyWithinUs);
+    }
     while (world.machine(name).state !== 'running' || !running.isReady()) {
       if (!hasTime())
         throw new Inconclusive(

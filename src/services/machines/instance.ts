@@ -11,6 +11,7 @@ import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/assertions.ts';
 import { noteRefusal } from '../checks/works.ts';
 import { ServiceFiles } from '../commands/files.ts';
+import type { RunningCommand } from '../commands/runner.ts';
 import { canUseSnapshots } from '../commands/snapshots.ts';
 import { refusingTls } from '../commands/tls.ts';
 import { kindsOf } from '../dependency.ts';
@@ -53,14 +54,32 @@ export class Instance {
   #current!: ServiceProcess;
   /** The service has seen `finished()` return true, so it may exit. */
   #knowsOfEnd = false;
+  #startsLate = false;
   readonly #files: ServiceFiles;
   /** That of a real process. */
-  #cwd: string | undefined;
+  #command: RunningCommand | undefined;
 
   constructor(parts: InstanceParts) {
     this.#parts = parts;
     this.#files = new ServiceFiles(parts.services.fileEnds);
     this.#settings = parts.trial.scenario.machines[parts.service]!;
+  }
+
+  get service(): string {
+    return this.#parts.service;
+  }
+
+  /** Null once its health check has succeeded, if it has none, or if a fault delays its start. */
+  get whyUnhealthy(): string | null {
+    return this.#startsLate ? null : (this.#command?.whyUnhealthy?.() ?? null);
+  }
+
+  /** Whether a machine that depends on it must still wait. */
+  get isStarting(): boolean {
+    const { healthCheck, mayIdle } = this.#settings;
+    if (healthCheck) return this.whyUnhealthy !== null;
+    const { end = null, isReady, hasEffect } = this.#current ?? {};
+    return end === null && !isReady && !hasEffect && !mayIdle && !this.#startsLate;
   }
 
   async start(instance: number): Promise<void> {
@@ -75,6 +94,7 @@ export class Instance {
     };
     const program = this.#watched(await this.#deployed(instance));
     const delays = trial.plannedFor(machine.name, 'late-start');
+    this.#startsLate = delays.length > 0;
     for (const _ of delays.slice(1)) arena.supervisor.hold(machine);
     arena.supervisor[delays.length > 0 ? 'runLater' : 'run'](machine, program, (code, reason) => {
       surroundings.onExit(machine.name, code, reason);
@@ -115,7 +135,7 @@ export class Instance {
       this.#current = watched;
       context.processes.add(watched);
       this.#record('start');
-      this.#files.recorder = new FileRecorder(watched, context, this.#cwd);
+      this.#files.recorder = new FileRecorder(watched, context, this.#command?.cwd);
       const injects = trial.plan.faults.some(waitsForEffect);
       const points = trial.findsPoints || injects ? pointsOf(trial, services, watched) : undefined;
       if (points) this.#files.points = points;
@@ -215,7 +235,7 @@ export class Instance {
   async #deployed(instance: number): Promise<Program> {
     const { trial, machine } = this.#parts;
     const { entry, previousEntry, command } = this.#settings;
-    if (command !== undefined) return this.#command(instance);
+    if (command !== undefined) return this.#realProgram(instance);
     const current = await this.#program(instance, entry);
     const [deploy] = trial.plannedFor(machine.name, 'rolling-restart');
     if (previousEntry === undefined || deploy === undefined) return current;
@@ -226,11 +246,11 @@ export class Instance {
     return (host) => (isDeployed() ? current : previous)(host);
   }
 
-  async #command(instance: number): Promise<Program> {
+  async #realProgram(instance: number): Promise<Program> {
     const { trial, services, surroundings, service, machine } = this.#parts;
     const { processes, now } = services.context;
     const watcher = services.watcherOf?.(machine.name);
-    const { program, localOf, cwd } = await trial.commands!.add({
+    this.#command = await trial.commands!.add({
       machine,
       name: service,
       settings: this.#settings,
@@ -255,7 +275,7 @@ export class Instance {
         watcher?.onOutput(line);
       },
     });
-    this.#cwd = cwd;
+    const { program, localOf } = this.#command;
     if (localOf === null) return program;
     return (host) => program(intercepted(host, [surroundings.advertise(localOf)]));
   }

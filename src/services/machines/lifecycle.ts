@@ -1,4 +1,4 @@
-/** Validates, starts and stops the services of a scenario, in the order in which it lists them. */
+/** Validates, starts and stops the services of a scenario. */
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
@@ -7,12 +7,14 @@ import { Inconclusive } from '../../harness/system.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import { realProcessHint } from '../commands/advice.ts';
-import { awaitFirstSnapshots, awaitSnapshotTime } from '../commands/start-up.ts';
+import { awaitFirstSnapshots, awaitSnapshotTime, startsWithinUs } from '../commands/start-up.ts';
 import type { ServiceContext } from '../context.ts';
 import type { Services } from '../services.ts';
 import { addMachineWithDisk } from './file-system.ts';
 import { Instance } from './instance.ts';
+import { startOrderOf } from './order.ts';
 import { missingPackages } from './packages.ts';
+import { pollWhile } from './poll.ts';
 import type { ServiceProcess } from './processes.ts';
 import type { HasMachines } from './schema.ts';
 import { ownMachinesOf } from './schema.ts';
@@ -48,22 +50,38 @@ export async function startOwnMachines(
   surroundings: Surroundings,
 ): Promise<void> {
   const { scenario } = trial;
-  let waitedUs: Micros | undefined;
-  const isSetUp = (service: string): boolean => scenario.machines[service]!.setUp === true;
-  const all = [...ownMachinesOf(scenario)].sort(([a], [b]) => +isSetUp(b) - +isSetUp(a));
-  for (const [service, names] of all) {
-    if (!isSetUp(service)) waitedUs ??= await awaitSnapshotTime(trial);
-    for (const [index, name] of names.entries()) {
-      const machine = addMachineWithDisk(
-        trial,
-        name,
-        scenario.machines[service]!.command !== undefined,
-      );
-      await new Instance({ trial, services, surroundings, service, machine }).start(index + 1);
-      if (isSetUp(service)) await awaitSetUp(trial, services.context, name);
+  const own = ownMachinesOf(scenario);
+  const started: Instance[] = [];
+  let [waitedUs, isFirst] = [0 as Micros, true];
+  for (const service of startOrderOf(scenario).filter((one) => own.has(one))) {
+    const { setUp, command, dependsOn = [] } = scenario.machines[service]!;
+    const awaited = started.filter((one) => dependsOn.includes(one.service));
+    await awaitStarted(trial, awaited);
+    if (!setUp && (isFirst || awaited.length > 0)) waitedUs += await awaitSnapshotTime(trial);
+    isFirst &&= setUp === true;
+    for (const [index, name] of own.get(service)!.entries()) {
+      const machine = addMachineWithDisk(trial, name, command !== undefined);
+      const instance = new Instance({ trial, services, surroundings, service, machine });
+      await instance.start(index + 1);
+      if (setUp) await awaitSetUp(trial, services.context, name);
+      else started.push(instance);
     }
   }
-  services.snapshotDelayUs = (waitedUs ?? 0) + (await awaitFirstSnapshots(trial));
+  services.snapshotDelayUs = waitedUs + (await awaitFirstSnapshots(trial));
+  await awaitStarted(
+    trial,
+    started.filter((one) => one.whyUnhealthy !== null),
+  );
+}
+
+/** Throws Inconclusive if a health check does not succeed. A service without one gets as long. */
+async function awaitStarted(trial: ServiceTrial, instances: readonly Instance[]): Promise<void> {
+  await pollWhile(trial, () => instances.some(({ isStarting }) => isStarting), startsWithinUs);
+  for (const { service, whyUnhealthy } of instances)
+    if (whyUnhealthy !== null)
+      throw new Inconclusive(
+        `${service} was not healthy within ${startsWithinUs / 1e6} s: ${whyUnhealthy}. Correct machines.${service}.healthCheck, or set it to false`,
+      );
 }
 
 /** Throws Inconclusive unless the program exits with 0. */

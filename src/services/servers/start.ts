@@ -23,13 +23,15 @@ export async function startServer(
     trial.scenario.machines[name]!,
   ];
   const { processes } = trial.history;
-  const { program, whyNotReady, settle } = await trial.commands!.add({
+  const { program, settle, ...command } = await trial.commands!.add({
     machine,
     name,
     settings,
     defaultEnv,
     onOutput: (line) => processes.said(name, line),
   });
+  const whyNotReady = (): string | null =>
+    command.whyNotReady() ?? command.whyUnhealthy?.() ?? null;
   const output = (): string =>
     `Its last output: ${processes.output.get(name)?.slice(-10).join(' | ') ?? 'none'}`;
   const connect = ({ host }: Address): undefined =>
@@ -46,7 +48,10 @@ export async function startServer(
   if (settle) services.onServersReady.push(settle);
   const { effects } = machine.disk;
   let [failures, diskErrors] = [0, 0];
-  trial.arena.supervisor.run(machine, running.program, (_, reason) => {
+  // `awaitDependencies` releases it.
+  const run = settings.dependsOn?.length ? 'runLater' : 'run';
+  if (run === 'runLater') services.waitingServers.add(name);
+  trial.arena.supervisor[run](machine, running.program, (_, reason) => {
     // A server may exit when its disk fails.
     const before = diskErrors;
     diskErrors = effects.writesRefused + effects.syncsRefused + effects.readsFailed;

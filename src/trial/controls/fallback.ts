@@ -60,14 +60,16 @@ function candidatesOf(scenario: Scenario, options: KafkaOptions): Environment[] 
   const isReplay = plan && !isNewPlan && !isRegression;
   const { startDate, sharedFiles, hostPath } = { ...scenario, ...scenario.plan, ...plan };
   if (isReplay || (startDate ?? sharedFiles ?? hostPath) !== undefined) return [];
-  const processes = Object.values(scenario.machines).reduce(
-    (sum, { command, realNetwork, count }) => sum + (command && !realNetwork ? count : 0),
-    0,
+  const isolated = Object.values(scenario.machines).filter(
+    (one) => one.command && !one.realNetwork,
   );
+  const processes = isolated.reduce((sum, { image, count }) => sum + (image ? 0 : count), 0);
   return [
     ...(processes > 1 ? [{ sharedFiles: true }] : []),
     ...(processes > 0 && !options.isRealTime ? [{ hostPath: true }] : []),
-    ...(processes > 0 && today !== undefined && !options.isRealTime ? [{ startDate: today }] : []),
+    ...(isolated.length > 0 && today !== undefined && !options.isRealTime
+      ? [{ startDate: today }]
+      : []),
   ];
 }
 

@@ -5,7 +5,12 @@ import { type ClusterPlan, planCluster } from '../../kafka-suite/config/cluster.
 import type { Cast } from '../../kafka-suite/faults/targets/target.ts';
 import { Credentials } from '../../kafka-suite/security/credentials.ts';
 import type { Warnings } from '../../services/checks/warnings.ts';
-import { dependenciesOf, instancesOf, ownMachinesOf } from '../../services/machines/schema.ts';
+import {
+  dependenciesOf,
+  instancesOf,
+  isReal,
+  ownMachinesOf,
+} from '../../services/machines/schema.ts';
 import type { Scenario } from './scenario.ts';
 
 export function clusterOf(scenario: Scenario): ClusterPlan {
@@ -13,7 +18,7 @@ export function clusterOf(scenario: Scenario): ClusterPlan {
   const own = instancesOf(scenario);
   return planCluster(scenario, {
     own,
-    real: new Set([...own].flatMap(([name, all]) => (machines[name]!.command ? all : []))),
+    real: new Set([...own].flatMap(([name, all]) => (isReal(machines[name]!) ? all : []))),
     ...(load.length > 0 && { loadTopics: load.flatMap(({ topic }) => topic || []) }),
     databases: new Set(databasesOf(scenario)),
     warmRestartable: new Set(

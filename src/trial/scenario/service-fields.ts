@@ -15,6 +15,7 @@ import { groupsOf } from '../../kafka-suite/config/group.ts';
 import { nodeSettings } from '../../kafka-suite/config/settings.ts';
 import { commandProblems } from '../../services/commands/problems.ts';
 import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
+import { orderProblems } from '../../services/machines/order.ts';
 import { dependenciesOf, hasCommands, ownMachinesOf } from '../../services/machines/schema.ts';
 import { addressProblems } from './addresses.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
@@ -79,6 +80,7 @@ export function serviceProblems(scenario: Scenario): string[] {
     ...flowProblems(scenario),
     ...addressProblems(scenario),
     ...commandProblems(scenario),
+    ...orderProblems(scenario),
     ...groupProblems(scenario),
   ];
   const { service, script } = scenario.faults;

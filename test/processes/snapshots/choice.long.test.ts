@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withQuickCompiler } from '../../../src/processes/virtual/quick-compiler.ts';
+import { withQuickCompiler } from '../../../src/processes/virtual/jvm-options.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { explorationPlan } from '../../../src/sweep/explore/plan.ts';
 import { anyScenario } from '../../../src/sweep/systems.ts';

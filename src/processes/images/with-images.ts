@@ -1,0 +1,113 @@
+/** Completes the machines of a scenario with the settings of their images. */
+
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { getOrCreate } from '../../base/collections.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { signalNumberOf } from '../../services/commands/fields.ts';
+import { launchOf } from '../../services/commands/wiring.ts';
+import type { HasMachines, OwnMachine } from '../../services/machines/schema.ts';
+import { isWithin } from '../files/root.ts';
+import { cwdOf } from '../launch.ts';
+import { systemPath } from '../toolchain/search-path.ts';
+import { whyRealTime } from '../virtual/availability.ts';
+import { accountIn } from './account.ts';
+import { type Image, ImageError } from './image.ts';
+import { imageOf, openedImages } from './opened.ts';
+import { resolvedIn, statIn } from './paths.ts';
+import { openImage } from './store/open-image.ts';
+
+const completed = new WeakMap<HasMachines, HasMachines>();
+
+/**
+ * In the result, a machine with an `image` has its whole `command`, and all other settings. Unpacks
+ * an image if need be. Throws InvalidInputError if one of these machines cannot start.
+ */
+export function withImages<T extends HasMachines>(scenario: T): T {
+  const all = Object.entries(scenario.machines);
+  const [first] = all.find(([, { image }]) => image !== undefined) ?? [];
+  if (first === undefined) return scenario;
+  return getOrCreate(completed as Map<HasMachines, HasMachines>, scenario, () => {
+    const why = whyRealTime(scenario);
+    if (why !== null) throw needsVirtualClock(scenario, why);
+    const machines = all.map(([name, machine]) => {
+      const isAwaited = all.some(([, { dependsOn }]) => dependsOn?.includes(name));
+      return [name, machine.image === undefined ? machine : complete(name, machine, isAwaited)];
+    });
+    return { ...scenario, machines: Object.fromEntries(machines) };
+  }) as T;
+}
+
+/** The error for a scenario with an image that would run in real time. */
+export function needsVirtualClock({ machines }: HasMachines, why: string): InvalidInputError {
+  const name = Object.keys(machines).find((one) => machines[one]!.image !== undefined);
+  return new InvalidInputError(`machines.${name}.image: it needs the virtual clock, but ${why}`);
+}
+
+function complete(name: string, given: OwnMachine, isAwaited: boolean): OwnMachine {
+  const inField = <T>(field: string, call: () => T): T => {
+    try {
+      return call();
+    } catch (error) {
+      if (!(error instanceof ImageError)) throw error;
+      throw new InvalidInputError(`machines.${name}.${field}: ${error.message}`);
+    }
+  };
+  const image = imageOf(given) ?? inField('image', () => openImage(given.image!, cwdOf(given)));
+  openedImages.set(image.id, image);
+  const { settings } = image;
+  const ownCheck = (given.server || isAwaited) && settings.healthCheck.length > 0;
+  const machine: OwnMachine = {
+    ...given,
+    image: image.id,
+    entrypoint: [],
+    command: [
+      ...(given.entrypoint ?? settings.entrypoint),
+      ...(given.command ?? (given.entrypoint ? [] : settings.command)),
+      ...given.args,
+    ],
+    args: [],
+    env: { ...settings.env, ...launchOf(given).env },
+    user: given.user ?? (settings.user || '0'),
+    workdir: given.workdir ?? resolve('/', settings.workdir),
+    stopSignal: given.stopSignal ?? (settings.stopSignal || 'SIGTERM'),
+    healthCheck: given.healthCheck ?? (ownCheck ? [...settings.healthCheck] : false),
+  };
+  inField('user', () => accountIn(image, machine.user!));
+  const [problem] = problemsOf(machine, image);
+  if (problem !== undefined) throw new InvalidInputError(`machines.${name}.${problem}`);
+  return machine;
+}
+
+function* problemsOf(machine: OwnMachine, image: Image): Iterable<string> {
+  const { command, healthCheck, server, env, stopSignal, workdir = '/' } = machine;
+  const cwd = cwdOf(machine);
+  if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
+    yield `cwd: ${cwd} is not a directory of the host: correct it. For one of the image, use workdir`;
+  if (signalNumberOf(stopSignal!) === undefined)
+    yield `stopSignal: the image has the unknown signal ${JSON.stringify(stopSignal)}: set one`;
+  const mounts = Object.entries(machine.mounts ?? {});
+  for (const [at, given] of mounts) {
+    const path = cwdOf({ cwd: given }, cwd);
+    const source = statSync(path, { throwIfNoEntry: false });
+    const target = statIn(image, resolve(workdir, at));
+    if (!source?.isFile() && !source?.isDirectory())
+      yield `mounts: ${path} is no file or folder: correct or remove ${at}`;
+    else if (target && target.isDirectory() !== source.isDirectory())
+      yield `mounts: only one of ${path} and the image's ${at} is a folder: correct either`;
+  }
+  for (const at of [workdir, ...mounts.map(([one]) => resolve(workdir, one))])
+    if (resolvedIn(image, at) === undefined) yield `image: its links at ${at} form a loop`;
+  if (command!.length === 0) yield 'command: the image has no command or entry point: set one';
+  const canRun = (path: string): boolean =>
+    mounts.some(([at]) => isWithin(path, resolve(workdir, at))) ||
+    statIn(image, path)?.isFile() === true;
+  const programs = { command, healthCheck: healthCheck || [], 'server.prepare': server?.prepare };
+  for (const [field, [program] = []] of Object.entries(programs)) {
+    if (program === undefined || program.includes('{{')) continue;
+    const folders = program.includes('/') ? ['.'] : (env.PATH ?? systemPath).split(':');
+    if (folders.some((folder) => canRun(resolve(workdir, folder, program)))) continue;
+    const remedy = field === 'healthCheck' ? 'correct it, or set it to false' : 'correct it';
+    yield `${field}: the image has no program ${JSON.stringify(program)}: ${program.includes(' ') ? 'list each argument separately' : remedy}`;
+  }
+}
