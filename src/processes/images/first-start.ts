@@ -12,13 +12,15 @@ import { hashOfText } from '../../base/digest.ts';
 import type { Micros } from '../../base/ids.ts';
 import { scratchPath, signalNumberOf } from '../../services/commands/fields.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
+import { addressName } from '../../services/machines/router.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
 import { isFolder } from '../files/root.ts';
-import { ownPort } from '../virtual/addresses.ts';
+import { type Addresses, ownPort } from '../virtual/addresses.ts';
 import { Connections } from '../virtual/connections.ts';
 import { supervisorPath } from '../virtual/executable.ts';
 import { copyEntry, storeEntry } from '../virtual/prepared.ts';
 import { Sandbox, type SandboxParts } from '../virtual/sandbox.ts';
+import type { StartSteps } from '../virtual/start-steps.ts';
 import { cachePath } from '../workspace.ts';
 import { bytesOfCheck, checksEveryUs } from './health-check.ts';
 import type { ImageFiles } from './image-files.ts';
@@ -33,26 +35,20 @@ const mostMountedFiles = 10_000;
 /** With this flag, cp fails if it cannot copy the attribute that has a file's owner. */
 const withOwners = ['--preserve=xattr'];
 
-interface Parts extends SandboxParts {
+/** Its `addresses` are not those of the trial, because each lookup of a name changes them. */
+interface Parts extends SandboxParts, Omit<StartSteps, 'first'> {
   readonly settings: OwnMachine;
-  /** The words of its health check. */
-  readonly health: readonly string[] | false | undefined;
 }
 
 /** Returns whether `files` and `scratch` have what the first start wrote. Otherwise they are empty. */
-export function startFromCache(
-  parts: Parts,
-  launches: readonly Launch[],
-  files: ImageFiles,
-  scratch: string,
-): boolean {
+export function startFromCache(parts: Parts, files: ImageFiles, scratch: string): boolean {
   const { machine, startDateMs, settings, workspace, health } = parts;
   const { user, workdir, stopSignal, server } = settings;
   const mounted = [...files.sources].map(([at, source]) => [at, versionsIn(source)] as const);
   if (mounted.some(([, versions]) => versions.length > mostMountedFiles)) return false;
   const key = JSON.stringify([
-    [supervisorPath(), files.image.id, machine, startDateMs, launches, mounted],
-    [user, workdir, stopSignal, health, server!.port],
+    [supervisorPath(), files.image.id, machine, startDateMs, parts.all, mounted],
+    [user, workdir, stopSignal, health, server!.port, parts.addresses.known],
   ]);
   const entry = cachePath(
     `prepared/${createHash('sha256').update(key).digest('hex').slice(0, 16)}`,
@@ -60,7 +56,7 @@ export function startFromCache(
   let result = workspace.numberedFolder();
   if (!copyEntry(entry, result, withOwners)) {
     result = workspace.numberedFolder();
-    startAlone(parts, launches, result);
+    startAlone(parts, result);
     storeEntry(entry, result, [], withOwners);
   }
   if (!isFolder(join(result, ofRoot))) return false;
@@ -90,13 +86,13 @@ function move(from: string, to: string, names = fs.readdirSync(from)): void {
 }
 
 /** Leaves `result` empty if that fails. */
-function startAlone(parts: Parts, launches: readonly Launch[], result: string): void {
+function startAlone(parts: Parts, result: string): void {
   const sandbox = new Sandbox(parts);
   const { root } = sandbox.files as ImageFiles;
   const scratch = parts.workspace.numberedFolder();
   root.bind(scratch, scratchPath);
-  const hasEnded = launches.every((launch, at) =>
-    runToEnd(sandbox, launch, parts, launches.length - at),
+  const hasEnded = parts.all.every((launch, at, all) =>
+    runToEnd(sandbox, launch, parts, all.length - at),
   );
   const hasChangedMount = root.mounts
     .slice(1)
@@ -108,7 +104,7 @@ function startAlone(parts: Parts, launches: readonly Launch[], result: string): 
 
 /** `left` counts this launch and those after it. The last one is the server. */
 function runToEnd(sandbox: Sandbox, launch: Launch, parts: Parts, left: number): boolean {
-  const { settings, health } = parts;
+  const { settings, health, addresses } = parts;
   const { server, stopSignal } = settings;
   const [ports, signal] = [[server!.port, ownPort], signalNumberOf(stopSignal!)!];
   const link = sandbox.start(launch, hashOfText(parts.machine) >>> 1);
@@ -128,10 +124,13 @@ function runToEnd(sandbox: Sandbox, launch: Launch, parts: Parts, left: number):
     for (let nowUs = 0; nowUs < endsWithinUs; ) {
       if (nowUs >= dueUs) {
         if (phase === 'ready') link.send('signal', 0, signal);
-        else link.send('check', 0, 0, bytesOfCheck(health || []));
+        else link.send('check', 0, 0, bytesOfCheck(health!));
         enter(phase === 'ready' ? 'stopping' : phase, Infinity);
       }
-      for (const { type, id, value } of link.run(nowUs, Math.min(dueUs - nowUs, checksEveryUs))) {
+      for (const { type, id, value, bytes } of link.run(
+        nowUs,
+        Math.min(dueUs - nowUs, checksEveryUs),
+      )) {
         const isListening = type === 'listen' && id === 0 && ports.includes(value);
         const atUs = link.nowUs;
         if (phase === 'starting' && isListening && health) enter('checking', atUs);
@@ -139,9 +138,11 @@ function runToEnd(sandbox: Sandbox, launch: Launch, parts: Parts, left: number):
         else if (type === 'check' || (phase === 'starting' && isListening))
           enter('ready', atUs + runsOnUs);
         if (type === 'exit') return phase === 'stopping' && [0, 128 + signal].includes(value);
-        // A script tries the server's own port until that is open.
-        if (type === 'connect' && ports.includes(value)) connections.connect(id, () => null);
-        else if (/^(failure|unsupported|preempted|refused|connect|dns)$/.test(type)) return false;
+        if (type === 'connect' && reachesOther(addresses, String(bytes), value)) return false;
+        if (type === 'connect') connections.connect(id, () => null);
+        const response = type === 'dns' && addresses.names.respond(bytes);
+        if (response) link.send('dns', id, 0, response);
+        if (/^(failure|unsupported|preempted|refused)$/.test(type)) return false;
         if (type !== 'idle') continue;
         const nextUs = link.hasUnsent ? 0 : Math.min(value < 0 ? Infinity : value, dueUs);
         nowUs = Math.max(nowUs + id, nextUs);
@@ -151,4 +152,12 @@ function runToEnd(sandbox: Sandbox, launch: Launch, parts: Parts, left: number):
   } finally {
     link.close();
   }
+}
+
+/** Any other connection is refused in the trial too. */
+function reachesOther(addresses: Addresses, ip: string, port: number): boolean {
+  const target = addresses.targetOf(ip, port, false);
+  return (
+    !!target && addresses.known.some((one) => [target.host, addressName(target)].includes(one))
+  );
 }

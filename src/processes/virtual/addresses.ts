@@ -5,6 +5,7 @@ import type { Address } from '../../host/network.ts';
 import { addressOf } from '../../node-runtime/modules/addresses.ts';
 import type { CommandMachine } from '../../services/commands/runner.ts';
 import { isLoopback, type Launch, type Wiring } from '../../services/commands/wiring.ts';
+import { addressName } from '../../services/machines/router.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { withAddresses } from '../launch.ts';
 import { loopback } from '../ports.ts';
@@ -92,6 +93,12 @@ export class Addresses {
     const targets = this.#aliases.get(port) ?? [address];
     targets.push(targets.shift()!);
     return targets.at(-1)!;
+  }
+
+  /** The hosts and addresses at which something may listen in the trial. */
+  get known(): string[] {
+    const machines = [...instancesOf(this.#wiring.layout)].flat(2);
+    return [...machines, ...this.#wiring.known.map((one) => addressName(one))].sort();
   }
 
   /** For each port of the simulated machine, the port of the program to which it leads. */

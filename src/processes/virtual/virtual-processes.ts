@@ -11,20 +11,17 @@ import type {
   CommandRunner,
   RunningCommand,
 } from '../../services/commands/runner.ts';
-import { canUseSnapshots } from '../../services/commands/snapshots.ts';
 import type { StackRequest } from '../../services/commands/stacks.ts';
 import type { Toolchain } from '../../services/commands/toolchain.ts';
-import type { Wiring } from '../../services/commands/wiring.ts';
+import type { Launch, Wiring } from '../../services/commands/wiring.ts';
 import type { World } from '../../sim/world.ts';
 import { RealDisk } from '../disk/real-disk.ts';
 import { HiddenPaths } from '../files/hidden-paths.ts';
 import { InstanceFiles } from '../files/instance-files.ts';
 import { empty, type Root } from '../files/root.ts';
 import { SharedFiles } from '../files/shared-files.ts';
-import { startFromCache } from '../images/first-start.ts';
 import { HealthCheck } from '../images/health-check.ts';
-import { ImageFiles } from '../images/image-files.ts';
-import { checkCommands, launchesOf, mapTexts } from '../launch.ts';
+import { checkCommands, launchesOf } from '../launch.ts';
 import { loopback, Ports } from '../ports.ts';
 import { SnapshotLauncher } from '../snapshots/launch.ts';
 import { readStacks } from '../stacks/read-stacks.ts';
@@ -32,13 +29,11 @@ import { toolchainOf } from '../toolchain/record.ts';
 import { giveTo, otherUserOf } from '../user.ts';
 import { Workspace } from '../workspace.ts';
 import { Addresses, newNameServer } from './addresses.ts';
-import { withClassArchive } from './class-archive.ts';
 import type { Peer } from './connections.ts';
 import { type IncarnationParts, VirtualIncarnation } from './incarnation.ts';
-import { withQuickCompiler } from './jvm-options.ts';
 import { OutsideCalls } from './outside-calls.ts';
-import { prepareFromCache } from './prepared.ts';
 import { fill, Sandbox } from './sandbox.ts';
+import { startStepsOf } from './start-steps.ts';
 
 /** A replay for stacks goes on for this long, so that the bytes of a delivery reach the link. */
 const deliveredWithinUs = 20_000;
@@ -195,20 +190,18 @@ export class VirtualProcesses implements CommandRunner {
     root.bind(scratch, scratchPath);
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch };
     this.machines[name] = real;
-    const addresses = new Addresses(this.#wiring, given, launches, await newNameServer());
+    const { addresses, all, first, health } = await startStepsOf(
+      given,
+      sandbox,
+      scratch,
+      async () => new Addresses(this.#wiring, given, launches, await newNameServer()),
+    );
     const { server } = settings;
     const check = (): Promise<string | null> =>
       this.outside(() => server!.ready!(real)).then(
         (result) => (result === false ? 'server.ready did not succeed' : null),
         (error: unknown) => `server.ready threw ${String(error)}`,
       );
-    const isJavaService = canUseSnapshots(settings) && !given.ignoresShell;
-    const wired = launches
-      .map((launch) => (isJavaService ? withQuickCompiler(launch) : launch))
-      .map((launch, at) =>
-        at === launches.length - 1 ? withClassArchive(launch, sandbox) : launch,
-      )
-      .map((launch) => mapTexts(addresses.wired(launch), fill));
     const sharesFiles = usesHostFiles || (this.#sharedFiles !== undefined && !isImage);
     const snapshots =
       given.snapshots && !sharesFiles
@@ -216,19 +209,8 @@ export class VirtualProcesses implements CommandRunner {
         : undefined;
     if (snapshots) this.#launchers.set(name, snapshots);
     else if (given.snapshots) this.sharesJavaFiles = true;
-    const steps: IncarnationParts['steps'] = [];
-    const setUp = (isPrepared: boolean): void => {
-      steps.length = 0;
-      for (const launch of isPrepared ? wired.slice(-1) : wired)
-        steps.push((seed) => (snapshots ?? sandbox).start(launch, seed));
-    };
-    const health =
-      settings.healthCheck &&
-      addresses.wired({ words: settings.healthCheck, env: {} }).words.map(fill);
-    if (files instanceof ImageFiles)
-      setUp(!!server && startFromCache({ ...sandboxParts, health }, wired, files, scratch));
-    else
-      setUp(wired.length > 1 && !given.files && prepareFromCache(sandboxParts, wired[0]!, scratch));
+    const stepOf = (launch: Launch) => (seed: number) => (snapshots ?? sandbox).start(launch, seed);
+    const steps = first.map(stepOf);
     const onProblem = (problem: string): void => {
       this.#problem ??= `${name} ${problem}${isImage ? '' : ': set realTime: true'}`;
     };
@@ -240,7 +222,7 @@ export class VirtualProcesses implements CommandRunner {
       onWipe() {
         root.wipe();
         empty(scratch);
-        setUp(false);
+        steps.splice(0, Infinity, ...all.map(stepOf));
       },
       onSpared: (path) => this.sparedFiles.set(name, path),
       onProblem,
@@ -256,7 +238,7 @@ export class VirtualProcesses implements CommandRunner {
         check: server.ready && check,
       },
       hidesLoopback: isImage && server !== undefined,
-      health: health ? new HealthCheck(health) : undefined,
+      health: health && new HealthCheck(health),
       isAtSnapshot: () => snapshots?.isStartingUp === true,
       stopSignal: signalNumberOf(settings.stopSignal ?? 'SIGTERM')!,
       steps,
