@@ -1,17 +1,16 @@
 /**
  * The unpacked images of the user. Each has a folder, named by its hash, that appears and
- * disappears by a rename. Its users hold a shared lock on it. Only the process that holds the lock
- * on the whole cache adds or removes images, and it works in the folder `draft`.
+ * disappears by a rename. Its users hold a shared lock on it. Only the process that has a draft
+ * adds or removes images.
  */
 
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { userCacheFolder } from '../../../node-runtime/loader/disk-cache.ts';
 import { type Image, ImageError } from '../image.ts';
 import { type Description, hashOf } from './configuration.ts';
-import { lock } from './locks.ts';
-import { showProgress } from './tools.ts';
+import { isOpenAs, lock } from './locks.ts';
 import { normalizeTree, removeTree, statOf, storeOwners } from './tree.ts';
 
 interface Stored extends Omit<Image, 'root'> {
@@ -20,8 +19,8 @@ interface Stored extends Omit<Image, 'root'> {
   readonly witness: string;
 }
 
-/** The folders that this process has locked, until it ends. */
-const used = new Set<string>();
+/** By folder, the locks that this process holds until it ends. */
+const locks = new Map<string, number>();
 
 /** Private, because an image may hold secrets and programs that set the user id. */
 export function cacheFolder(): string {
@@ -44,38 +43,26 @@ export function cacheFolder(): string {
 /** Keeps the image from eviction until this process ends. Undefined if it is not in the cache. */
 export function useImage(cache: string, id: string): Image | undefined {
   const folder = join(cache, hashOf(id));
-  const held = used.has(folder) ? null : lock(folder, 'shared');
-  if (held === undefined) return undefined;
-  const stored = storedIn(folder);
-  if (stored === undefined) {
-    if (held !== null) fs.closeSync(held);
-    used.delete(folder);
-    return undefined;
+  const [stored, held] = [storedIn(folder), locks.get(folder)];
+  // The user may have removed or changed the folder.
+  if (held !== undefined && !(stored && isOpenAs(folder, held))) {
+    fs.closeSync(held);
+    locks.delete(folder);
   }
-  used.add(folder);
+  const file = stored && (locks.get(folder) ?? lock(folder, 'shared'));
+  if (stored === undefined || file === undefined) return undefined;
+  locks.set(folder, file);
   fs.utimesSync(folder, new Date(), new Date());
   return { id, root: join(folder, 'root'), settings: stored.settings };
 }
 
-/** Runs `work` while no other process changes the cache. `draft` may hold what a killed one left. */
-export function withCacheLock<T>(cache: string, work: (draft: string) => T): T {
-  let held = lock(cache, 'exclusive if free');
-  if (held === undefined) showProgress('Waiting for another process that unpacks an image');
-  held ??= lock(cache, 'exclusive')!;
-  try {
-    return work(join(cache, 'draft'));
-  } finally {
-    fs.closeSync(held);
-  }
-}
-
-/** Needs the cache's lock. `unpack` creates the folder that it gets. */
+/** `unpack` creates the folder that it gets. */
 export function addImage(
-  cache: string,
   draft: string,
   { id, created, settings }: Description,
   unpack: (root: string) => void,
 ): Image {
+  const cache = dirname(draft);
   const [folder, made, most] = [join(cache, hashOf(id)), join(draft, 'image'), mostBytes()];
   if (statOf(folder) && !removeIfUnused(folder, draft))
     throw new ImageError(`${folder} has changed while a process uses it: end that process`);
@@ -112,6 +99,9 @@ function evict(cache: string, draft: string, room: number): void {
   let total = images.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
   for (const { folder, bytes } of images)
     if ((bytes === undefined || total > room) && removeIfUnused(folder, draft)) total -= bytes ?? 0;
+  for (const name of fs.readdirSync(cache).filter((one) => one.endsWith('.archive')))
+    if (!statOf(join(cache, fs.readFileSync(join(cache, name), 'utf8').slice(-64))))
+      fs.rmSync(join(cache, name));
 }
 
 function removeIfUnused(folder: string, draft: string): boolean {

@@ -10,6 +10,9 @@ import { run } from './tools.ts';
 
 const flags = { shared: ['-s'], exclusive: ['-x'], 'exclusive if free': ['-x', '-n'] };
 
+export const isOpenAs = (folder: string, file: number): boolean =>
+  fs.statSync(folder, { throwIfNoEntry: false })?.ino === fs.fstatSync(file).ino;
+
 /**
  * Returns a descriptor that holds the lock until it is closed. Undefined if the folder is gone, or
  * if it had to be free and is not.
@@ -27,8 +30,7 @@ export function lock(folder: string, kind: keyof typeof flags): number | undefin
   }
   // The lock belongs to the open file, which the program shares with this process.
   const { ok, problem } = run(flock, [...flags[kind], '0'], { input: file });
-  const isSame = fs.statSync(folder, { throwIfNoEntry: false })?.ino === fs.fstatSync(file).ino;
-  if (ok && isSame) return file;
+  if (ok && isOpenAs(folder, file)) return file;
   fs.closeSync(file);
   if (ok || kind === 'exclusive if free') return undefined;
   throw new ImageError(

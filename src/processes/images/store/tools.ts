@@ -14,17 +14,17 @@ export interface Outcome {
 export interface RunOptions {
   /** A text, or the descriptor of a file. */
   readonly input?: string | number;
-  /** Sends all of its output to this process's stderr. */
-  readonly showsProgress?: boolean;
+  /** Descriptors that get the output, which the outcome then lacks. */
+  readonly output?: number;
+  readonly errors?: number;
   readonly timeoutMs?: number;
 }
 
 export function run(program: string, args: readonly string[], options: RunOptions = {}): Outcome {
-  const { input = '', showsProgress, timeoutMs } = options;
-  const output = showsProgress ? 2 : 'pipe';
+  const { input = '', output = 'pipe', errors = 'pipe', timeoutMs } = options;
   const { status, signal, error, stdout, stderr } = spawnSync(program, args, {
     ...(typeof input === 'string' && { input }),
-    stdio: [typeof input === 'string' ? 'pipe' : input, output, output],
+    stdio: [typeof input === 'string' ? 'pipe' : input, output, errors],
     env: { ...process.env, LC_ALL: 'C' },
     encoding: 'utf8',
     maxBuffer: 2 ** 26,

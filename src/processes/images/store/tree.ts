@@ -3,6 +3,7 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { supervisorPath } from '../../virtual/executable.ts';
+import { ImageError } from '../image.ts';
 import { type Outcome, run } from './tools.ts';
 
 /** Engines replace these in a container, and Ordeal mounts its own. */
@@ -13,8 +14,13 @@ export const statOf = (path: string | Buffer): fs.Stats | undefined =>
   fs.lstatSync(path, { throwIfNoEntry: false });
 
 /** For the records, see native/files/owners.c. */
-export const storeOwners = (records: string): Outcome =>
-  run(supervisorPath(), ['--owners'], { input: records });
+export function storeOwners(records: string): Outcome {
+  try {
+    return run(supervisorPath(), ['--owners'], { input: records });
+  } catch (error) {
+    throw new ImageError(`images need the supervisor, but ${(error as Error).message}`);
+  }
+}
 
 /** Names are bytes, because they need not be UTF-8. */
 const childrenOf = (folder: string | Buffer): Buffer[] =>
