@@ -10,8 +10,9 @@ import { type ArchivedImage, readArchive } from './archive.ts';
 import { addImage, cacheFolder, useImage } from './cache.ts';
 import { withDraft } from './draft.ts';
 import { exportImage, findImage, loadImage, pullImage, runningEngines } from './engine.ts';
-import { layoutTag, writeLayout } from './layout.ts';
-import { printable, run, showProgress } from './tools.ts';
+import { writeLayout } from './layout.ts';
+import { printable, showProgress } from './tools.ts';
+import { unpackLayout } from './umoci.ts';
 
 /** A name means one image for the life of this process. Asking an engine takes 30 ms or more. */
 const idsOfNames = new Map<string, string>();
@@ -102,13 +103,7 @@ function flatten(path: string, image: ArchivedImage, draft: string, root: string
     const [engine] = runningEngines(`${path} needs a program that unpacks it`, 'install umoci');
     const id = loadImage(engine!, image.id, draft, writeLayout(image, draft));
     exportImage(engine!, id, draft, root);
-    return;
-  }
-  const source = `${writeLayout(image, draft)}:${layoutTag}`;
-  const { ok, problem } = run(umoci, ['raw', 'unpack', '--rootless', '--image', source, root]);
-  if (!ok && problem.includes('+zstd'))
-    throw new ImageError(`${path} has zstd layers: install umoci 0.5 or later, or use gzip`);
-  if (!ok) throw new Error(`umoci failed: ${problem}`);
+  } else unpackLayout(umoci, writeLayout(image, draft), root);
 }
 
 /** Gives each error a remedy. */
