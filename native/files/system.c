@@ -112,6 +112,8 @@ const char *system_file_for(const Thread *t, const Path *path) {
   bool is_of_host = !has_emulated_ids;
   bool is_zone = strcmp(text, "/etc/localtime") == 0 || strcmp(text, "/etc/timezone") == 0;
   if ((is_zone && is_of_host) || strcmp(text, "/etc/hostname") == 0) return fixed("", text);
+  /* It is a link into /proc. */
+  if (strcmp(text, "/etc/mtab") == 0) return fixed("/proc/", "mounts");
   /* A JVM reads its user's name and home at each start, and ignores USER and HOME. */
   if (t->process->is_jvm && is_of_host && strcmp(text, "/etc/passwd") == 0)
     return fixed("/etc/", "jvm-passwd");

@@ -76,10 +76,9 @@ export class Instance {
 
   /** Whether a machine that depends on it must still wait. */
   get isStarting(): boolean {
-    const { healthCheck, mayIdle } = this.#settings;
-    if (healthCheck) return this.whyUnhealthy !== null;
+    if (this.#settings.healthCheck) return this.whyUnhealthy !== null;
     const { end = null, isReady, hasEffect } = this.#current ?? {};
-    return end === null && !isReady && !hasEffect && !mayIdle && !this.#startsLate;
+    return end === null && !isReady && !hasEffect && !this.#startsLate;
   }
 
   async start(instance: number): Promise<void> {
