@@ -29,7 +29,7 @@ export function lock(folder: string, kind: keyof typeof flags): number | undefin
     throw error;
   }
   // The lock belongs to the open file, which the program shares with this process.
-  const { ok, problem } = run(flock, [...flags[kind], '0'], { input: file });
+  const { ok, problem } = run(flock, [...flags[kind], '3'], { file });
   if (ok && isOpenAs(folder, file)) return file;
   fs.closeSync(file);
   if (ok || kind === 'exclusive if free') return undefined;

@@ -12,8 +12,9 @@ export interface Outcome {
 }
 
 export interface RunOptions {
-  /** A text, or the descriptor of a file. */
-  readonly input?: string | number;
+  readonly input?: string;
+  /** It becomes the program's descriptor 3. Deno cannot pass a file as descriptor 0. */
+  readonly file?: number;
   /** Descriptors that get the output, which the outcome then lacks. */
   readonly output?: number;
   readonly errors?: number;
@@ -21,10 +22,10 @@ export interface RunOptions {
 }
 
 export function run(program: string, args: readonly string[], options: RunOptions = {}): Outcome {
-  const { input = '', output = 'pipe', errors = 'pipe', timeoutMs } = options;
+  const { input = '', file, output = 'pipe', errors = 'pipe', timeoutMs } = options;
   const { status, signal, error, stdout, stderr } = spawnSync(program, args, {
-    ...(typeof input === 'string' && { input }),
-    stdio: [typeof input === 'string' ? 'pipe' : input, output, errors],
+    input,
+    stdio: ['pipe', output, errors, ...(file === undefined ? [] : [file])],
     env: { ...process.env, LC_ALL: 'C' },
     encoding: 'utf8',
     maxBuffer: 2 ** 26,
