@@ -12,7 +12,7 @@ import { IsolatedProgram } from './isolated-program.ts';
 import { jvm, stacksAtWrites } from './jvm.ts';
 import { node } from './node.ts';
 import { python } from './python.ts';
-import type { Frame, Target } from './runtime.ts';
+import type { Frame, Runtime, Target } from './runtime.ts';
 import { Sources } from './sources.ts';
 
 type Located = Frame & { readonly file: string | undefined };
@@ -42,11 +42,16 @@ export function readStacks(
       return runtime && (runtime === jvm || !followsDelivery) ? { target, runtime } : [];
     });
   const known = new Map<string, string | undefined>();
+  const fileOf = (runtime: Runtime, frame: Frame): string => {
+    const file = runtime.fileOf(frame, sources);
+    // A file that lacks the line only has the name of the library's file.
+    return file && frame.line <= linesOf(file).length ? file : '';
+  };
   const all = targets.flatMap(({ target, runtime }) =>
     (followsDelivery ? stacksAtWrites(target) : runtime.stacksOf(target)).map((frames) =>
       frames.map((one) => ({
         ...one,
-        file: getOrCreate(known, one.path, () => runtime.fileOf(one, sources) ?? ''),
+        file: getOrCreate(known, `${one.path}:${one.line}`, () => fileOf(runtime, one)),
       })),
     ),
   );
@@ -85,7 +90,9 @@ function userStackOf(frames: readonly Located[]): UserStack[] {
   return [{ site, callees: callees.reverse() }];
 }
 
+const linesOf = (file: string): string[] => readFileSync(file, 'utf8').split('\n');
+
 function siteOf({ file, line }: Located): SourceSite {
-  const text = readFileSync(file!, 'utf8').split('\n')[line - 1] ?? '';
+  const text = linesOf(file!)[line - 1]!;
   return { file: file!, line, column: 1, text: text.trim().slice(0, mostColumns) };
 }
