@@ -68,12 +68,12 @@ export function readStacks(
       'it was built without line numbers: compile it with -g',
     ],
     [
-      sources.areCopied && own.length === 0,
-      'its image matches no source in the project: build it again, or set cwd to its build context',
+      sources.outdated !== undefined && own.length === 0,
+      `its image has another version of ${sources.outdated}: build the image again`,
     ],
     [
       has(go) && own.length === 0,
-      'its sources are not in the project: run go build there, or build it with -trimpath',
+      `its sources are not in the project: ${sources.areCopied ? 'set cwd to their folder' : 'run go build there, or build it with -trimpath'}`,
     ],
   ];
   const problem = problems.find(([applies]) => applies)?.[1] ?? null;

@@ -11,6 +11,8 @@ const foreign =
 const mostEntries = 100_000;
 
 export class Sources {
+  /** A file of an image that differs from each of the project's files of that name. */
+  outdated: string | undefined;
   readonly #files: InstanceFiles | ImageFiles;
   #all: string[] | undefined;
 
@@ -27,9 +29,10 @@ export class Sources {
   at(path: string): string | undefined {
     const file = resolve(this.#files.hostCwd, this.#files.onHost(path));
     if (this.has(file)) return file;
-    return this.areCopied && !foreign.test(path)
-      ? this.originalOf(path, basename(path))
-      : undefined;
+    if (!this.areCopied || foreign.test(path) || !isReadable(file)) return undefined;
+    const original = this.originalOf(path, basename(path));
+    if (original === undefined && this.endingIn(basename(path)).length > 0) this.outdated ??= path;
+    return original;
   }
 
   /** `file` is a path of the host. */
