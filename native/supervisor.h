@@ -138,7 +138,7 @@ extern Ids first_ids;
 void emulate_ids(const char *numbers, size_t length);
 Owner owner_of_thread(const Thread *t);
 bool is_in_group(const Thread *t, unsigned group);
-void save_effective_ids(Thread *t);
+void take_ids_of_program(Thread *t, int program);
 
 /* threads.c */
 /* In the order of creation. Those that are GONE stay until `forget_gone_threads`. */

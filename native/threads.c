@@ -141,11 +141,11 @@ void on_exec(Thread *t) {
     if (other != t && other->process == t->process) end_thread(other);
   t->tid = t->process->pid;
   t->exit_word = 0;
-  save_effective_ids(t);
   release_vforker(t->process);
   delete_posix_timers(t->process);
   t->process->is_jvm = false;
   SCOPED_FD program = find_program(t);
   record_file(program);
+  take_ids_of_program(t, program);
   prepare_image(t);
 }

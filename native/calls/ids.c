@@ -30,8 +30,12 @@ bool is_in_group(const Thread *t, unsigned group) {
   return group == t->ids.groups[EFFECTIVE];
 }
 
-/* As execve does. */
-void save_effective_ids(Thread *t) {
+/* As execve does. `program` is a descriptor of the new program. */
+void take_ids_of_program(Thread *t, int program) {
+  struct stat file;
+  if (!has_emulated_ids || stat_with_owner(program, &file)) return;
+  if (file.st_mode & S_ISUID) t->ids.users[EFFECTIVE] = file.st_uid;
+  if (file.st_mode & S_ISGID) t->ids.groups[EFFECTIVE] = file.st_gid;
   t->ids.users[SAVED] = t->ids.users[EFFECTIVE];
   t->ids.groups[SAVED] = t->ids.groups[EFFECTIVE];
 }

@@ -146,13 +146,21 @@ bool connect_inside(int own, Socket *client) {
   return false;
 }
 
+static bool is_listening_at(const Endpoint *to) {
+  for (const Socket *s = bound; s; s = s->next)
+    if (s->state == LISTENING && covers(s, to)) return true;
+  return false;
+}
+
 /* Without `peer_ip` the peer appears to be local, for a server that trusts only loopback. */
 void accept_from_simulation(int id, int port, const void *peer_ip) {
   int end = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
   set_buffer_size(end);
   Socket *s = NULL;
+  bool can_show_peer = peer_ip && is_listening_at(&(Endpoint){from_ipv4(own_ip), port});
   for (Socket *listener = bound; listener && !s; listener = listener->next) {
     Endpoint to = {from_ipv4(peer_ip ? own_ip : INADDR_LOOPBACK), port};
+    if (!covers(listener, &to) && can_show_peer) continue;
     if (!covers(listener, &to))
       to.ip = is_wildcard(&listener->own.ip) ? in6addr_loopback : listener->own.ip;
     Endpoint from = {to.ip, free_port()};

@@ -7,7 +7,7 @@ import { cwdOf } from '../processes/launch.ts';
 import { RealProcesses } from '../processes/real-processes.ts';
 import { whyRealTime } from '../processes/virtual/availability.ts';
 import { VirtualProcesses } from '../processes/virtual/virtual-processes.ts';
-import { type HasMachines, isReal } from '../services/machines/schema.ts';
+import { type HasMachines, hasImages, isReal } from '../services/machines/schema.ts';
 import { installGuard, sealProcess } from '../sim/guard.ts';
 import { latestPumped } from '../sim/pump.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
@@ -67,7 +67,6 @@ export async function runWithProcesses<T>(
       removeGuard();
     }
   }
-  if (Object.values(scenario.machines).some(({ image }) => image))
-    throw needsVirtualClock(scenario, why);
+  if (hasImages(scenario)) throw needsVirtualClock(scenario, why);
   return run(withRealProcesses(options, why));
 }

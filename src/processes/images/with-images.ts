@@ -6,7 +6,7 @@ import { getOrCreate } from '../../base/collections.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { signalNumberOf } from '../../services/commands/fields.ts';
 import { launchOf } from '../../services/commands/wiring.ts';
-import type { HasMachines, OwnMachine } from '../../services/machines/schema.ts';
+import { type HasMachines, hasImages, type OwnMachine } from '../../services/machines/schema.ts';
 import { isWithin } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';
 import { systemPath } from '../toolchain/search-path.ts';
@@ -24,9 +24,8 @@ const completed = new WeakMap<HasMachines, HasMachines>();
  * an image if need be. Throws InvalidInputError if one of these machines cannot start.
  */
 export function withImages<T extends HasMachines>(scenario: T): T {
+  if (!hasImages(scenario)) return scenario;
   const all = Object.entries(scenario.machines);
-  const [first] = all.find(([, { image }]) => image !== undefined) ?? [];
-  if (first === undefined) return scenario;
   return getOrCreate(completed as Map<HasMachines, HasMachines>, scenario, () => {
     const why = whyRealTime(scenario);
     if (why !== null) throw needsVirtualClock(scenario, why);

@@ -40,12 +40,15 @@ export class Addresses {
   readonly #aliases: Map<number, Address[]>;
   readonly #machine: string;
   readonly #showsOwnTraffic: boolean;
-  /** A program that is told its own address forms a cluster, and needs those of its peers. */
+  /**
+   * A program that is told its own address forms a cluster, and needs those of its peers. A server
+   * from an image often asks a peer on loopback for no password.
+   */
   readonly #seesPeers: boolean;
 
   constructor(
     wiring: Wiring,
-    { name, machine, showsOwnTraffic = false }: CommandMachine,
+    { name, machine, settings, showsOwnTraffic = false }: CommandMachine,
     launches: readonly Launch[],
     names: NameServer,
   ) {
@@ -54,7 +57,8 @@ export class Addresses {
       names.add(one, addressOf(one, one));
     this.#showsOwnTraffic = showsOwnTraffic;
     this.#machine = machine.name;
-    this.#seesPeers = JSON.stringify(launches).includes('{{address}}');
+    this.#seesPeers =
+      settings.image !== undefined || JSON.stringify(launches).includes('{{address}}');
     this.names = names;
     this.#wiring = wiring;
     this.#served = wiring.portsOf(name);

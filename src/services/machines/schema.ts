@@ -166,6 +166,9 @@ export const isReal = ({ command, image }: Pick<OwnMachine, 'command' | 'image'>
 export const hasCommands = ({ machines }: HasMachines): boolean =>
   Object.values(machines).some(isReal);
 
+export const hasImages = ({ machines }: HasMachines): boolean =>
+  Object.values(machines).some(({ image }) => image !== undefined);
+
 export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, Dependency> =>
   new Map(
     Object.entries(machines).flatMap(([name, { dependency, server }]) => {

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { isFaultKind } from '../../harness/faults/kind.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
-import { instancesOf } from '../../services/machines/schema.ts';
+import { hasImages, instancesOf } from '../../services/machines/schema.ts';
 import { whySimulatedOnly } from '../../trial/apache/limits.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import { scenarioDigest } from '../code-digest.ts';
@@ -47,9 +47,16 @@ export interface DescribedScenario {
   readonly breaks: string | null;
 }
 
-/** Throws a UsageError for a scenario that cannot be loaded, or asks for what cannot be. */
-export async function describeScenario(asked: string): Promise<DescribedScenario> {
+/**
+ * Throws a UsageError for a scenario that cannot be loaded, or asks for what cannot be. Calls
+ * `onImages` before it opens the scenario's images.
+ */
+export async function describeScenario(
+  asked: string,
+  onImages = (): unknown => null,
+): Promise<DescribedScenario> {
   const { file, scenario } = await loadScenario(asked);
+  if (isKafka(scenario) && hasImages(scenario)) onImages();
   await inFile(file, async () => checkTrial(scenario, '0'));
   const seed = ownSeedOf(scenario);
   const { name, breaks = null } = scenario;

@@ -12,7 +12,10 @@ export function serveParent(parent: number, ofInit: Pick<Tasks, 'discover' | 'tr
   let firstMs: number | undefined;
   const tasks: Tasks = {
     ...ofInit,
-    describe: describeScenario,
+    describe: (asked) =>
+      describeScenario(asked, () =>
+        process.send!({ virtualUs: -1, opensImages: true } satisfies Heartbeat),
+      ),
     trial: runRequest,
     play,
     refresh: async (edited) => refresh(edited, firstMs!),

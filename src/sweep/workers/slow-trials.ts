@@ -70,9 +70,10 @@ export class SlowTrials {
 }
 
 /** `orders seed 5, 42.0 s: the baseline, chaos, t=8.000 s, group pay lags by 9 records`. */
-function inWords({ seed, seconds, last: { stage, virtualUs } }: Running): string {
+function inWords({ seed, seconds, last: { stage, virtualUs, opensImages } }: Running): string {
   const soFar = duration(seconds * 1000);
-  if (stage === undefined) return `loading the scenario, ${soFar}`;
+  if (stage === undefined)
+    return `${opensImages ? 'preparing images' : 'loading the scenario'}, ${soFar}`;
   const { scenario, purpose, phase, backlog } = stage;
   const subject = seed === undefined ? scenario : `${scenario} seed ${seed}`;
   const lag = backlog?.records

@@ -47,4 +47,6 @@ export interface Heartbeat {
   readonly progress?: unknown;
   readonly virtualUs: number;
   readonly stage?: Stage | undefined;
+  /** Until the next one, the worker may pull and unpack images, which has no time limit. */
+  readonly opensImages?: boolean;
 }

@@ -41,7 +41,8 @@ export function imageOf(entries, config = {}) {
   return path;
 }
 
-const applets = 'sh cat chown echo false httpd id ls mkdir rm sleep stat su sync test touch wget';
+const applets =
+  'sh cat chown echo false grep httpd id ls mkdir rm sleep stat su sync test touch wget';
 
 export const busybox = (config = {}, entries = []) =>
   imageOf(

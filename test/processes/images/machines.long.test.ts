@@ -44,6 +44,14 @@ describe.runIf(canRunImages())('a machine from an image', () => {
     expect(result.toolchain.ownFiles['the image of app']).toMatch(/^sha256:/);
   });
 
+  it('runs a program with the set-user-id bit as its owner', async () => {
+    const id = programEntries('/usr/bin/id').map((one, at) =>
+      at ? one : { ...one, uid: 5, mode: 0o4755 },
+    );
+    const app = { image: busybox({ User: 'db' }, id), command: serving('/usr/bin/id -u; id -u') };
+    expect((await run({ app })).output.app).toEqual(['5', '70']);
+  });
+
   it("is stopped with the image's signal", async () => {
     const script = 'trap "echo USR1; exit" USR1; trap "" TERM; httpd -p 80; sleep 1000 & wait';
     const image = busybox({ Cmd: ['sh', '-c', script], StopSignal: 'SIGUSR1' });

@@ -60,6 +60,13 @@ describe.runIf(canRunImages())('a server from an image', () => {
     });
   });
 
+  it('sees a service under its own address, and not on loopback', async () => {
+    const db = server({ command: serving('echo D:127.0.0.1 >/etc/httpd.conf') });
+    const app = client('wget -qO- http://db || :');
+    const local = { ...db, healthCheck: ['sh', '-c', 'wget http://127.0.0.1 2>&1 | grep 403'] };
+    expect((await run({ db: local, app })).output.app).toEqual(['hello']);
+  });
+
   it('is not ready while it listens only on loopback', async () => {
     const db = server({ command: serving(':', '127.0.0.1:80') });
     expect((await run({ db, app: client() })).result.reason).toMatch(
