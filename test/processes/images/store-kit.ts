@@ -3,7 +3,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { onTestFinished, vi } from 'vitest';
 import type { Image } from '../../../src/processes/images/image.ts';
@@ -104,7 +104,6 @@ export function place(...programs: string[]) {
 export function openElsewhere(reference: string, env: object = {}) {
   const child = spawn(process.execPath, [join(import.meta.dirname, 'open.mjs'), store, reference], {
     env: { ...process.env, ...env },
-    cwd: dirname(tmpdir()),
   });
   const [stderr, exit] = [text(child.stderr), new Promise((done) => child.on('exit', done))];
   onTestFinished(() => void child.kill());

@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
+import { clearProjectCaches } from '../../../src/base/project-cache.ts';
 import { ImageError } from '../../../src/processes/images/image.ts';
 import { openImage, settingsOfImage } from '../../../src/processes/images/store/open-image.ts';
 import { findTool } from '../../../src/processes/launch.ts';
@@ -234,6 +235,19 @@ describe.runIf(has('podman') && isRoot)('Podman', () => {
     expect(treeOf(image)).toEqual(tree);
     expect(podman('images', '--all', '--quiet')).toBe('');
   });
+
+  it('keeps an image that the user has loaded since a process was killed', async () => {
+    const { archive, podman, script } = place();
+    script('podman', `test $1 = export && kill -9 $PPID || exec podman "$@"`);
+    const { id, path } = archive('a.tar', sample, 'old-docker');
+    await openElsewhere(path).exit;
+    script('podman', `exec podman "$@"`);
+    podman('load', '--input', path);
+    openImage(path, '/');
+    expect(podman('images', '--quiet', '--no-trunc') + podman('ps', '--all', '--quiet')).toBe(
+      `${id}\n`,
+    );
+  });
 });
 
 describe.runIf(process.platform === 'linux')('a mock of Docker', () => {
@@ -265,11 +279,14 @@ describe.runIf(process.platform === 'linux')('a mock of Docker', () => {
     );
   });
 
-  it('is asked about a name once', () => {
+  it('is asked about a name once, until an edit in watch mode', () => {
     const calls = place().mockDocker([{ path: 'file' }]);
     const [image, count] = [openImage('once', '/'), calls().length];
     expect(openImage('once', '/')).toEqual(image);
     expect(calls()).toHaveLength(count);
+    clearProjectCaches();
+    openImage('once', '/');
+    expect(calls()).toHaveLength(count + 1);
   });
 
   it('gets no option for a name, and each of its failures has a remedy', () => {

@@ -2,7 +2,7 @@
 
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { undoChanges } from './engine.ts';
+import { undoChanges } from './containers.ts';
 import { lock } from './locks.ts';
 import { showProgress } from './tools.ts';
 import { removeTree } from './tree.ts';

@@ -4,18 +4,20 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { projectCache } from '../../../base/project-cache.ts';
 import { findProgram } from '../../launch.ts';
 import { type Image, ImageError, type ImageSettings } from '../image.ts';
 import { type ArchivedImage, readArchive } from './archive.ts';
 import { addImage, cacheFolder, useImage } from './cache.ts';
+import { exportImage, loadImage } from './containers.ts';
 import { withDraft } from './draft.ts';
-import { exportImage, findImage, loadImage, pullImage, runningEngines } from './engine.ts';
+import { findImage, pullImage, runningEngines } from './engine.ts';
 import { writeLayout } from './layout.ts';
 import { printable, showProgress } from './tools.ts';
 import { unpackLayout } from './umoci.ts';
 
-/** A name means one image for the life of this process. Asking an engine takes 30 ms or more. */
-const idsOfNames = new Map<string, string>();
+/** Asking an engine takes 30 ms or more. */
+const idsOfNames = projectCache<string>();
 
 /**
  * `reference` is a name, or a path from `cwd`. The image stays in the cache until this process
