@@ -15,7 +15,8 @@ path=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 extract() {
   mmdebstrap --quiet --mode=chrootless --variant=extract --architectures=amd64 \
     --include="dash,coreutils,libc-bin,$3" bookworm root
-  rm -rf root/usr/share/{doc,info,locale,man} root/var/{cache,lib}/apt root/dev/*
+  rm -rf root/usr/share/{doc,info,locale,man} root/var/{cache,lib}/apt root/dev \
+    root/etc/{hostname,resolv.conf}
   mkdir -p root/{run,tmp,usr/local/bin}
   chmod 1777 root/tmp
   ln -sfn /run root/var/run
@@ -26,7 +27,8 @@ extract() {
 # Arguments: the archive's name, the image's name, its configuration. The format is `docker save`'s.
 save() {
   local created=2025-01-01T00:00:00Z
-  tar -C root --sort=name --owner=0 --group=0 --numeric-owner --mtime=$created -cf layer.tar .
+  tar -C root --sort=name --owner=0 --group=0 --numeric-owner --mtime=$created --mode=ug-s \
+    -cf layer.tar .
   cat >config.json <<JSON
 {"os": "linux", "architecture": "amd64", "created": "$created", "config": {$3},
  "rootfs": {"type": "layers", "diff_ids": ["sha256:$(sha256sum <layer.tar | cut -c -64)"]}}
