@@ -1,6 +1,6 @@
 /**
- * Usage: pack-examples.ts FOLDER. Writes the built Go and Java examples there, as images made of this
- * host's files. The Go image has no shell. The Java image starts its JVM from an entry script.
+ * Usage: pack-examples.ts FOLDER. Writes the built Go and Java examples there, as images made of
+ * this host's files. The Go image has no shell. The Java image starts its JVM from an entry script.
  */
 
 import { execFileSync } from 'node:child_process';

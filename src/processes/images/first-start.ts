@@ -43,12 +43,12 @@ interface Parts extends SandboxParts, Omit<StartSteps, 'first'> {
 /** Returns whether `files` and `scratch` have what the first start wrote. Otherwise they are empty. */
 export function startFromCache(parts: Parts, files: ImageFiles, scratch: string): boolean {
   const { machine, startDateMs, settings, workspace, health } = parts;
-  const { user, workdir, stopSignal, server } = settings;
+  const { user, workdir, volumes, stopSignal, server } = settings;
   const mounted = [...files.sources].map(([at, source]) => [at, versionsIn(source)] as const);
   if (mounted.some(([, versions]) => versions.length > mostMountedFiles)) return false;
   const key = JSON.stringify([
     [supervisorPath(), files.image.id, machine, startDateMs, parts.all, mounted],
-    [user, workdir, stopSignal, health, server!.port, parts.addresses.known],
+    [user, workdir, volumes, stopSignal, health, server!.port, parts.addresses.known],
   ]);
   const entry = cachePath(
     `prepared/${createHash('sha256').update(key).digest('hex').slice(0, 16)}`,

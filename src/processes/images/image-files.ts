@@ -15,7 +15,10 @@ import type { Workspace } from '../workspace.ts';
 import type { Image } from './image.ts';
 import { hostPathIn, resolvedIn, statIn } from './paths.ts';
 
-export type ImageMachine = Pick<OwnMachine, 'image' | 'cwd' | 'mounts' | 'workdir' | 'user'>;
+export type ImageMachine = Pick<
+  OwnMachine,
+  'image' | 'cwd' | 'mounts' | 'workdir' | 'volumes' | 'user'
+>;
 
 /** Ordeal fills these folders. They hide whatever the image has under their names. */
 const ownFolders = ['dev', 'ordeal', 'proc', 'sys'];
@@ -67,7 +70,7 @@ export class ImageFiles {
     root.bind(root.folder('/ordeal/shm'), '/dev/shm');
     this.#addNames(machine);
     for (const [at, source] of this.sources) root.overlay(source, [], at);
-    this.#addFolder(this.cwd);
+    for (const path of [...(settings.volumes ?? []), this.cwd]) this.#addFolder(path);
   }
 
   /** The host's file that the process sees at `path`, unless it has written there. */

@@ -11,6 +11,8 @@ export interface ImageSettings {
   readonly stopSignal: string;
   /** A command. One that the image gives as a text begins with its shell. */
   readonly healthCheck: readonly string[];
+  /** The folders of its VOLUME instructions, which its files may lack. */
+  readonly volumes: readonly string[];
   /** The TCP ports that it exposes, in ascending order. */
   readonly ports: readonly number[];
 }

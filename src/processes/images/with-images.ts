@@ -69,6 +69,7 @@ function complete(name: string, given: OwnMachine, isAwaited: boolean): OwnMachi
     env: { ...settings.env, ...launchOf(given).env },
     user: given.user ?? (settings.user || '0'),
     workdir: given.workdir ?? resolve('/', settings.workdir),
+    volumes: [...settings.volumes.map((one) => resolve('/', one)), ...(given.volumes ?? [])],
     stopSignal: given.stopSignal ?? (settings.stopSignal || 'SIGTERM'),
     healthCheck: given.healthCheck ?? (ownCheck ? [...settings.healthCheck] : false),
   };
@@ -95,7 +96,7 @@ function* problemsOf(machine: OwnMachine, image: Image): Iterable<string> {
     else if (target && target.isDirectory() !== source.isDirectory())
       yield `mounts: only one of ${path} and the image's ${at} is a folder: correct either`;
   }
-  for (const at of [workdir, ...mounts.map(([one]) => resolve(workdir, one))])
+  for (const at of [workdir, ...machine.volumes!, ...mounts.map(([one]) => resolve(workdir, one))])
     if (resolvedIn(image, at) === undefined) yield `image: its links at ${at} form a loop`;
   if (command!.length === 0) yield 'command: the image has no command or entry point: set one';
   const canRun = (path: string): boolean =>

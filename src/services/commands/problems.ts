@@ -70,7 +70,7 @@ function* imageProblems(machine: OwnMachine): Iterable<string> {
   if (machine.setUp && machine.healthCheck)
     yield 'healthCheck: a machine with setUp runs to its end: remove it';
   if (machine.image === undefined) {
-    for (const field of ['entrypoint', 'workdir', 'stopSignal', 'healthCheck'] as const)
+    for (const field of ['entrypoint', 'workdir', 'volumes', 'stopSignal', 'healthCheck'] as const)
       if (machine[field] !== undefined) yield `${field}: it needs an image: add one, or remove it`;
     if (machine.user?.includes(':')) yield 'user: a group needs an image: give only the name';
     return;

@@ -33,6 +33,8 @@ const fileSchema = z.union([
   z.string().min(1),
 ]);
 
+const pathInImage = z.string().regex(/^\/[^\0]{0,4000}$/, 'expected an absolute path');
+
 export const serverSchema = serverFields.extend({
   /** The built-in dependency whose protocol it speaks, such as `postgres({ init })`. */
   protocol: z
@@ -52,17 +54,16 @@ export const machineSchema = z.strictObject({
   /** A program and its arguments, which run as a real process, instead of `entry`. */
   command: commandSchema.optional(),
   /**
-   * A container [image](../guides/images.md) to run: a name that Docker or Podman knows, or the path
-   * of an OCI or `docker save` archive. A `command` then replaces the image's command.
+   * A container [image](../guides/images.md) to run: a name that Docker or Podman knows, or the
+   * path of an OCI or `docker save` archive. A `command` then replaces the image's command.
    */
   image: fileSchema.optional(),
   /** Replaces the entry point of the `image`, and removes its command. It may be empty. */
   entrypoint: z.array(z.string().max(100_000)).max(200).optional(),
   /** Replaces the working directory of the `image`. */
-  workdir: z
-    .string()
-    .regex(/^\/[^\0]*$/, 'expected an absolute path')
-    .optional(),
+  workdir: pathInImage.optional(),
+  /** More folders that exist in the `image`, as with `VOLUME`. Each instance has its own. */
+  volumes: z.array(pathInImage).max(100).optional(),
   /** Replaces the stop signal of the `image`, as in `'SIGINT'`. */
   stopSignal: stopSignalSchema.optional(),
   /**
@@ -262,6 +263,7 @@ const fieldsOfServers = [
   'image',
   'entrypoint',
   'workdir',
+  'volumes',
   'stopSignal',
   'healthCheck',
   'dependsOn',

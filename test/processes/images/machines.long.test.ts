@@ -44,6 +44,13 @@ describe.runIf(canRunImages())('a machine from an image', () => {
     expect(result.toolchain.ownFiles['the image of app']).toMatch(/^sha256:/);
   });
 
+  it('has the folders of its volumes, and keeps their files through a restart', async () => {
+    const command = serving('echo $(ls /data /www/more); touch /data/a /www/more/b');
+    const app = { image: busybox({ Volumes: { '/data': {} } }), volumes: ['/www/more'], command };
+    const { output } = await run({ app }, [fault('restart')]);
+    expect(output.app).toEqual(['/data: /www/more:', '/data: a /www/more: b']);
+  });
+
   it('runs a program with the set-user-id bit as its owner', async () => {
     const id = programEntries('/usr/bin/id').map((one, at) =>
       at ? one : { ...one, uid: 5, mode: 0o4755 },

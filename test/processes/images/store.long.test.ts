@@ -56,6 +56,7 @@ const settings = {
   user: 'app:app',
   workdir: '/work',
   stopSignal: 'SIGINT',
+  volumes: ['/data'],
   healthCheck: ['/bin/sh', '-c', 'ask || exit 1'],
   ports: [900, 8080],
 };

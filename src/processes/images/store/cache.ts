@@ -13,7 +13,11 @@ import { type Description, hashOf } from './configuration.ts';
 import { isOpenAs, lock } from './locks.ts';
 import { normalizeTree, removeTree, statOf, storeOwners } from './tree.ts';
 
+/** Raise it when the stored files or settings change. Other entries are then unpacked again. */
+const version = 1;
+
 interface Stored extends Omit<Image, 'root'> {
+  readonly version: number;
   readonly bytes: number;
   /** The state of the file `witness`, which has an owner. A copy may have lost the owners. */
   readonly witness: string;
@@ -76,7 +80,7 @@ export function addImage(
     );
   unpack(join(made, 'root'));
   const bytes = normalizeTree(join(made, 'root'), created);
-  const stored: Stored = { id, settings, bytes, witness: witnessOf(made) };
+  const stored: Stored = { version, id, settings, bytes, witness: witnessOf(made) };
   fs.writeFileSync(join(made, 'image.json'), JSON.stringify(stored));
   evict(cache, draft, most - bytes);
   fs.renameSync(made, folder);
@@ -124,7 +128,8 @@ function witnessOf(folder: string): string {
 function storedIn(folder: string): Stored | undefined {
   try {
     const stored: Stored = JSON.parse(fs.readFileSync(join(folder, 'image.json'), 'utf8'));
-    return stored.witness === witnessOf(folder) && statOf(`${folder}/root`) ? stored : undefined;
+    const isIntact = stored.witness === witnessOf(folder) && statOf(`${folder}/root`);
+    return stored.version === version && isIntact ? stored : undefined;
   } catch {
     return undefined;
   }

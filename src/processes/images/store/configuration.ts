@@ -29,6 +29,7 @@ export const configSchema = z
     StopSignal: text,
     Shell: texts,
     Healthcheck: healthCheckSchema,
+    Volumes: z.record(z.string(), z.unknown()).nullish(),
     ExposedPorts: z.record(z.string(), z.unknown()).nullish(),
   })
   .nullish();
@@ -47,6 +48,7 @@ export function settingsOf(config: Config): ImageSettings {
     workdir: config?.WorkingDir ?? '',
     stopSignal: config?.StopSignal ?? '',
     healthCheck: kind === 'CMD' ? check : kind === 'CMD-SHELL' ? [...shell, check.join(' ')] : [],
+    volumes: Object.keys(config?.Volumes ?? {}).sort(),
     ports: [...new Set(ports.flatMap((one) => (one ? Number(one[1]) : [])))].sort((a, b) => a - b),
   };
 }
