@@ -2,7 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import type { InitFlags } from '../init/steps.ts';
-import { exitCode } from '../sweep/exit.ts';
+import { exitCode, UsageError } from '../sweep/exit.ts';
 import { docs } from './commands/docs.ts';
 import type { TryFlags } from './commands/try.ts';
 import { collect, type Done, single } from './options.ts';
@@ -37,7 +37,20 @@ export function addFirstSteps(ordeal: Command, done: Done): void {
         'start the Java, Python and Go services that it finds as real processes, without asking',
       ).conflicts(['example', 'entry']),
     )
-    .option('--env <NAME=value>', 'an environment variable for the services (repeatable)', collect)
+    .addOption(
+      new Option(
+        '--images [file]',
+        'draft a scenario that runs the images of a Compose file (repeatable; default: compose.yaml and its override file)',
+      )
+        .argParser((file, before?: true | string[]) => collect(file, before === true ? [] : before))
+        .conflicts(['example', 'entry', 'command', 'real', 'sample', 'schema', 'sql', 'budget']),
+    )
+    .option('--profile <name>', 'with --images, a Compose profile to enable (repeatable)', collect)
+    .option(
+      '--env <NAME=value>',
+      'an environment variable for the services, or with --images for the Compose file (repeatable)',
+      collect,
+    )
     .option(
       '--sample <file>',
       'real records or responses: kcat -J, console consumer, JSON Lines, HAR or one binary value (repeatable)',
@@ -57,6 +70,11 @@ export function addFirstSteps(ordeal: Command, done: Done): void {
       'write no workflow, test or AGENTS.md; on a terminal, init asks for each',
     )
     .action(async (folder: string, flags: InitFlags) => {
+      if (flags.images !== undefined) {
+        const { initImages } = await import('../init/images/command.ts');
+        return done(await initImages(folder, flags, say));
+      }
+      if (flags.profile !== undefined) throw new UsageError('--profile: it needs --images');
       const { initCommand } = await import('../init/init.ts');
       done(await initCommand(folder, flags, say));
     });

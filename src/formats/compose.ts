@@ -1,5 +1,5 @@
 /** One Compose file, in YAML or JSON. Every value stays the text that was written. */
-import { isNode, isPair, LineCounter, parseDocument, visit } from 'yaml';
+import { isNode, isPair, isScalar, LineCounter, parseDocument, visit } from 'yaml';
 
 export interface ComposeFile {
   readonly data: Record<string, unknown>;
@@ -7,9 +7,14 @@ export interface ComposeFile {
   readonly replaced: readonly string[][];
   /** It quotes no text, which may be a secret. `data` is then empty. */
   readonly error?: { readonly line: number; readonly problem: string };
+  /** The lines of the keys that their map has already. `data` has the last value. */
+  readonly repeated: readonly number[];
   /** The first and last line of a service. */
   linesOf(service: string): readonly [from?: number, to?: number];
 }
+
+/** Of the file with its aliases expanded. */
+const mostCharacters = 16_000_000;
 
 export function parseCompose(text: string): ComposeFile {
   const lineCounter = new LineCounter();
@@ -27,15 +32,24 @@ export function parseCompose(text: string): ComposeFile {
     return isNode(node) && node.range ? [lineAt(node.range[0]), lineAt(node.range[2])] : [];
   };
   const replaced: string[][] = [];
+  const repeated: number[] = [];
   const failed = (line: number, problem: string): ComposeFile => ({
     data: {},
     replaced,
+    repeated,
     error: { line, problem },
     linesOf,
   });
   const [error] = document.errors;
   if (error) return failed(lineAt(error.pos[0]), `invalid YAML (${error.code}): correct the line`);
   visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const key of items.map((one) => one.key).filter(isScalar)) {
+        if (seen.has(key.value)) repeated.push(lineAt(key.range![0]));
+        seen.add(key.value);
+      }
+    },
     Pair(_, pair, above) {
       const tag = isNode(pair.value) ? pair.value.tag : undefined;
       if (tag === '!reset' || tag === '!override')
@@ -43,10 +57,16 @@ export function parseCompose(text: string): ComposeFile {
       return tag === '!reset' ? visit.REMOVE : undefined;
     },
   });
+  let size = 0;
+  const count = (key: string, value: unknown): unknown => {
+    size += key.length + (typeof value === 'string' ? value.length : 4);
+    if (size > mostCharacters) throw new RangeError();
+    return value;
+  };
   try {
     // Converting to JSON throws for an alias that contains itself.
-    const data = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 }) ?? {}));
-    return { data, replaced, linesOf };
+    const data = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 }) ?? {}, count));
+    return { data, replaced, repeated, linesOf };
   } catch {
     return failed(1, 'a YAML alias cannot be resolved: give the output of docker compose config');
   }

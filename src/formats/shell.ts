@@ -5,8 +5,14 @@
 
 export type Env = Record<string, string>;
 
-const maxValueLength = 65_536;
-const reference = /\$(?:\$|([A-Za-z_]\w*)|\{(\w+)(?:(:?)([-+?])((?:[^{}]|\{[^{}]*\})*))?\})/g;
+export const maxValueLength = 65_536;
+/** Text whose braces are balanced, up to this depth. */
+const nested = (depth: number): string =>
+  depth === 0 ? '[^{}]*' : `(?:[^{}]|\\{${nested(depth - 1)}\\})*`;
+const reference = new RegExp(
+  String.raw`\$(?:\$|([A-Za-z_]\w*)|\{(\w+)(?:(:?)([-+?])(${nested(5)}))?\})`,
+  'g',
+);
 const token =
   /#.*|\d?[<>]+&?[ \t]*[^\s;&|]+|&&|\|\||[;&|\n]|(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s;&|()"'])+/g;
 

@@ -114,7 +114,7 @@ export function init(
   return `${write(project, manifest, example, extras)}${nextSteps(steps)}`;
 }
 
-function write(
+export function write(
   folder: string,
   manifest: string,
   own: readonly [string, string][],
@@ -178,7 +178,7 @@ function projectOf(folder: string, flags: InitFlags): Project | null {
   };
 }
 
-function manifestOf(project: string): string {
+export function manifestOf(project: string): string {
   const path = ['package.json', 'deno.json', 'deno.jsonc']
     .map((name) => join(project, name))
     .find(existsSync);
@@ -197,7 +197,7 @@ function nameOf(manifest: string): string {
   return name === '' || usableName(name) !== name ? 'service' : name;
 }
 
-function variablesOf(pairs: readonly string[]): Record<string, string> {
+export function variablesOf(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     pairs.map((pair, index) => {
       const at = pair.indexOf('=');
@@ -207,5 +207,5 @@ function variablesOf(pairs: readonly string[]): Record<string, string> {
   );
 }
 
-const nextSteps = (steps: readonly string[]): string =>
+export const nextSteps = (steps: readonly string[]): string =>
   `\nNext:\n${steps.map((line) => `  ${line}\n`).join('')}`;

@@ -10,6 +10,9 @@ export interface InitFlags {
   readonly entry?: string;
   readonly command?: string;
   readonly real?: boolean;
+  /** The Compose files, or true for the usual ones. */
+  readonly images?: true | readonly string[];
+  readonly profile?: readonly string[];
   readonly sql?: string;
   readonly sample?: readonly string[];
   readonly schema?: readonly string[];

@@ -38,11 +38,28 @@ export interface Signs {
   readonly setting?: (variable: string, service: string) => string | undefined;
 }
 
+export interface DatabaseContainer {
+  readonly image: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** The word after an option of its command, such as `--port`. */
+  option(name: string): string | undefined;
+}
+
+/** As the field `server` of a machine. An empty or missing text stands for the default. */
+export interface DatabaseServer {
+  readonly port: string | undefined;
+  readonly login: Readonly<Record<string, string | undefined>>;
+  readonly isDurable?: boolean;
+  readonly survivesPowerLoss?: boolean;
+}
+
 /** What `init` needs to run a dependency that it has recognized. */
 export interface DependencySigns extends Signs {
   /** Whether these first bytes of a connection are in its protocol. */
   speaks(bytes: NodeBuffer): boolean;
   declare(options: object): DependencyMachine;
+  /** How the official or the Bitnami image of a database runs with a container's settings. */
+  serverOf?(container: DatabaseContainer): DatabaseServer;
   /** What the user must add to its declaration. */
   readonly todo?: string;
   /** The rows as JSON. Without `database`, the table is in the default one. */

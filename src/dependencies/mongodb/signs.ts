@@ -24,4 +24,15 @@ export const mongodbSigns: DependencySigns = {
   // The operation is OP_QUERY or OP_MSG.
   speaks: (bytes) => bytes.length >= 16 && [2004, 2013].includes(bytes.readInt32LE(12)),
   declare: mongodb,
+  serverOf({ env, option }) {
+    const value = (name: string): string | undefined =>
+      env[`MONGO_INITDB_${name}`] || env[`MONGODB_INITDB_${name}`] || env[`MONGODB_${name}`];
+    const database = value('DATABASE');
+    const account =
+      value('ROOT_PASSWORD') || !value('PASSWORD')
+        ? { user: value('ROOT_USERNAME') || value('ROOT_USER'), password: value('ROOT_PASSWORD') }
+        : { user: value('USERNAME'), password: value('PASSWORD'), authSource: database };
+    // It is not durable: by default, it acknowledges a write before the journal has it.
+    return { port: option('port') || value('PORT_NUMBER'), login: { ...account, database } };
+  },
 };

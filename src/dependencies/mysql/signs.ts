@@ -44,6 +44,21 @@ export const mysqlSigns: DependencySigns = {
   // Its clients wait for a greeting, so only the port tells.
   speaks: () => false,
   declare: mysql,
+  serverOf({ env, option }) {
+    const value = (name: string): string | undefined =>
+      env[`MARIADB_${name}`] || env[`MYSQL_${name}`];
+    const account =
+      value('ROOT_PASSWORD') || !value('USER')
+        ? { user: value('ROOT_USER'), password: value('ROOT_PASSWORD') }
+        : { user: value('USER'), password: value('PASSWORD') };
+    const flushes = option('innodb-flush-log-at-trx-commit') ?? '1';
+    return {
+      port: option('port') || value('TCP_PORT') || value('PORT_NUMBER'),
+      login: { ...account, database: value('DATABASE') },
+      isDurable: flushes !== '0',
+      survivesPowerLoss: flushes === '1',
+    };
+  },
   readTable,
 };
 

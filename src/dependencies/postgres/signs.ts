@@ -45,6 +45,21 @@ export const postgresSigns: DependencySigns = {
   speaks: (bytes) =>
     bytes.length >= 8 && bytes.length < 65_536 && bytes.readUInt32BE(0) === bytes.length,
   declare: postgres,
+  serverOf({ image, env, option }) {
+    const user = env.POSTGRES_USER || env.POSTGRESQL_USERNAME || env.POSTGRESQL_USER;
+    const database = env.POSTGRES_DB || env.POSTGRESQL_DATABASE || env.POSTGRES_DATABASE;
+    const isDurable = option('synchronous_commit') !== 'off';
+    return {
+      port: option('-p') || option('port') || env.PGPORT || env.POSTGRESQL_PORT_NUMBER,
+      login: {
+        user,
+        password: env.POSTGRES_PASSWORD || env.POSTGRESQL_PASSWORD,
+        database: database || (image.includes('bitnami') ? undefined : user),
+      },
+      isDurable,
+      survivesPowerLoss: isDurable && ![option('fsync'), env.POSTGRESQL_FSYNC].includes('off'),
+    };
+  },
   readTable,
 };
 

@@ -28,4 +28,16 @@ export const redisSigns: DependencySigns = {
   schemes: ['redis', 'rediss'],
   speaks: (bytes) => /^\*\d+\r\n\$/.test(bytes.toString('latin1', 0, 200)),
   declare: () => redis(),
+  serverOf({ image, env, option }) {
+    // The official image reads no variables.
+    const value = (name: string): string | undefined =>
+      image.includes('bitnami') ? env[`REDIS_${name}`] || env[`VALKEY_${name}`] : undefined;
+    const isDurable = option('appendonly') === 'yes';
+    return {
+      port: option('port') || value('PORT_NUMBER'),
+      login: { password: option('requirepass') || value('PASSWORD') },
+      isDurable,
+      survivesPowerLoss: isDurable && option('appendfsync') === 'always',
+    };
+  },
 };

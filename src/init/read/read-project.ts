@@ -111,7 +111,7 @@ function only(repository: Repository, programs: readonly Program[], entry: strin
   ];
 }
 
-function uniqueNames(): (wanted: string) => string {
+export function uniqueNames(): (wanted: string) => string {
   const taken = new Set<string>();
   return (wanted) => {
     const base =

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline/promises';
 import { isElsewhere } from '../../sweep/self.ts';
 import type { Draft } from '../draft.ts';
 import { linterComments } from './exclusions.ts';
-import { type Files, template, workflowFiles } from './project-files.ts';
+import { type Files, type StepsOf, template, workflowFiles } from './project-files.ts';
 import { runnerTest } from './runner-test.ts';
 
 export interface Extra {
@@ -23,7 +23,7 @@ export function extrasOf(
   manifest: string,
   name: string,
   folders: readonly string[],
-  draft?: Draft,
+  draft?: Draft | StepsOf,
 ): Extra[] {
   const test = runnerTest(manifest, name);
   const offer = (what: string, files: Files): Extra => {

@@ -5,6 +5,11 @@ import { signsOf } from '../../dependencies/registry.ts';
 import { type Draft, isLeftOut } from '../draft.ts';
 import { setUpJava, toolchainSteps } from './toolchain-steps.ts';
 
+export const isolationSteps = [
+  '# Lets Ordeal isolate each real process.',
+  '- run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0',
+];
+
 /**
  * Lines of YAML. `prefix` is the path of the project in its repository. Without `withToolchains`,
  * only Java is set up.
@@ -28,11 +33,7 @@ export function programSteps(draft: Draft, prefix: string, withToolchains: boole
       `- run: ${JSON.stringify(build.command + path)}\n  working-directory: ${JSON.stringify(folder)}`,
     ];
   });
-  if (real.length > 0)
-    steps.push(
-      '# Lets Ordeal isolate each real process.',
-      '- run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0',
-    );
+  if (real.length > 0) steps.push(...isolationSteps);
   const installs = servers.map(({ inWorkflow, remedy }) => `- run: ${inWorkflow ?? remedy}`);
   return [...new Set([...installs, ...steps])].flatMap((step) => step.split('\n'));
 }

@@ -12,10 +12,13 @@ import { programSteps } from './program-steps.ts';
 
 export type Files = Map<string, string | Uint8Array>;
 
+/** Lines of YAML. `prefix` is the path of the project in its repository. */
+export type StepsOf = (prefix: string) => string[];
+
 export const template = (path: string): string =>
   readFileSync(join(packageRoot, 'templates', path), 'utf8');
 
-function repositoryOf(project: string): string {
+export function repositoryOf(project: string): string {
   const above = foldersAbove(resolve(project, 'package.json')).find((one) =>
     existsSync(join(one, '.git')),
   );
@@ -38,7 +41,11 @@ function needsGlobalInstall(project: string): boolean {
  * The workflow, by its path from `project`. GitHub reads it at the root of the repository. It also
  * installs the packages of `folders`, and needs a copy of a tarball from outside the project.
  */
-export function workflowFiles(project: string, folders: readonly string[], draft?: Draft): Files {
+export function workflowFiles(
+  project: string,
+  folders: readonly string[],
+  draft: Draft | StepsOf = () => [],
+): Files {
   const root = repositoryOf(project);
   const isGlobal = needsGlobalInstall(project);
   const folder = relative(root, project).replaceAll('\\', '/');
@@ -54,7 +61,7 @@ export function workflowFiles(project: string, folders: readonly string[], draft
     .replaceAll('- run: npm ci', () =>
       [
         ...installSteps(project, folders, folder, isGlobal),
-        ...(draft ? programSteps(draft, folder, isGlobal) : []),
+        ...(typeof draft === 'function' ? draft(folder) : programSteps(draft, folder, isGlobal)),
       ].join('\n      '),
     );
   const name = ['ordeal', ...(folder.match(/\w+/g) ?? [])].join('-');

@@ -8,7 +8,7 @@ import { linterComments } from './exclusions.ts';
 import { writeFiles } from './project-files.ts';
 import { scenarioText } from './scenario-text.ts';
 
-const signed = (text: string): string =>
+export const signed = (text: string): string =>
   `// \`ordeal init\` replaces this file only while it is unedited (${(hashOfText(text) >>> 0).toString(16)}).\n${text}`;
 
 export class ScenarioFile {
@@ -20,7 +20,7 @@ export class ScenarioFile {
   readonly #folder: string;
   readonly #manifest: string;
 
-  constructor(folder: string, manifest: string, { project }: Draft) {
+  constructor(folder: string, manifest: string, { project }: { project: { name: string } }) {
     this.name = usableName(project.name);
     this.path = `scenarios/${this.name}.ts`;
     this.isNew = !existsSync(join(folder, this.path));

@@ -22,27 +22,30 @@ import { leftOutOf } from './inventory.ts';
 type FileOf = (path: string) => Slot;
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
-const commented = (lines: readonly string[]): string[] => lines.map((line) => `// ${line}`);
-const todo = (text: string): string => `// TODO: ${text}`;
+export const commented = (lines: readonly string[]): string[] => lines.map((line) => `// ${line}`);
+export const todo = (text: string): string => `// TODO: ${text}`;
 
 /** Nothing if there are no lines. */
-const block = (open: string, lines: readonly string[], close: string): string[] =>
+export const block = (open: string, lines: readonly string[], close: string): string[] =>
   lines.length === 0 ? [] : [open, ...indented(lines), close];
 
 /** Undefined values and empty lists are left out. */
-const fields = (values: object): string[] =>
+export const fields = (values: object): string[] =>
   Object.entries(values)
     .filter(([, value]) => value !== undefined && written(value) !== '[]')
     .map(([name, value]) => `${keyOf(name)}: ${written(value)},`);
 
+/** A path, as a scenario of the project `root` names it. */
+export function urlOf(root: string, path: string): Slot {
+  const parts = relative(resolve(root, 'scenarios'), path).split(/[\\/]/);
+  const url = parts.map((part) => part.replace(/[%#?]/g, encodeURIComponent)).join('/');
+  return new Slot(`new URL(${quoted(url)}, import.meta.url)`);
+}
+
 /** With `calmMs`, the load runs for that time, and there are no faults. */
 export function scenarioText(name: string, draft: Draft, calmMs?: number): string {
   const { servers, services, loads, flows, setUp } = draft;
-  const file: FileOf = (path) => {
-    const parts = relative(resolve(draft.project.root, 'scenarios'), path).split(/[\\/]/);
-    const url = parts.map((part) => part.replace(/[%#?]/g, encodeURIComponent)).join('/');
-    return new Slot(`new URL(${quoted(url)}, import.meta.url)`);
-  };
+  const file: FileOf = (path) => urlOf(draft.project.root, path);
   const handled = Object.keys(draft.handled).map(
     (from) => `handled(${written({ from: from.includes('://') ? { http: from } : from })}),`,
   );
@@ -205,7 +208,7 @@ function probeLines({ livenessProbe, ports, isSetup }: DraftService): string[] {
   return [leftOut(`the service listened on ${ports.join(', ') || 'no port'}`), ...commented(lines)];
 }
 
-const completeLines = [
+export const completeLines = [
   '// A trial is inconclusive if it leaves something unchecked (ordeal docs warnings).',
   'complete: true,',
 ];

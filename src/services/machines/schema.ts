@@ -23,8 +23,8 @@ export interface FileAddress extends URL {
   href: string;
 }
 
-const mostInstances = 16;
-const mostMachines = 32;
+export const mostInstances = 16;
+export const mostMachines = 32;
 export const usualCatchUpMs = 90_000;
 const hourMs = 3_600_000;
 

@@ -1,0 +1,21 @@
+/** Compose's rules for a later file, and for a service that extends another. */
+
+import { type Fields, isFields } from '../../read/repository.ts';
+
+/** Maps merge by key, and lists are joined, except for commands. */
+export function merge(base: unknown, over: unknown, key = ''): unknown {
+  if (Array.isArray(base) && Array.isArray(over) && !/^(command|entrypoint|test)$/.test(key))
+    return [...new Map([...base, ...over].map((one) => [JSON.stringify(one), one])).values()];
+  if (!isFields(base) || !isFields(over)) return over ?? base ?? null;
+  const [old, added] = [new Map(Object.entries(base)), new Map(Object.entries(over))];
+  return Object.fromEntries(
+    [...old.keys(), ...added.keys()].map((one) => [one, merge(old.get(one), added.get(one), one)]),
+  );
+}
+
+/** A copy without the value that `!reset` or `!override` removes. */
+export function without(all: Fields, [key = '', ...rest]: readonly string[]): Fields {
+  const { [key]: value, ...others } = all;
+  if (rest.length === 0) return others;
+  return isFields(value) ? { ...all, [key]: without(value, rest) } : all;
+}

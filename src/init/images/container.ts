@@ -1,0 +1,185 @@
+/** A Compose service, together with what its image or its Dockerfile says. */
+
+import { resolve } from 'node:path';
+import { readDockerfile } from '../../formats/dockerfile.ts';
+import { type Env, interpolate } from '../../formats/shell.ts';
+import type { ImageSettings } from '../../processes/images/image.ts';
+import { attempt, fields, string, unique } from '../read/repository.ts';
+import { isOwnPort } from '../read/variables/guess.ts';
+import { isFolder, textOf } from './compose/files.ts';
+import type { ComposeProject } from './compose/project.ts';
+import { type Service, wordsIn } from './compose/service.ts';
+
+/** Undefined if the image is not at hand. */
+export type FindImage = (reference: string, cwd: string) => ImageSettings | undefined;
+
+export interface Container {
+  readonly name: string;
+  readonly service: Service;
+  /** Empty if the file names none, and builds none. */
+  readonly image: string;
+  /** Without its tag. For a built image, also the one that it is built on. */
+  readonly imageNames: readonly string[];
+  readonly settings: ImageSettings | undefined;
+  /** The build context, or else the project's folder. */
+  readonly cwd: string;
+  readonly env: Env;
+  /** Its entry point and its command, as far as the file gives them. */
+  readonly words: readonly string[];
+  /** The names under which other containers reach it. */
+  readonly hosts: readonly string[];
+  /** Its TCP ports, those of the Compose file first. */
+  readonly ports: readonly number[];
+  readonly published: readonly { readonly inner: number; readonly outer: number }[];
+  /** The hosts that its settings name, each with its port or 0. */
+  readonly named: readonly { readonly host: string; readonly port: number }[];
+  /** The services of `depends_on` and `links`. */
+  readonly needs: readonly string[];
+  readonly replicas: number;
+}
+
+const mostOfRange = 20;
+const debuggerPorts = [5005, 9229];
+export const isPort = (port: number): boolean => port >= 1 && port <= 65_535;
+
+export function containerOf(project: ComposeProject, name: string, find: FindImage): Container {
+  const service = withoutSecrets(project, project.services.get(name)!);
+  const { build, healthcheck } = service;
+  const cwd = build?.context && isFolder(build.context) ? build.context : project.folder;
+  // Compose 2, and then Compose 1 and podman-compose.
+  const built = ['-', '_'].map((sign) => `${project.name}${sign}${name}`.toLowerCase());
+  const candidates = service.image ? [service.image] : build ? built : [];
+  const image = candidates.find((one) => find(one, cwd)) ?? candidates[0] ?? '';
+  const settings = image ? find(image, cwd) : undefined;
+  const dockerfile = build && dockerfileOf(service, cwd);
+  const env = environmentOf(project, service);
+  const words = [...(service.entrypoint ?? []), ...(service.command ?? [])];
+  const tcp = [...(service.ports ?? []), ...(service.expose ?? [])]
+    .filter(({ protocol }) => (protocol ?? 'tcp') === 'tcp')
+    .flatMap(({ target, published }) =>
+      rangeOf(target).map((inner, at) => ({ inner, outer: rangeOf(published ?? '')[at] ?? 0 })),
+    );
+  const checked = /(?:localhost|127\.0\.0\.1)[: ](\d+)/.exec(healthcheck?.test?.join(' ') ?? '');
+  const ports = [
+    ...tcp.map(({ inner }) => inner),
+    ...(settings?.ports ?? dockerfile?.ports.filter((one) => !one.endsWith('udp')) ?? []),
+    ...Object.entries(env).flatMap(([key, value]) => (isOwnPort(key) ? value : [])),
+    checked?.[1],
+  ].map((one) => Number.parseInt(`${one}`, 10));
+  return {
+    name,
+    service,
+    image,
+    imageNames: [dockerfile?.base ?? '', service.image ?? '']
+      .filter(Boolean)
+      .map((one) => one.replace(/[:@][^/]*$/, '')),
+    settings,
+    cwd,
+    env,
+    words,
+    hosts: hostsOf(project, name),
+    ports: unique(ports).filter((one) => isPort(one) && !debuggerPorts.includes(one)),
+    published: tcp.filter(({ outer }) => isPort(outer)),
+    named: namedIn(words, env),
+    needs: unique([
+      ...Object.keys(service.depends_on ?? {}),
+      ...(service.links ?? []).map((one) => one.split(':')[0]!),
+    ]),
+    replicas: Number(service.deploy?.replicas ?? service.scale ?? 1),
+  };
+}
+
+function dockerfileOf(
+  { build, dockerfile }: Service,
+  cwd: string,
+): { base: string; ports: string[] } | undefined {
+  const path = resolve(cwd, build?.dockerfile || string(dockerfile) || 'Dockerfile');
+  const args = Object.entries(fields(build?.args)).map(([key, value]) => [key, string(value)]);
+  return attempt(() =>
+    readDockerfile(build?.dockerfile_inline ?? textOf(path), {
+      args: Object.fromEntries(args),
+      target: build?.target ?? '',
+    }),
+  );
+}
+
+function withoutSecrets({ variables }: ComposeProject, service: Service): Service {
+  const hide = (words: readonly string[]): string[] =>
+    words.map((word, at) =>
+      variables.hideKnown(/^--\w*pass\w*$/.test(words[at - 1] ?? '') ? 'PASSWORD' : '', word),
+    );
+  const { command, entrypoint, healthcheck } = service;
+  return {
+    ...service,
+    ...(command && { command: hide(command) }),
+    ...(entrypoint && { entrypoint: hide(entrypoint) }),
+    ...(healthcheck?.test && { healthcheck: { ...healthcheck, test: hide(healthcheck.test) } }),
+  };
+}
+
+function environmentOf({ variables }: ComposeProject, { fileEnv, environment }: Service): Env {
+  const own = Object.entries(environment ?? {}).flatMap(([key, value]) =>
+    value === null ? [] : [[key, variables.hideKnown(key, value)]],
+  );
+  return { ...(fileEnv as Env | undefined), ...Object.fromEntries(own) };
+}
+
+function hostsOf({ services }: ComposeProject, name: string): string[] {
+  const { hostname, container_name: containerName, networks = {} } = services.get(name)!;
+  const linked = [...services.values()]
+    .flatMap(({ links }) => links ?? [])
+    .flatMap((link) => (link.startsWith(`${name}:`) ? link.slice(name.length + 1) : []));
+  const aliases = Object.values(networks).flatMap((one) => [
+    ...(one?.aliases ?? []),
+    one?.ipv4_address,
+  ]);
+  const all = [name, hostname, containerName, ...aliases, ...linked];
+  return unique(all.flatMap((one) => (one ? one.toLowerCase() : [])));
+}
+
+function rangeOf(text: string): number[] {
+  const [first = 0, last = first] = text.split('-').map(Number);
+  return Array.from({ length: Math.min(last - first + 1, mostOfRange) }, (_, at) => first + at);
+}
+
+/** Finds `host:port`, URLs, and pairs such as `DB_HOST` and `DB_PORT`. */
+function namedIn(words: readonly string[], env: Env): Container['named'] {
+  const text = [...words.map((one) => interpolate(one, env)), ...Object.values(env)].join('\n');
+  const found = [
+    ...text.matchAll(/(?<![\w.-])([\w.-]{1,253}):(\d{2,5})(?![\w@])/g),
+    ...text.matchAll(/(?<=:\/\/|@)([\w.-]{1,253})(?![\w.:@-])/g),
+  ].map(({ 1: host, 2: port, index }) => ({
+    host: host!,
+    port: Number(port ?? (text.endsWith('http://', index) ? 80 : 0)),
+  }));
+  const paired = Object.entries(env)
+    .filter(([key]) => /HOST(NAME)?$/.test(key))
+    .map(([key, host]) => ({ host, port: Number(env[key.replace(/HOST(NAME)?$/, 'PORT')]) || 0 }));
+  return [...found, ...paired].map(({ host, port }) => ({ host: host.toLowerCase(), port }));
+}
+
+/** The ports at which the settings of `others` expect a container. */
+export const portsNamedBy = (others: readonly Container[], { hosts }: Container): number[] =>
+  unique(
+    others
+      .flatMap(({ named }) => named)
+      .flatMap(({ host, port }) => (hosts.includes(host) && isPort(port) ? port : [])),
+  );
+
+export const uses = (user: Container, other: Container): boolean =>
+  user !== other &&
+  (user.needs.includes(other.name) || user.named.some(({ host }) => other.hosts.includes(host)));
+
+/** The word after `--name`, `-c name=` or the like, in the command or in a variable of options. */
+export function optionOf({ words, env }: Container, name: string): string | undefined {
+  const options = Object.keys(env).filter((key) => /_(ARGS|FLAGS)$/.test(key));
+  const lines = [...words, ...options.map((key) => env[key]!)];
+  const isShell = /(^|\/)(ba|a)?sh$/.test(words[0] ?? '');
+  const all = lines.flatMap((one, at) => {
+    if (at < words.length && !isShell && !/^-\S+ /.test(one)) return one;
+    return wordsIn(isShell ? interpolate(one, env) : one);
+  });
+  const plain = (word: string): string => word.replace(/^--/, '').replaceAll('_', '-');
+  const at = all.findLastIndex((word) => plain(word.split('=')[0]!) === plain(name));
+  return at < 0 ? undefined : (/=(.*)/s.exec(all[at]!)?.[1] ?? all[at + 1]);
+}
