@@ -239,7 +239,7 @@ export class RealProcesses implements CommandRunner {
     launches: readonly Launch[],
     { port, scratch }: RealMachine,
   ): Promise<(text: string) => string> {
-    const values = new Map(Object.entries({ port: String(port), scratch }));
+    const values = new Map(Object.entries({ port: String(port), scratch, braces: '{{' }));
     for (const name of new Set(JSON.stringify(launches).match(/(?<=\{\{)port[2-9](?=\}\})/g)))
       values.set(name, String(await this.#ports.reserve()));
     return (text) => text.replace(placeholder, (whole, name) => values.get(name) ?? whole);

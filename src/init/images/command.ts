@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { getOrCreate } from '../../base/collections.ts';
 import { shellWord } from '../../base/shell-word.ts';
-import type { ImageSettings } from '../../processes/images/image.ts';
+import { ImageError, type ImageSettings } from '../../processes/images/image.ts';
+import { settingsOfImage } from '../../processes/images/store/open-image.ts';
 import { printable } from '../../report/printable.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { manifestOf, nextSteps, variablesOf, write } from '../init.ts';
@@ -28,7 +28,7 @@ export async function initImages(
   folder: string,
   flags: InitFlags,
   say: (text: string) => void,
-  findImage: FindImage = () => undefined,
+  find: FindImage = settingsOfImage,
 ): Promise<number> {
   if (!isFolder(folder)) throw new UsageError(`init: ${folder} is not a folder`);
   const manifest = existsSync(join(folder, 'package.json')) ? manifestOf(folder) : '';
@@ -38,10 +38,7 @@ export async function initImages(
   const notes = new Notes();
   const env = variablesOf(flags.env ?? []);
   const project = readCompose({ paths, profiles: flags.profile ?? [], env }, notes);
-  const found = new Map<string, [ImageSettings | undefined]>();
-  const find: FindImage = (image, cwd) =>
-    getOrCreate(found, image, () => [findImage(image, cwd)])[0];
-  const drafting = draftingOf(resolve(folder), project, find, notes);
+  const drafting = draftingOf(resolve(folder), project, askingOnce(find, notes), notes);
   const file = new ScenarioFile(folder, manifest, {
     project: { name: uniqueNames()(project.name) },
   });
@@ -68,6 +65,20 @@ export async function initImages(
   file.removeUnedited();
   say(`${write(folder, manifest, [[path, text]], extras)}${nextSteps(steps)}`);
   return exitCode.ok;
+}
+
+/** An image that cannot be read does not prevent the draft. */
+function askingOnce(find: FindImage, notes: Notes): FindImage {
+  const found = new Map<string, ImageSettings | undefined>();
+  return (image, cwd) => {
+    try {
+      if (!found.has(image)) found.set(image, undefined).set(image, find(image, cwd));
+    } catch (error) {
+      if (!(error instanceof ImageError)) throw error;
+      notes.todo(error.message);
+    }
+    return found.get(image);
+  };
 }
 
 /** The commands that build and pull the images, in the folder `from`. */

@@ -34,6 +34,8 @@ export function machineOf(drafting: Drafting, container: Container): Fields {
     if (value !== undefined) notes.unused(name, key, 'A server or a set-up job does not use it.');
     return {};
   };
+  if (role === 'setUp' && service.healthcheck)
+    notes.unused(name, 'healthcheck', 'A set-up job runs to its end.');
   const mounts = mountsOf(drafting, container);
   const scaleKey = service.deploy?.replicas ? 'deploy.replicas' : 'scale';
   if (role === 'service' && replicas > countOf(container, role))
@@ -54,7 +56,7 @@ export function machineOf(drafting: Drafting, container: Container): Fields {
     ...ofService('count', scaleKey, replicas > 1 ? countOf(container, 'service') : undefined),
     ...(runsOnce && { restart: 'on-failure', mayIdle: true }),
     ...ofService('restart', 'restart', restart),
-    ...field('healthCheck', 'healthcheck', healthCheckOf(container)),
+    ...field('healthCheck', 'healthcheck', role === 'setUp' ? undefined : healthCheckOf(container)),
     dependsOn: order.get(container)!.map((one) => names.get(one)),
     ...(role === 'server'
       ? { server: serverOf(drafting, container, mounts) }

@@ -23,6 +23,7 @@ import { addSystemFiles, addUser } from './system-files.ts';
 export const fill = (text: string): string =>
   text.replace(placeholder, (whole, name: string) => {
     if (name === 'scratch') return scratchPath;
+    if (name === 'braces') return '{{';
     return /^port\d?$/.test(name) ? String(ownPort + Number(name.slice(4))) : whole;
   });
 

@@ -60,7 +60,7 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
     for (const [field, text = []] of Object.entries(texts)) {
       if (text.join().includes('\0')) yield `machines.${name}.${field}: remove its NUL character`;
       for (const [whole, word] of text.join().matchAll(placeholder))
-        if (!known.includes(word!.replace(/^port[2-9]$/, 'port')))
+        if (word !== 'braces' && !known.includes(word!.replace(/^port[2-9]$/, 'port')))
           yield `machines.${name}.${field}: ${whole} is unknown: use ${known.map((one) => `{{${one}}}`).join(', ')}`;
     }
   }
