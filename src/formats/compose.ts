@@ -65,7 +65,7 @@ export function parseCompose(text: string): ComposeFile {
   };
   try {
     // Converting to JSON throws for an alias that contains itself.
-    const data = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 }) ?? {}, count));
+    const data = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 }) ?? {}, count));
     return { data, replaced, repeated, linesOf };
   } catch {
     return failed(1, 'a YAML alias cannot be resolved: give the output of docker compose config');

@@ -62,10 +62,16 @@ export function addressesOf(drafting: Drafting): Map<string, string[]> {
     const main = role === 'server' ? [serverPortOf(drafting, one)] : [];
     const ports = unique([...main, ...portsNamedBy(machines, one), ...one.ports]);
     const aliases = one.hosts.filter((host) => host !== name);
-    if (ports.length === 0 && aliases.length > 0 && machines.some((other) => uses(other, one)))
-      notes.todo(
-        `The port of ${one.name} is unknown: if it listens, add ${aliases[0]}:<port> to addresses.`,
-      );
+    if (ports.length === 0)
+      for (const key of ['hostname', 'container_name', 'networks'] as const)
+        if (one.service[key])
+          notes.unused(one.name, key, 'No port is known, so no address leads there.');
+    const mayListen = aliases.length > 0 || !(one.service.build || one.settings);
+    if (role === 'service' && mayListen && ports.length === 0)
+      if (machines.some((other) => uses(other, one)))
+        notes.todo(
+          `The port of ${one.name} is unknown: if it listens, add it to \`expose\`, and run init again.`,
+        );
     for (const port of ports) {
       const isPlain = role !== 'server' || main.includes(port);
       add(isPlain ? name : `${name}:${port}`, at(aliases, [port]));

@@ -88,10 +88,11 @@ function addTodos(drafting: Drafting): void {
       notes.todo(
         `${name} has a TLS listener, and Ordeal's brokers have none: turn TLS off in env.`,
       );
-  for (const zookeeper of ofKind(drafting, 'zookeeper'))
-    for (const one of roles.keys())
-      if (uses({ ...one, needs: [] }, zookeeper))
-        notes.todo(
-          `${one.name} names ${zookeeper.name}, whose address leads to the brokers. If it needs ZooKeeper itself, add a server for that.`,
-        );
+  for (const zookeeper of ofKind(drafting, 'zookeeper')) {
+    const users = [...roles.keys()].filter((one) => uses({ ...one, needs: [] }, zookeeper));
+    if (users.length > 0)
+      notes.todo(
+        `The address of ${zookeeper.name} leads to the brokers. Add a server for it if one of these needs ZooKeeper itself: ${users.map(({ name }) => name).join(', ')}.`,
+      );
+  }
 }

@@ -47,7 +47,9 @@ export async function initImages(
   say(summaryOf(drafting));
   const machines = [...drafting.roles.keys()];
   if (machines.length === 0)
-    throw new UsageError('--images: no container is left to run: name a file with your services');
+    throw new UsageError(
+      '--images: no container is left to run: name a file with your services, or omit --images',
+    );
   const inWorkflow = (): string[] => [
     ...imageCommands(drafting, machines, folder).map((line) => `- run: ${JSON.stringify(line)}`),
     ...isolationSteps,

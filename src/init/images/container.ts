@@ -18,7 +18,7 @@ export interface Container {
   readonly service: Service;
   /** Empty if the file names none, and builds none. */
   readonly image: string;
-  /** Without its tag. For a built image, also the one that it is built on. */
+  /** The name of the image that it is built on or pulled from, and then its own. Without tags. */
   readonly imageNames: readonly string[];
   readonly settings: ImageSettings | undefined;
   /** The build context, or else the project's folder. */
@@ -48,7 +48,7 @@ export function containerOf(project: ComposeProject, name: string, find: FindIma
   const cwd = build?.context && isFolder(build.context) ? build.context : project.folder;
   // Compose 2, and then Compose 1 and podman-compose.
   const built = ['-', '_'].map((sign) => `${project.name}${sign}${name}`.toLowerCase());
-  const candidates = service.image ? [service.image] : build ? built : [];
+  const candidates = service.image ? [service.image.replace(/:$/, '')] : build ? built : [];
   const image = candidates.find((one) => find(one, cwd)) ?? candidates[0] ?? '';
   const settings = image ? find(image, cwd) : undefined;
   const dockerfile = build && dockerfileOf(service, cwd);
@@ -70,9 +70,9 @@ export function containerOf(project: ComposeProject, name: string, find: FindIma
     name,
     service,
     image,
-    imageNames: [dockerfile?.base ?? '', service.image ?? '']
-      .filter(Boolean)
-      .map((one) => one.replace(/[:@][^/]*$/, '')),
+    imageNames: [build ? (dockerfile?.base ?? '') : image, service.image ?? ''].map((one) =>
+      one.replace(/[:@][^/]*$/, ''),
+    ),
     settings,
     cwd,
     env,
@@ -80,7 +80,7 @@ export function containerOf(project: ComposeProject, name: string, find: FindIma
     hosts: hostsOf(project, name),
     ports: unique(ports).filter((one) => isPort(one) && !debuggerPorts.includes(one)),
     published: tcp.filter(({ outer }) => isPort(outer)),
-    named: namedIn(words, env),
+    named: namedIn([...words, ...(healthcheck?.test ?? [])], env),
     needs: unique([
       ...Object.keys(service.depends_on ?? {}),
       ...(service.links ?? []).map((one) => one.split(':')[0]!),

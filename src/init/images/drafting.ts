@@ -59,7 +59,8 @@ export function draftingOf(
     notes.unused(name, '', 'The scenario creates its topics. Its other commands do not run.');
   const leftOut = new Map<string, string>();
   const runnable = ofKind({ kinds }, 'other').filter(({ name, image }) => {
-    if (!imageName.test(image)) leftOut.set(name, 'it names no valid image');
+    if (!imageName.test(image))
+      leftOut.set(name, `${JSON.stringify(image)} is not the name of an image`);
     return !leftOut.has(name);
   });
   const all = rolesOf(runnable, ofKind({ kinds }, 'kafka', 'registry'));

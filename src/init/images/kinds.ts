@@ -12,13 +12,14 @@ export type Kind = 'kafka' | 'zookeeper' | 'registry' | 'topics' | 'console' | '
 const imagesOf = (kind: string): RegExp => signs.find((one) => one.kind === kind)!.images;
 
 const consoles = anyOf(
-  /[-_/](ui|gui|console|dashboards?)$/,
+  /[-_/](ui|gui|cli|console|dashboards?)$|sql-client/,
   /kafdrop|akhq|kowl|kouncil|cmak|kafka-manager|kpow|control-center|conduktor-platform|zoonavigator/,
   /pgadmin|adminer|pgweb|phpmyadmin|mongo-express|redis-?(commander|insight)|cloudbeaver|portainer/,
   /(^|[-/])(grafana|kibana|prometheus|alertmanager|cadvisor|dozzle|zipkin(-slim)?|jaeger)$/,
   /jaegertracing\/|^grafana\/(loki|tempo|promtail)|^prom\/|(kafka|jmx|node|redis)[\w-]*exporter$/,
 );
 const startsBroker = /server-start|\bstart\b|docker\/run\b|\/run\.sh|_run\.sh/;
+const ofBroker = /^KAFKA_(CFG_)?(ADVERTISED_(LISTENERS|HOST_NAME)|PROCESS_ROLES)$/;
 const clients = /kafkacat$|kcat$/;
 
 export const hasImage = ({ imageNames }: Container, pattern: RegExp): boolean =>
@@ -26,21 +27,23 @@ export const hasImage = ({ imageNames }: Container, pattern: RegExp): boolean =>
 
 /** `createsTopics` says whether its command or a script of it does. */
 export function kindOf(container: Container, createsTopics: boolean): Kind {
-  const { env, words, service } = container;
+  const { env, words } = container;
   const command = words.join(' ');
   if (hasImage(container, /zookeeper$/) || command.includes('zookeeper-server-start'))
     if (!hasImage(container, /kafka-zookeeper$/)) return 'zookeeper';
-  if (Object.keys(env).some((name) => /^KAFKA_(CFG_)?ADVERTISED_LISTENERS$/.test(name)))
-    return 'kafka';
+  if (Object.keys(env).some((name) => ofBroker.test(name))) return 'kafka';
   const hasTools = hasImage(container, imagesOf('kafka'));
-  if (hasTools && (command === '' || startsBroker.test(command)) && !/connect-/.test(command))
+  if (
+    hasTools &&
+    (command === '' || startsBroker.test(command)) &&
+    !/connect[-_]|mirror.maker/.test(command)
+  )
     return 'kafka';
   if (createsTopics && (hasTools || hasImage(container, clients) || isJob(container)))
     return 'topics';
   if (hasImage(container, imagesOf('schemaRegistry')) && !isJob(container)) return 'registry';
   // A team's own front end is built here, and stays.
-  const names = service.build ? container.imageNames.slice(0, -1) : container.imageNames;
-  return names.some((name) => consoles.test(name)) ? 'console' : 'other';
+  return consoles.test(container.imageNames[0]!) ? 'console' : 'other';
 }
 
 /** Whether it looks like a container that runs once. */

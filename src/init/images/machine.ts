@@ -36,6 +36,8 @@ export function machineOf(drafting: Drafting, container: Container): Fields {
   };
   if (role === 'setUp' && service.healthcheck)
     notes.unused(name, 'healthcheck', 'A set-up job runs to its end.');
+  if (service.image?.endsWith(':'))
+    notes.todo('An image whose tag is empty has the tag latest in the draft.');
   const mounts = mountsOf(drafting, container);
   const scaleKey = service.deploy?.replicas ? 'deploy.replicas' : 'scale';
   if (role === 'service' && replicas > countOf(container, role))

@@ -33,7 +33,7 @@ export function mountsOf(drafting: Drafting, container: Container): Map<string, 
     );
     if (users.length > 1 && (volume.type !== 'bind' || mounts.has(target)))
       notes.todo(
-        `Machines cannot share a volume: ${users.map((one) => one.name).join(', ')} do not see each other's writes to ${volume.source}.`,
+        `Machines cannot share a volume. Each of these has its own "${volume.source}": ${users.map((one) => one.name).join(', ')}.`,
       );
   }
   for (const key of ['secrets', 'configs'] as const)

@@ -31,7 +31,8 @@ export function rolesOf(
       Object.keys(one.env).some((name) => /KAFKA|BOOTSTRAP/.test(name));
     const isUsed = all.some((other) => uses(other, one));
     const isLeaf = !all.some((other) => uses(one, other));
-    const isServer = one.service.build ? isUsed && isLeaf : isUsed || isLeaf;
+    const isOwnCode = one.service.build ?? one.service.working_dir;
+    const isServer = isOwnCode ? isUsed && isLeaf : isUsed || isLeaf;
     return isServer && !usesKafka && one.replicas === 1 ? 'server' : 'service';
   };
   const given = new Map(all.map((one) => [one, roleOf(one)]));
@@ -52,7 +53,7 @@ export const isDatabase = (one: Container, all: readonly Container[]): boolean =
   !(
     one.words.length > 0 &&
     one.ports.every((port) => one.settings?.ports.includes(port)) &&
-    all.some((other) => uses(one, other) && other.imageNames[0] === one.imageNames[0]) &&
+    all.some((other) => uses(one, other) && databaseOf(other) === databaseOf(one)) &&
     !all.some((other) => uses(other, one))
   );
 

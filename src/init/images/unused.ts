@@ -80,7 +80,8 @@ const readFromKafka = anyOf(
   /^KAFKA_(ADVERTISED_(HOST_NAME|PORT)|CREATE_TOPICS(_SEPARATOR)?)$/,
   /^(ZOOKEEPER_CLIENT_PORT|SCHEMA_REGISTRY_LISTENERS)$/,
 );
-const replaced = "Ordeal's own cluster or schema registry takes the container's place.";
+const replaced =
+  "Ordeal's own cluster or schema registry takes its place, with its addresses and topics.";
 
 const ofTopLevel: Rules = [
   [/^(name|(secrets|configs) \* file)$/, used],
@@ -113,6 +114,12 @@ export function listUnused(drafting: Drafting): void {
     }
   };
   visit('', ofTopLevel, project.rest, []);
+  for (const { name, service } of [
+    ...roles.keys(),
+    ...ofKind(drafting, 'kafka', 'zookeeper', 'registry'),
+  ])
+    if (Object.values(service.networks ?? {}).some((one) => !one?.aliases && !one?.ipv4_address))
+      notes.unused(name, 'networks', oneNetwork);
   for (const one of roles.keys()) {
     listValues(drafting, one);
     visit(one.name, ofMachine, one.service, []);
@@ -129,7 +136,11 @@ function listValues(drafting: Drafting, { name, service, env, needs }: Container
   const { roles, notes } = drafting;
   const there = [...roles.keys(), ...ofKind(drafting, 'kafka', 'zookeeper', 'registry', 'topics')];
   for (const other of needs.filter((one) => !there.some((its) => its.name === one)))
-    notes.unused(name, `depends_on.${other}`, 'That container is not in the scenario.');
+    notes.unused(
+      name,
+      `${other in (service.depends_on ?? {}) ? 'depends_on' : 'links'}.${other}`,
+      'That container is not in the scenario.',
+    );
   for (const key of Object.keys(service.environment ?? {}).filter(
     (one) => !Object.hasOwn(env, one),
   ))
@@ -137,6 +148,12 @@ function listValues(drafting: Drafting, { name, service, env, needs }: Container
       name,
       `environment.${key}`,
       'Its value would come from the shell: pass it with --env.',
+    );
+  if (service.ports?.some(({ published }) => published))
+    notes.unused(
+      name,
+      'ports.published',
+      "No port of the host is opened. A load uses the machine's own port.",
     );
   for (const key of ['ports', 'expose'] as const)
     for (const { target, protocol } of service[key] ?? [])
