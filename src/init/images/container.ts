@@ -10,6 +10,8 @@ import { isFolder, textOf } from './compose/files.ts';
 import type { ComposeProject } from './compose/project.ts';
 import { type Service, wordsIn } from './compose/service.ts';
 
+import { nameOfWord } from './compose/variables.ts';
+
 /** Undefined if the image is not at hand. */
 export type FindImage = (reference: string, cwd: string) => ImageSettings | undefined;
 
@@ -38,7 +40,7 @@ export interface Container {
   readonly replicas: number;
 }
 
-const mostOfRange = 20;
+const [mostOfRange, mostPorts, mostNamed] = [20, 100, 500];
 const debuggerPorts = [5005, 9229];
 export const isPort = (port: number): boolean => port >= 1 && port <= 65_535;
 
@@ -78,7 +80,9 @@ export function containerOf(project: ComposeProject, name: string, find: FindIma
     env,
     words,
     hosts: hostsOf(project, name),
-    ports: unique(ports).filter((one) => isPort(one) && !debuggerPorts.includes(one)),
+    ports: unique(ports)
+      .filter((one) => isPort(one) && !debuggerPorts.includes(one))
+      .slice(0, mostPorts),
     published: tcp.filter(({ outer }) => isPort(outer)),
     named: namedIn([...words, ...(healthcheck?.test ?? [])], env),
     needs: unique([
@@ -105,9 +109,7 @@ function dockerfileOf(
 
 function withoutSecrets({ variables }: ComposeProject, service: Service): Service {
   const hide = (words: readonly string[]): string[] =>
-    words.map((word, at) =>
-      variables.hideKnown(/^--\w*pass\w*$/.test(words[at - 1] ?? '') ? 'PASSWORD' : '', word),
-    );
+    words.map((word, at) => variables.hideKnown(nameOfWord(words, at), word));
   const { command, entrypoint, healthcheck } = service;
   return {
     ...service,
@@ -155,7 +157,11 @@ function namedIn(words: readonly string[], env: Env): Container['named'] {
   const paired = Object.entries(env)
     .filter(([key]) => /HOST(NAME)?$/.test(key))
     .map(([key, host]) => ({ host, port: Number(env[key.replace(/HOST(NAME)?$/, 'PORT')]) || 0 }));
-  return [...found, ...paired].map(({ host, port }) => ({ host: host.toLowerCase(), port }));
+  const all = [...found, ...paired].map(({ host, port }) => ({ host: host.toLowerCase(), port }));
+  return [...new Map(all.map((one) => [`${one.host}:${one.port}`, one])).values()].slice(
+    0,
+    mostNamed,
+  );
 }
 
 /** The ports at which the settings of `others` expect a container. */

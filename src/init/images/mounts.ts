@@ -8,6 +8,8 @@ import type { Service } from './compose/service.ts';
 import type { Container } from './container.ts';
 import type { Drafting } from './drafting.ts';
 
+import { databaseOf } from './kinds.ts';
+
 type Volume = NonNullable<Service['volumes']>[string];
 
 const dataFolder = /\/data(\/db|\/configdb)?$|^\/var\/lib\/|^\/bitnami(\/[^/]+)?$/;
@@ -45,11 +47,13 @@ export function mountsOf(drafting: Drafting, container: Container): Map<string, 
   return mounts;
 }
 
+const isWritable = (volume: Volume): boolean => !/^true$/i.test(volume.read_only ?? '');
+
 const isShared = (one: Volume, other: Volume): boolean =>
   Boolean(one.source) &&
   one.type === other.type &&
   (one.type === 'bind'
-    ? one.sourcePath === other.sourcePath && !other.read_only && isFolder(one.sourcePath)
+    ? one.sourcePath === other.sourcePath && isWritable(other) && isFolder(one.sourcePath)
     : one.source === other.source);
 
 function whyNotMounted(target: string, source: string): string | undefined {
@@ -63,9 +67,10 @@ function whyNotBound(
   { roles, repository }: Drafting,
   container: Container,
   target: string,
-  { source, sourcePath, read_only: isReadOnly }: Volume,
+  volume: Volume,
 ): string | undefined {
   const { env, service } = container;
+  const { source, sourcePath } = volume;
   if (/(docker|podman|containerd)\.sock$/.test(`${source}`))
     return "The container engine's socket is never mounted.";
   if (/^([/~]|[A-Z]:)/.test(source ?? '') && !isInside(sourcePath, repository))
@@ -73,8 +78,9 @@ function whyNotBound(
   const named = Object.keys(env).flatMap((key) => (/DATA(_?DIR)?$/.test(key) ? env[key]! : []));
   const isData = dataFolder.test(target) || named.some((one) => isInside(one, target));
   const isFile = !isFolder(sourcePath) && posix.extname(target) !== '';
-  if (roles.get(container) === 'server' && isData && !isFile && !isReadOnly)
-    return "A server starts without the host's data.";
+  const isOwner =
+    databaseOf(container) || (roles.get(container) === 'server' && isWritable(volume));
+  if (isOwner && isData && !isFile) return "A server starts without the host's data.";
   const hidesVolume = Object.entries(service.volumes ?? {}).some(
     ([inner, { type }]) => type === 'volume' && isInside(inner, target),
   );

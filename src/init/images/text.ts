@@ -25,7 +25,7 @@ export function draftText(name: string, drafting: Drafting): string {
     );
   if (hasPlaceholder(written([...machines.values()])))
     notes.todo(
-      'Placeholders stand for the secrets of your files. If an image or a mounted file has one of those secrets, use a test value in both places.',
+      'Placeholders stand for the secrets of your files. If an image or a mounted file has such a password built in, pass it with --env.',
     );
   const servers = [...roles].flatMap(([one, role]) => (role === 'server' ? one : []));
   const databases = unique(servers.flatMap((one) => databaseOf(one)?.kind ?? []));

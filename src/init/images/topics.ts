@@ -24,7 +24,9 @@ const mostCommands = 10_000;
 const mostDepth = 3;
 
 export function createdBy(container: Container): Created {
-  const { env, words, service } = container;
+  const { env, service } = container;
+  // The entry point of Redpanda's image runs rpk.
+  const words = container.words[0] === 'topic' ? ['rpk', ...container.words] : container.words;
   const created: Created = { topics: [], isComplete: true };
   let left = mostCommands;
   const add = (name: string, partitions: string | undefined, configs: readonly string[]): void => {
@@ -39,15 +41,18 @@ export function createdBy(container: Container): Created {
   const run = (commands: readonly string[][], known: Env, depth: number): void => {
     for (let at = 0; at < commands.length && left-- > 0; at++) {
       const command = commands[at]!.map((word) => interpolate(word, known, () => '$'));
+      left -= command.join().length / 100;
       const [first, variable = '', , ...values] = command.filter((word) => word !== 'do');
       const assigned = /^(?:export )?(\w+)=(.*)/s.exec(command.length < 3 ? command.join(' ') : '');
       const creation = creationIn(command);
       if (assigned) known[assigned[1]!] = assigned[2]!;
       else if (first === 'for') {
         const end = commands.findIndex(([word], index) => index > at && word === 'done');
+        left -= commands.length / 100;
         const body = commands.slice(at + 1, Math.max(at, end));
         for (const value of values.flatMap((one) => one.match(/\S+/g) ?? []))
-          if (depth < mostDepth) run(body, { ...known, [variable]: value }, depth + 1);
+          if (depth < mostDepth && left-- > 0)
+            run(body, { ...known, [variable]: value }, depth + 1);
         at = Math.max(at, end);
       } else if (creation)
         for (const name of creation.names) add(name, creation.partitions, creation.configs);
@@ -67,7 +72,7 @@ export function createdBy(container: Container): Created {
     const [name, partitions, , policy] = entry.trim().split(':');
     add(name!, partitions, policy ? [`cleanup.policy=${policy}`] : []);
   }
-  if (left < 0) created.isComplete = false;
+  if (left <= 0) created.isComplete = false;
   return created;
 }
 

@@ -31,13 +31,17 @@ export interface Wanted {
   readonly env: Env;
 }
 
+const mostServices = 200;
+
+const plainScope = (env: Env): Scope => ({ real: env, hidden: env });
+
 /** Throws a UsageError. */
 export function readCompose({ paths, profiles, env }: Wanted, notes: Notes): ComposeProject {
   const reader = new Reader(notes);
   const first = resolve(paths[0]!);
   const start = isFolder(first) ? first : dirname(first);
-  const given = reader.variables.scopeOf(env);
-  const shell = joined({ real: { PWD: start }, hidden: { PWD: start } }, given);
+  reader.variables.exempt(env);
+  const shell = plainScope({ PWD: start, ...env });
   const scope = reader.scopeOf([{ path: join(start, '.env'), isOptional: true }], shell);
   const { COMPOSE_FILE, COMPOSE_PATH_SEPARATOR, COMPOSE_PROFILES = '' } = scope.real;
   const listed = COMPOSE_FILE?.split(COMPOSE_PATH_SEPARATOR || delimiter).filter(Boolean) ?? [];
@@ -57,11 +61,12 @@ export function readCompose({ paths, profiles, env }: Wanted, notes: Notes): Com
   )
     .toLowerCase()
     .replace(/^[^a-z\d]+|[^\w-]/g, '');
-  const named = { COMPOSE_PROJECT_NAME: name };
-  const whole = joined({ real: named, hidden: named }, scope);
+  const whole = joined(plainScope({ COMPOSE_PROJECT_NAME: name }), scope);
   const { services, ...rest } = load(reader, files, folder, whole, []);
   const all = new Map(Object.entries(fields(services)) as [string, Service][]);
   if (all.size === 0) throw badFile(files[0]!, 'it has no services: name a Compose file');
+  if (all.size > mostServices)
+    throw badFile(files[0]!, `it has more than ${mostServices} services: name a smaller file`);
   const enabled = profiles.length > 0 ? profiles : (COMPOSE_PROFILES.match(/[^\s,]+/g) ?? []);
   const known = ['*', ...[...all.values()].flatMap((one) => one.profiles ?? [])];
   const unknown = profiles.find((one) => !known.includes(one));

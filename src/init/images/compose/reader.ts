@@ -2,13 +2,14 @@
 
 import { relative, resolve } from 'node:path';
 import { type ComposeFile, parseCompose } from '../../../formats/compose.ts';
+import { isFile } from '../../../node-runtime/loader/package-files.ts';
 import { type Fields, fields, isFields, string } from '../../read/repository.ts';
 import { envFileFor } from '../../read/variables/env-file.ts';
 import { mapLeaves } from '../../template.ts';
 import type { Notes } from '../notes.ts';
 import { badFile, isPrivate, textOf } from './files.ts';
 import { type Service, serviceSchema } from './service.ts';
-import { joined, type Scope, Variables } from './variables.ts';
+import { joined, nameOfWord, type Scope, Variables } from './variables.ts';
 
 /** `include`, `extends` and variables can each multiply a small file. */
 const [mostParts, mostCharacters, mostDepth] = [1_000, 8_000_000, 20];
@@ -77,10 +78,11 @@ export class Reader {
       if (value !== null && isPrivate) this.variables.hide(key, value);
       if (value === null && Object.hasOwn(scope.hidden, key)) environment[key] = scope.hidden[key]!;
     }
-    const sources = envFiles.map(({ path, required }) => ({
-      path,
-      isOptional: /^false$/i.test(required ?? ''),
-    }));
+    const words = isPrivate ? [...(service.entrypoint ?? []), ...(service.command ?? [])] : [];
+    for (const [at, word] of words.entries()) this.variables.hide(nameOfWord(words, at), word);
+    const sources = envFiles
+      .filter(({ path, required }) => !/^false$/i.test(required ?? '') || isFile(path))
+      .map(({ path }) => ({ path, isOptional: false }));
     return sources.length > 0
       ? { ...service, fileEnv: this.#read(sources, scope).hidden }
       : service;

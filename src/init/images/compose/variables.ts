@@ -19,9 +19,12 @@ const mostLines = 2_000;
 
 class KnownSecrets extends Secrets {
   readonly placeholders = new Map<string, string>();
+  /** Values that are no secrets, whatever their name. */
+  readonly exempt = new Set<string>();
   learns = true;
 
   override placeholder(secret: string): string {
+    if (this.exempt.has(secret)) return secret;
     if (this.learns) this.placeholders.set(secret, super.placeholder(secret));
     return this.placeholders.get(secret) ?? secret;
   }
@@ -50,7 +53,10 @@ export class Variables {
   hasPlaceholder = (text: string): boolean =>
     [...this.#secrets.placeholders.values()].some((one) => text.includes(one));
 
-  scopeOf = (real: Env): Scope => ({ real, hidden: this.#hideAll(real) });
+  /** The user has given these values for the scenario, so they stay, also in files. */
+  exempt(env: Env): void {
+    for (const value of Object.values(env)) this.#secrets.exempt.add(value);
+  }
 
   /** The variables of a file. Throws a UsageError. */
   read(file: string, outer: Scope): Scope {
@@ -82,6 +88,10 @@ export class Variables {
   readonly #hideAll = (env: Env): Env =>
     Object.fromEntries(Object.entries(env).map(([name, value]) => [name, this.hide(name, value)]));
 }
+
+/** The name under which a word of a command is judged. */
+export const nameOfWord = (words: readonly string[], at: number): string =>
+  /^--[\w-]*pass\w*$/.test(words[at - 1] ?? '') ? 'PASSWORD' : '';
 
 /** `over` takes precedence. */
 export const joined = (base: Scope, over: Scope): Scope => ({
