@@ -15,6 +15,8 @@ export interface ComposeFile {
 
 /** Of the file with its aliases expanded. */
 const mostCharacters = 16_000_000;
+/** Resolving one alias searches all of them. */
+const mostAliases = 5_000;
 
 export function parseCompose(text: string): ComposeFile {
   const lineCounter = new LineCounter();
@@ -42,7 +44,9 @@ export function parseCompose(text: string): ComposeFile {
   });
   const [error] = document.errors;
   if (error) return failed(lineAt(error.pos[0]), `invalid YAML (${error.code}): correct the line`);
+  let aliases = 0;
   visit(document, {
+    Alias: () => void aliases++,
     Map(_, { items }) {
       const seen = new Set<unknown>();
       for (const key of items.map((one) => one.key).filter(isScalar)) {
@@ -57,6 +61,8 @@ export function parseCompose(text: string): ComposeFile {
       return tag === '!reset' ? visit.REMOVE : undefined;
     },
   });
+  if (aliases > mostAliases)
+    return failed(1, `it has more than ${mostAliases} YAML aliases: use fewer`);
   let size = 0;
   const count = (key: string, value: unknown): unknown => {
     size += key.length + (typeof value === 'string' ? value.length : 4);

@@ -55,14 +55,19 @@ export function unquote(text: string, expand = (all: string): string => all, sig
 
 /** Replaces `$NAME`, `${NAME}`, `${NAME:-default}` and `${NAME:+other}` as Compose does. */
 export function interpolate(text: string, env: Env, unset = (_name: string): string => ''): string {
+  let size = 0;
   return text
     .replace(reference, (all, bare, braced, colon, operator, other) => {
       if (all === '$$') return '$';
+      if (size > maxValueLength) return '';
       const name: string = bare ?? braced;
       const value = Object.hasOwn(env, name) ? env[name] : undefined;
       const isSet = colon ? Boolean(value) : value !== undefined;
-      if (operator === '+') return isSet ? interpolate(other, env, unset) : '';
-      return operator === '-' && !isSet ? interpolate(other, env, unset) : (value ?? unset(name));
+      if (operator === '+' && !isSet) return '';
+      const usesOther = operator === '+' || (operator === '-' && !isSet);
+      const filled = usesOther ? interpolate(other, env, unset) : (value ?? unset(name));
+      size += filled.length;
+      return filled;
     })
     .slice(0, maxValueLength);
 }

@@ -62,7 +62,7 @@ export function addressesOf(drafting: Drafting): Map<string, string[]> {
     const main = role === 'server' ? [serverPortOf(drafting, one)] : [];
     const ports = unique([...main, ...portsNamedBy(machines, one), ...one.ports]);
     const aliases = one.hosts.filter((host) => host !== name);
-    if (ports.length === 0)
+    if (ports.length === 0 && aliases.length > 0)
       for (const key of ['hostname', 'container_name', 'networks'] as const)
         if (one.service[key])
           notes.unused(one.name, key, 'No port is known, so no address leads there.');

@@ -132,6 +132,7 @@ it.each([
   ['it includes itself', { include: ['compose.yaml'] }],
   ['none.yaml: it is not a file', { include: ['none.yaml'] }],
   ['no container is left to run', { services: { kafka: { image: 'apache/kafka' } } }],
+  ['more than 2000 values', one({ volumes: Array(2001).fill('/a') })],
   ['smaller than 1 MiB', '#'.repeat(2 ** 20 + 1)],
   ['a YAML alias', `a0: &a0 [x]\n${levels((n) => `a${n + 1}: &a${n + 1} [*a${n}, *a${n}]`)}`],
   [

@@ -12,7 +12,9 @@ import { type Service, serviceSchema } from './service.ts';
 import { joined, nameOfWord, type Scope, Variables } from './variables.ts';
 
 /** `include`, `extends` and variables can each multiply a small file. */
-const [mostParts, mostCharacters, mostDepth] = [1_000, 8_000_000, 20];
+const [mostParts, mostCharacters] = [1_000, 2_000_000];
+/** Of one service. */
+const [mostValues, mostDepth] = [2_000, 20];
 
 const isService = (value: unknown): boolean =>
   ['image', 'build', 'extends'].some((key) => key in fields(value));
@@ -109,11 +111,15 @@ export class Reader {
 
   #filled(value: unknown, file: string, scope: Scope, above: readonly string[]): unknown {
     this.#count(file, 0, 1);
+    let values = 0;
     return mapLeaves(
       value,
       (leaf, path) => {
         const key = path.slice(0, mostDepth).join('.');
-        if (path.length > mostDepth) throw badFile(file, `${key}: it is nested too deeply`);
+        if (path.length > mostDepth)
+          throw badFile(file, `${key}: it is nested too deeply: remove it`);
+        if (++values > mostValues)
+          throw badFile(file, `${key}: more than ${mostValues} values are too many: remove some`);
         if (typeof leaf !== 'string') return leaf;
         if (leaf.includes('\0')) throw badFile(file, `${key}: remove its NUL character`);
         // A tag or a digest looks like a secret.

@@ -64,8 +64,15 @@ export class Variables {
     if ((text.match(/^[ \t]*[^#\s]/gm) ?? []).length > mostLines)
       throw badFile(file, `it has more than ${mostLines} lines: remove the unused variables`);
     const real = parseComposeEnv(text, outer.real);
-    if (Object.values(real).reduce((sum, { length }) => sum + length, 0) > mostBytes)
-      throw badFile(file, 'its values expand to more than 1 MiB: shorten them');
+    const sizes = Object.values(real).map(({ length }) => length);
+    if (
+      Math.max(...sizes) >= maxValueLength ||
+      sizes.reduce((sum, one) => sum + one, 0) > mostBytes
+    )
+      throw badFile(
+        file,
+        'a value has 64 KiB or more, or all have 1 MiB: move them to mounted files',
+      );
     return { real, hidden: this.#hideAll(parseComposeEnv(text, outer.hidden, this.#hideAll)) };
   }
 
