@@ -3,9 +3,10 @@
 import { addressName, addressSchema, parseAddress } from '../../services/machines/router.ts';
 import { unique } from '../read/repository.ts';
 import { addressesIn } from '../read/servers.ts';
-import { type Container, isPort, optionOf, portsNamedBy, uses } from './container.ts';
+import { type Container, isPort } from './container.ts';
 import { type Drafting, ofKind } from './drafting.ts';
 import { hasImage } from './kinds.ts';
+import { optionOf, portsNamedBy, uses } from './queries.ts';
 import { serverPortOf } from './server.ts';
 
 const mostAddresses = 100;
@@ -41,10 +42,12 @@ export function addressesOf(drafting: Drafting): Map<string, string[]> {
         )
         .map(({ host, port }) => `${host}:${port}`),
     );
+  // A health check of such a port must not reach another machine.
+  const ownPorts = machines.flatMap(({ ports }) => ports);
   const replaced = (one: Container, ports: readonly number[]): string[] => [
     ...at(one.hosts, ports),
     ...one.published.flatMap(({ inner, outer }) =>
-      ports.includes(inner) ? `localhost:${outer}` : [],
+      ports.includes(inner) && !ownPorts.includes(outer) ? `localhost:${outer}` : [],
     ),
     ...viaHost(one, ports),
   ];

@@ -4,8 +4,8 @@ import { TopicNames, topicNameProblem } from '../../kafka/controller/topics/topi
 import { topicConfigsProblem } from '../../kafka/metadata/topic-configs.ts';
 import { mostPartitions, mostTopics } from '../../kafka-suite/config/size.ts';
 import type { Fields } from '../read/repository.ts';
-import { uses } from './container.ts';
 import { type Drafting, ofKind } from './drafting.ts';
+import { uses } from './queries.ts';
 import type { Topic } from './topics.ts';
 
 export interface Cluster {

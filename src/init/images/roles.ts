@@ -1,8 +1,9 @@
 /** Whether a container runs as a server, a set-up job or a service, and which order that can keep. */
 
-import { type Container, portsNamedBy, uses } from './container.ts';
+import type { Container } from './container.ts';
 import { databaseOf, hasImage, isJob } from './kinds.ts';
 import type { Notes } from './notes.ts';
+import { portsNamedBy, uses } from './queries.ts';
 
 /** In the order in which they start. */
 export const roles = ['server', 'setUp', 'service'] as const;

@@ -5,9 +5,10 @@ import type { DatabaseServer } from '../../services/signs.ts';
 import { type Fields, isInside } from '../read/repository.ts';
 import { Slot } from '../template.ts';
 import { urlOf } from '../write/scenario-text.ts';
-import { type Container, isPort, optionOf, portsNamedBy } from './container.ts';
+import { type Container, isPort } from './container.ts';
 import type { Drafting } from './drafting.ts';
 import { databaseOf } from './kinds.ts';
+import { optionOf, portsNamedBy } from './queries.ts';
 
 /** Starts a value that is in a file of the host. No variable has this character. */
 const inFile = '\0';

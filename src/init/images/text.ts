@@ -2,12 +2,13 @@
 
 import { printable } from '../../report/printable.ts';
 import { type Fields, fields as fieldsIn, unique } from '../read/repository.ts';
-import { keyOf, quoted, written } from '../template.ts';
+import { keyOf, written } from '../template.ts';
 import { block, commented, completeLines, fields, todo } from '../write/scenario-text.ts';
 import { addressesOf } from './addresses.ts';
-import { type Cluster, clusterOf } from './cluster.ts';
+import { clusterOf } from './cluster.ts';
 import type { Drafting } from './drafting.ts';
 import { databaseOf } from './kinds.ts';
+import { lastBlock } from './last-block.ts';
 import { machineOf } from './machine.ts';
 import { listUnused } from './unused.ts';
 
@@ -53,8 +54,7 @@ export function draftText(name: string, drafting: Drafting): string {
     ...completeLines,
     ...(servers.some((one) => databaseOf(one) === undefined) ? gapLines : []),
     ...fields({ workload: { producers: 0, consumers: 0 }, faults: { service: {} } }),
-    ...topicLines(cluster),
-    ...editLines(cluster),
+    ...lastBlock(cluster),
   ];
   const absent = notes.allUnused.filter(({ key }) => key === '').map(({ owner }) => owner);
   const replaced = [...project.services.keys()].filter(
@@ -125,34 +125,3 @@ const gapLines = [
   '// Ordeal may not read the protocol of a server. Only a flow with `read` checks what that stores.',
   "acceptGaps: ['protocol-not-read'],",
 ];
-
-function topicLines({ topics }: Cluster): string[] {
-  const lines = topics.map(({ name, partitions, configs, isGuess }) => {
-    const topic = {
-      name,
-      partitions,
-      configs: Object.keys(configs).length > 0 ? configs : undefined,
-    };
-    return `${written(topic)},${isGuess ? ` ${todo('Only a variable names this topic.')}` : ''}`;
-  });
-  return lines.length > 0
-    ? block('topics: [', lines, '],')
-    : [`topics: [{ name: 'orders' }], ${todo('The file names no topic. List yours here.')}`];
-}
-
-function editLines({ topics }: Cluster): string[] {
-  const input = quoted(topics[0]?.name ?? 'orders');
-  return [
-    todo('Write a record that your service accepts, and where its output must appear.'),
-    ...commented([
-      `load: [{ topic: ${input}, record: (n) => ({ value: JSON.stringify({ id: \`id-\${n}\` }) }) }],`,
-      'expect: [',
-      '  flow({',
-      `    from: ${input},`,
-      "    to: 'results', // A topic, or { sql: 'select id from results' } (ordeal docs flow-ends).",
-      '    id: (record) => JSON.parse(record.value).id,',
-      '  }),',
-      '],',
-    ]),
-  ];
-}

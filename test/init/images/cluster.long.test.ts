@@ -34,6 +34,12 @@ it('replaces Redpanda and its schema registry', async () => {
   expect(addresses).toEqual({ cluster: ['rp:9093'], registry: ['rp:8081'] });
 });
 
+it('leaves a port of localhost to the machine that listens on it', async () => {
+  const schemas = { image: 'confluentinc/cp-schema-registry', ports: ['8081:8081', '9000:8081'] };
+  const { addresses } = await draft({ schemas, api: { ...app, expose: ['8081'] } });
+  expect(addresses.schemas).toEqual(['schemas:8081', 'localhost:9000']);
+});
+
 it('keeps every name of a container reachable', async () => {
   const { machines, addresses } = await draft({
     My_DB: { image: 'postgres', hostname: 'pg', networks: { back: { aliases: ['sql.local'] } } },

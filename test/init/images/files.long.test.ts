@@ -120,6 +120,7 @@ const one = (service: object) => ({ services: { api: { ...app, ...service } } })
 it.each([
   ['compose.yaml:2: invalid YAML', 'services:\n\t- a'],
   ['compose.yaml:3: the key is there twice', 'services:\n  a: {}\n  a: {}'],
+  ['compose.yaml:2: replace its non-breaking space', 'services:\n  a:\u00a0{}\n  b: {}'],
   ['it has no services', ''],
   ['expected `services`', '- a'],
   ['services.api.ports.0.target: expected a port', one({ ports: ['http'] })],

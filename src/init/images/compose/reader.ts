@@ -33,7 +33,11 @@ export class Reader {
 
   parse(file: string): ComposeFile & { readonly isPrivate: boolean } {
     if (this.#parsed.has(file)) return this.#parsed.get(file)!;
-    const { data, error, ...rest } = parseCompose(textOf(file));
+    const text = textOf(file);
+    const { data, error, ...rest } = parseCompose(text);
+    const pasted = text.split('\n').findIndex((line) => /^[ \w-]*:?\u00a0/.test(line)) + 1;
+    if (error && pasted > 0)
+      throw badFile(`${file}:${pasted}`, 'replace its non-breaking space with a space');
     if (error) throw badFile(`${file}:${error.line}`, error.problem);
     if (rest.repeated.length > 0)
       throw badFile(`${file}:${rest.repeated[0]}`, 'the key is there twice: remove one');
