@@ -1,4 +1,4 @@
-/** Whether a container runs as a server, a set-up job or a service, and which order that can keep. */
+/** Whether a container runs as a server, a set-up job or a service, and what it waits for. */
 
 import type { Container } from './container.ts';
 import { databaseOf, hasImage, isJob } from './kinds.ts';

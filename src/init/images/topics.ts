@@ -1,4 +1,4 @@
-/** The topics that a container creates, by its variables, its command and the scripts that it mounts. */
+/** The topics that a container creates, by its variables, its command and its mounted scripts. */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

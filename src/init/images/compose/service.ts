@@ -1,6 +1,6 @@
 /**
- * Checks a service of a Compose file, and gives each key one form: the long one, with absolute paths,
- * and as a map where Compose merges by name. Keys that it does not know stay as they are.
+ * Checks a service of a Compose file, and gives each key one form: the long one, with absolute
+ * paths, and as a map where Compose merges by name. Keys that it does not know stay as they are.
  */
 
 import { posix, resolve } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * The variables of a Compose project. The shell's are never read. A secret from a file of variables
- * becomes a placeholder, also where the Compose file repeats it, so that both sides of a login agree.
+ * becomes a placeholder, also where the Compose file repeats it, so that a login still works.
  */
 
 import { type Env, interpolate, maxValueLength } from '../../../formats/shell.ts';
