@@ -10,7 +10,7 @@ import { consoleAddresses } from './addresses.ts';
 import type { Container } from './container.ts';
 import { countOf, type Drafting } from './drafting.ts';
 import { isJob } from './kinds.ts';
-import { mountsOf } from './mounts.ts';
+import { emptyFoldersOf, mountsOf } from './mounts.ts';
 import { isAwaited } from './roles.ts';
 import { serverOf } from './server.ts';
 
@@ -52,6 +52,7 @@ export function machineOf(drafting: Drafting, container: Container): Fields {
     ...field('entrypoint', 'entrypoint', service.entrypoint),
     ...field('command', 'command', isEmptied ? undefined : service.command),
     ...field('workdir', 'working_dir', service.working_dir || undefined),
+    ...field('volumes', 'volumes', emptyFoldersOf(drafting, container)),
     ...field('user', 'user', service.user || undefined),
     ...field('stopSignal', 'stop_signal', service.stop_signal),
     ...ofService('stopWithinMs', 'stop_grace_period', millisecondsOf(service.stop_grace_period)),

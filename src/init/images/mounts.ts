@@ -13,6 +13,7 @@ import { databaseOf } from './kinds.ts';
 type Volume = NonNullable<Service['volumes']>[string];
 
 const dataFolder = /\/data(\/db|\/configdb)?$|^\/var\/lib\/|^\/bitnami(\/[^/]+)?$/;
+const withoutData = "A server starts without the host's data.";
 const ownPaths = /^\/((proc|sys|dev|ordeal)(\/|$)|$)/;
 
 /** By path on the machine, the absolute path on the host. */
@@ -29,7 +30,8 @@ export function mountsOf(drafting: Drafting, container: Container): Map<string, 
     if (volume.type === 'bind')
       add('volumes', target, volume.sourcePath, whyNotBound(drafting, container, target, volume));
     else if (volume.type === 'image') add('volumes', target, '', 'Ordeal mounts no image.');
-    else notes.unused(name, `volumes.${target}`, "A machine's files last through its restarts.");
+    else if (volume.type !== 'volume' || ownPaths.test(target))
+      notes.unused(name, `volumes.${target}`, "A machine's files last through its restarts.");
     const users = [...drafting.roles.keys()].filter((other) =>
       Object.values(other.service.volumes ?? {}).some((one) => isShared(one, volume)),
     );
@@ -46,6 +48,16 @@ export function mountsOf(drafting: Drafting, container: Container): Map<string, 
     }
   return mounts;
 }
+
+/** The folders that an engine would create for the volumes that are not mounted. */
+export const emptyFoldersOf = (drafting: Drafting, container: Container): string[] =>
+  Object.entries(container.service.volumes ?? {})
+    .filter(
+      ([target, one]) =>
+        one.type !== 'bind' || whyNotBound(drafting, container, target, one) === withoutData,
+    )
+    .map(([target]) => target)
+    .filter((target) => !ownPaths.test(target));
 
 const isWritable = (volume: Volume): boolean => !/^true$/i.test(volume.read_only ?? '');
 
@@ -80,7 +92,7 @@ function whyNotBound(
   const isFile = !isFolder(sourcePath) && posix.extname(target) !== '';
   const isOwner =
     databaseOf(container) || (roles.get(container) === 'server' && isWritable(volume));
-  if (isOwner && isData && !isFile) return "A server starts without the host's data.";
+  if (isOwner && isData && !isFile) return withoutData;
   const hidesVolume = Object.entries(service.volumes ?? {}).some(
     ([inner, { type }]) => type === 'volume' && isInside(inner, target),
   );
