@@ -17,19 +17,80 @@ static void map_id(const char *path, unsigned id) {
   write_file(path, line);
 }
 
-/* Returns in process 1 of a new PID namespace. When that ends, the kernel kills all others. */
-void enter_namespaces(void) {
-  const int kinds = CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWIPC;
+static bool has_capability(int number) {
+  struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+  struct __user_cap_data_struct sets[2];
+  return syscall(SYS_capget, &header, sets) == 0 && sets[0].effective >> number & 1;
+}
+
+/* Gives the process of this folder of /proc each id of the caller's namespace. */
+static bool map_all_ids(int process, const char *own_map, const char *name) {
+  char text[4096];
+  size_t length = 0;
+  FILE *own = fopen(own_map, "re");
+  for (unsigned long first, outside, count; own && length < sizeof text - 64;) {
+    /* NOLINTNEXTLINE(cert-err34-c): the kernel writes these numbers. */
+    if (fscanf(own, "%lu %lu %lu", &first, &outside, &count) != 3) break;
+    length += snprintf(text + length, sizeof text - length, "%lu %lu %lu\n", first, first, count);
+  }
+  if (own) fclose(own);
+  SCOPED_FD fd = openat(process, name, O_WRONLY);
+  return write(fd, text, length) > 0;
+}
+
+/* Only a process outside the new namespace may map several ids. It waits until `gate` closes. */
+static pid_t start_mapper(const int gate[2]) {
+  SCOPED_FD process = open("/proc/self", O_PATH);
+  pid_t mapper = fork();
+  if (mapper != 0) return mapper;
+  close(gate[1]);
+  _exit(!(read(gate[0], &(char){0}, 1) == 0 &&
+          map_all_ids(process, "/proc/self/uid_map", "uid_map") &&
+          map_all_ids(process, "/proc/self/gid_map", "gid_map")));
+}
+
+/* Root keeps its other users, if it may become them. Returns false if the kernel refuses. */
+static bool enter_user_namespace(int kinds) {
   uid_t user = geteuid();
   gid_t group = getegid();
-  /* Root needs no user namespace, and would lose its other users in one. */
-  if (unshare(kinds)) {
-    if (unshare(kinds | CLONE_NEWUSER)) fail("unshare");
-    write_file("/proc/self/setgroups", "deny");
-    map_id("/proc/self/uid_map", user);
-    map_id("/proc/self/gid_map", group);
+  bool keeps_ids = user == 0 && !(has_emulated_ids && group) && has_capability(CAP_SETUID) &&
+                   has_capability(CAP_SETGID);
+  int gate[2], status = 1;
+  if (pipe(gate)) fail("pipe");
+  pid_t mapper = keeps_ids ? start_mapper(gate) : -1;
+  int error = unshare(kinds | CLONE_NEWUSER) ? errno : 0;
+  close(gate[0]);
+  close(gate[1]);
+  if (mapper > 0) waitpid(mapper, &status, 0);
+  errno = error;
+  if (error || status == 0) return !error;
+  write_file("/proc/self/setgroups", "deny");
+  map_id("/proc/self/uid_map", user);
+  map_id("/proc/self/gid_map", group);
+  return true;
+}
+
+static bool make_mounts_private(void) { return !mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL); }
+
+/* src/processes/user.ts has the same three capabilities. */
+void unshare_with_power(int kinds) {
+  bool needs_map = has_emulated_ids && (geteuid() || getegid());
+  bool has_power = has_capability(CAP_SYS_ADMIN) && has_capability(CAP_NET_ADMIN) &&
+                   has_capability(CAP_SYS_PTRACE);
+  if (needs_map || !has_power || unshare(kinds)) {
+    /* A user namespace gets a /proc only if it sees a whole one, which a container may hide. */
+    if (has_capability(CAP_SYS_ADMIN) && !unshare(CLONE_NEWNS) && make_mounts_private())
+      mount("proc", "/proc", "proc", 0, NULL);
+    /* Where user namespaces are turned off, root's own capabilities may suffice. */
+    bool may_stay = !needs_map && has_capability(CAP_SYS_ADMIN);
+    if (!enter_user_namespace(kinds) && (!may_stay || unshare(kinds))) fail("unshare");
   }
-  if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL)) fail("make the mounts private");
+  if (!make_mounts_private()) fail("make the mounts private");
+}
+
+/* Returns in process 1 of a new PID namespace. When that ends, the kernel kills all others. */
+void enter_namespaces(void) {
+  unshare_with_power(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWIPC);
   umask(022);
   pid_t child = fork();
   if (child < 0) fail("fork");
@@ -52,12 +113,13 @@ static void create_mount_point(const char *target, bool is_file) {
 }
 
 void add_mount(const char *source, const char *target, const char *type, const char *options,
-               MountFlags flags) {
+               const char *if_refused, MountFlags flags) {
   if (access(target, F_OK)) create_mount_point(target, flags & IS_FILE);
   char what[PATH_MAX];
   snprintf(what, sizeof what, "%s mount of %s", *type ? type : "bind", source);
   if (*type && mount(source, target, type, 0, options) == 0) return;
   if (*type && !(flags & MAY_BIND)) fail(what);
+  if (*type) create_mount_point(if_refused, false);
   if (mount(source, target, NULL, MS_BIND | MS_REC, NULL) && !(flags & MAY_BIND)) fail(what);
   const long read_only = MS_REMOUNT | MS_BIND | MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC;
   if (flags & IS_READ_ONLY && mount(NULL, target, NULL, read_only, NULL)) fail(what);

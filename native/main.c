@@ -1,6 +1,6 @@
 /* Usage: supervisor [--launcher] INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h.
  * `supervisor --calls` lists the system calls with their classes. For `--owners`, see
- * files/owners.c. */
+ * files/owners.c, and for `--layers`, layers.c. */
 #include "snapshot/snapshot.h"
 
 /* The program may get this far ahead of the simulation, which saves round trips. */
@@ -34,7 +34,8 @@ static void set_up(void) {
   sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
   for (; texts && m.type != M_START; texts = read_message(&m)) {
     if (m.type == M_MOUNT)
-      add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), m.id);
+      add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), text_at(texts, 4),
+                m.id);
     else if (m.type == M_DEFER) defer_launch(texts);
     else if (m.type == M_USER) set_user(m.id, (gid_t)m.value);
     else if (m.type == M_ADDRESS) own_ip = (uint32_t)m.value;
@@ -91,6 +92,7 @@ int main(int count, char **words) {
     return 0;
   }
   if (count == 2 && strcmp(words[1], "--owners") == 0) return store_owners();
+  if (count == 3 && strcmp(words[1], "--layers") == 0) _exit(try_layers(words[2]));
   bool is_launcher = count == 4 && strcmp(words[1], "--launcher") == 0;
   if (count != 3 && !is_launcher) {
     fputs("Ordeal starts this program to run a process on its virtual clock.\n", stderr);

@@ -112,11 +112,15 @@ extern Page *page;
 #define SCRATCH_ADDRESS (PAGE_ADDRESS + offsetof(Page, scratch))
 
 /* isolate.c */
+void unshare_with_power(int kinds);
 void enter_namespaces(void);
 void add_mount(const char *source, const char *target, const char *type, const char *options,
-               MountFlags flags);
+               const char *if_refused, MountFlags flags);
 void enter_root(const char *root, const char *directory, const char *host_name);
 bool drop_capabilities(void);
+
+/* layers.c */
+int try_layers(const char *folder);
 
 /* launcher.c */
 void serve_as_launcher(void);

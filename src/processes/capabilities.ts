@@ -1,6 +1,7 @@
 /** Takes from a process in real time the capabilities that it would not have in a container. */
 
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import { findTool } from './launch.ts';
 
@@ -19,15 +20,25 @@ export function withoutPrivileges(): string[] {
   return prefix;
 }
 
+/** The same for the root of a new user namespace, which has every capability there. */
+export function withKeptCapabilities(): string[] {
+  const last = Number(readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8'));
+  const excess = numbersOf(((1n << BigInt(last + 1)) - 1n) & ~keptCapabilities);
+  return dropping(excess);
+}
+
+function dropping(excess: readonly number[]): string[] {
+  const list = excess.map((number) => `-cap_${number}`).join();
+  const words = [findTool('setpriv') ?? 'setpriv', `--inh-caps=${list}`, '--no-new-privs'];
+  return process.getuid!() === 0 ? [...words, `--bounding-set=${list}`] : words;
+}
+
 function findPrefix(): string[] {
   const excess = excessOfChild();
   // Root in a default container has only CAP_MKNOD more, and may have no setpriv.
   if (excess.every((number) => number === mknod)) return [];
-  const list = excess.map((number) => `-cap_${number}`).join();
-  const words = [findTool('setpriv') ?? 'setpriv', `--inh-caps=${list}`, '--no-new-privs'];
-  if (process.getuid!() === 0) words.push(`--bounding-set=${list}`);
   // BusyBox has no such setpriv. The root of a new user namespace has no capability on the host.
-  for (const [program, ...args] of [words, [findTool('unshare') ?? 'unshare', '-r']])
+  for (const [program, ...args] of [dropping(excess), [findTool('unshare') ?? 'unshare', '-r']])
     if (spawnSync(program!, [...args, '/bin/sh', '-c', ':']).status === 0)
       return [program!, ...args];
   throw new InvalidInputError(
@@ -38,7 +49,9 @@ function findPrefix(): string[] {
 /** The numbers of the other capabilities that a child of this process gets. */
 function excessOfChild(): number[] {
   const { stdout } = spawnSync(findTool('cat') ?? 'cat', ['/proc/self/status']);
-  const excess =
-    BigInt(`0x${/CapPrm:\s*(\w+)/.exec(String(stdout))?.[1] ?? 0}`) & ~keptCapabilities;
-  return [...Array(64).keys()].filter((number) => (excess >> BigInt(number)) & 1n);
+  const permitted = BigInt(`0x${/CapPrm:\s*(\w+)/.exec(String(stdout))?.[1] ?? 0}`);
+  return numbersOf(permitted & ~keptCapabilities);
 }
+
+const numbersOf = (set: bigint): number[] =>
+  [...Array(64).keys()].filter((number) => (set >> BigInt(number)) & 1n);

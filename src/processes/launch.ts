@@ -9,7 +9,7 @@ import { type Launch, launchOf } from '../services/commands/wiring.ts';
 import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
 import { isWithin, upFrom } from './files/root.ts';
 import { loopback } from './ports.ts';
-import { isRoot, otherUserOf } from './user.ts';
+import { isRoot, otherUserOf, whyNotAs } from './user.ts';
 
 /** What finds a toolchain. Any other variable of the shell could lead to production. */
 const inherited = [
@@ -76,7 +76,9 @@ function* problemsOf(settings: OwnMachine, cwd: string): Iterable<string> {
   if (process.platform === 'win32') yield 'command: it needs POSIX signals: run Ordeal in WSL';
   if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
     yield `cwd: ${cwd} is not a directory: correct it`;
-  if (settings.user !== undefined && isRoot() && otherUserOf(settings) === undefined)
+  const user = otherUserOf(settings);
+  if (user && whyNotAs(user)) yield `user: ${whyNotAs(user)}`;
+  if (settings.user !== undefined && isRoot() && user === undefined)
     yield `user: /etc/passwd has no user "${settings.user}": use one that exists, such as nobody`;
   for (const [at, source] of Object.entries(settings.mounts ?? {}))
     if (!existsSync(cwdOf({ cwd: source }, cwd)))

@@ -3,22 +3,17 @@
  * when its input closes, so that also happens if this process is killed.
  */
 
-import { spawn } from 'node:child_process';
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { cacheFile } from '../node-runtime/loader/disk-cache.ts';
+import type { Writable } from 'node:stream';
+import { layerFolder } from './layer-folder.ts';
+import { packageFile } from './package-paths.ts';
 
-const root = import.meta.url.endsWith('.js') ? '../../..' : '../..';
+export { cachePath, packageFile } from './package-paths.ts';
+
 const denoFlags = 'Deno' in globalThis ? ['run', '-A', '--no-config', '--no-lock'] : [];
-
-export const packageFile = (path: string): string =>
-  fileURLToPath(new URL(`${root}/${path}`, import.meta.url));
-
-export const cachePath = (name: string): string =>
-  cacheFile(name) ?? join(homedir(), '.cache/ordeal', name);
 
 /** The command line that runs a script of `bin` on this runtime. */
 export const scriptCommand = (name: string): string[] => [
@@ -29,21 +24,21 @@ export const scriptCommand = (name: string): string[] => [
 
 export class Workspace {
   /** Short, because the path of a Unix socket in it is limited to about 100 bytes. */
-  readonly directory = join(tmpdir(), `ordeal-${randomUUID().slice(-12)}`);
-  readonly #cleaner = spawn(
-    process.execPath,
-    [...scriptCommand('clean-up.js').slice(1), this.directory],
-    {
-      detached: true,
-      env: { ...process.env, NODE_OPTIONS: '' },
-      stdio: ['pipe', 'ignore', 'inherit'],
-    },
-  );
-  readonly #cleaned = new Promise((done) => this.#cleaner.on('exit', done).on('error', done));
+  readonly directory: string;
+  readonly #cleaner: ChildProcessByStdio<Writable, null, null>;
+  readonly #cleaned: Promise<unknown>;
   readonly #closers: (() => unknown)[] = [];
   #numbered = 0;
 
-  constructor() {
+  constructor(parent: string = layerFolder().path) {
+    this.directory = join(parent, `ordeal-${randomUUID().slice(-12)}`);
+    const words = [...scriptCommand('clean-up.js').slice(1), this.directory];
+    this.#cleaner = spawn(process.execPath, words, {
+      detached: true,
+      env: { ...process.env, NODE_OPTIONS: '' },
+      stdio: ['pipe', 'ignore', 'inherit'],
+    });
+    this.#cleaned = new Promise((done) => this.#cleaner.on('exit', done).on('error', done));
     this.#cleaner.stdin.on('error', () => {});
   }
 

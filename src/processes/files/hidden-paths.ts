@@ -18,6 +18,8 @@ const mostPaths = 1_000;
 export class HiddenPaths {
   /** By entry of `machines`, the first such path with its remedy. `collect` fills it. */
   readonly found = new Map<string, string>();
+  /** By entry of `machines`, what it could change on the host by mistake. `collect` fills it. */
+  readonly uncovered = new Map<string, readonly string[]>();
   readonly #instances: { service: string; files: InstanceFiles; printed: Set<string> }[] = [];
 
   /** Returns a function for each line of output. In real time, only printed paths are known. */
@@ -34,6 +36,8 @@ export class HiddenPaths {
   collect(): void {
     const all = this.#instances.splice(0);
     for (const { service, files, printed } of all) {
+      const { uncovered } = files.root;
+      if (uncovered.length > 0) this.uncovered.set(service, uncovered);
       const whyUnshared = (path: string): string | null => {
         const writer = all.find((one) => one.service !== service && one.files.hasWritten(path));
         if (!writer || files.hasWritten(path) || probed.some((one) => one.test(path))) return null;

@@ -5,7 +5,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Launch } from '../../services/commands/wiring.ts';
-import { isFolder, isWithin, type Root, resolved } from './root.ts';
+import { isFolder, isPlainFile, isWithin, isWritable, type Root, resolved } from './root.ts';
+import { localDisk } from './writable-folders.ts';
 
 const devices = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
 const deviceLinks = {
@@ -40,6 +41,10 @@ export function protectFiles(
     ({ source, isFile }) => !isFile && !/^\/(proc|sys)$/.test(source),
   );
   for (const { source } of shown) root.cover(source, below);
+  // A container's /etc/hostname is such a mount.
+  for (const [path, type] of root.hostTypes)
+    if (localDisk.test(type) && root.isOfHost(path) && isPlainFile(path) && isWritable(path))
+      root.overlay(path, below);
   const texts = launches.flatMap(({ words, env }) => [...words.slice(1), ...Object.values(env)]);
   const named = texts.join('\n').match(/(?<![\w.}-])(\/[\w.-]+){2,}/g) ?? [];
   const volumes = named.map((path) => (isFolder(path) || isSocket(path) ? path : dirname(path)));

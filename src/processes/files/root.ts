@@ -2,7 +2,9 @@
 
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { usesUserNamespace } from '../user.ts';
 import type { SharedFiles } from './shared-files.ts';
+import { canCopy, copyFile, TopLevel, takeOwner } from './top-level.ts';
 
 export interface Mount {
   readonly source: string;
@@ -22,6 +24,15 @@ export interface Mount {
 export interface Layers {
   readonly lower: string[];
   readonly upper: string;
+}
+
+interface Overlay {
+  readonly source: string;
+  readonly at: string;
+  readonly upper: string;
+  /** Set if a copy takes the place of `source` as the lowest layer. */
+  readonly top: TopLevel | null;
+  readonly mayFail: boolean;
 }
 
 /**
@@ -46,6 +57,9 @@ export const resolved = (path: string): string =>
 export const isFolder = (path: string): boolean =>
   fs.existsSync(path) && fs.statSync(path).isDirectory();
 
+export const isPlainFile = (path: string): boolean =>
+  fs.existsSync(path) && fs.statSync(path).isFile();
+
 export class Root {
   readonly path: string;
   readonly mounts: Mount[] = [];
@@ -53,8 +67,11 @@ export class Root {
   /** A larger file that cannot be part of an overlay stays the host's. */
   protected readonly mostCopiedBytes: number = 16 << 20;
   readonly #newFolder: () => string;
-  /** The files and folders that are bound in place of an overlay. */
+  /** The files that are bound in place of an overlay. */
   readonly #copies = new Set<string>();
+  readonly #uncovered = new Set<string>();
+  /** By the path that shows a refused overlay, its source. */
+  readonly #ifRefused = new Map<string, string>();
   /** By mount point of the host, the type of its file system. */
   readonly hostTypes: ReadonlyMap<string, string> = new Map(
     fs
@@ -118,26 +135,16 @@ export class Root {
    * Shows `source` so that writes stay in this root, with what was written in the roots `below`.
    */
   overlay(source: string, below: readonly Root[], at: string = source): void {
-    const upper = this.#newFolder();
-    const { mode, size } = fs.statSync(source);
     if (!isFolder(source)) {
-      const copy = join(upper, 'copy');
-      this.#copies.add(copy);
-      if (size <= this.mostCopiedBytes && isReadable(source)) fs.copyFileSync(source, copy);
-      this.bind(fs.existsSync(copy) ? copy : source, at);
+      this.#showCopy(source, at);
       return;
     }
-    fs.chmodSync(upper, mode | 0o700);
-    // An overlay does not show the mounts inside its lower layer.
-    if (this.hostMounts.some((one) => one !== source && isWithin(one, source))) {
-      this.#copies.add(upper);
-      this.bind(upper, at);
-      this.#forEntries(source, upper, [], (path) =>
-        this.overlay(path, below, join(at, basename(path))),
-      );
-      return;
-    }
-    this.#addLayers(source, below, at, upper, false);
+    const upper = this.#newFolder();
+    fs.chmodSync(upper, fs.statSync(source).mode | 0o700);
+    const top = this.#mountsIn(source).length > 0 ? this.#topOf(source) : null;
+    this.#addLayers({ source, at, upper, top, mayFail: false }, below);
+    for (const path of top?.left ?? [])
+      if (isFolder(path) || isPlainFile(path)) this.overlay(path, below, join(at, basename(path)));
   }
 
   /** The topmost mount that covers a path inside. */
@@ -166,20 +173,20 @@ export class Root {
 
   /** Like `overlay`, but the mounts inside the folder stay the host's. */
   cover(folder: string, below: readonly Root[]): void {
-    const upper = this.#newFolder();
-    const { mode, uid, gid } = fs.statSync(folder);
-    fs.chmodSync(upper, mode | 0o700);
-    try {
-      fs.chownSync(upper, uid, gid);
-    } catch {
-      // Only root can give a folder to another user.
-    }
-    this.#addLayers(folder, below, folder, upper, true);
-    const inner = this.hostMounts.filter((one) => one !== folder && isWithin(one, folder));
+    this.#coverAround(folder, below);
+    const inner = this.#mountsIn(folder);
     for (const source of inner.filter(
       (one) => !upFrom(dirname(one)).some((it) => inner.includes(it)),
     ))
       this.mounts.push({ source, target: join(this.path, source), isFile: false, mayFail: true });
+  }
+
+  /** What a process could change on the host, although an overlay or a copy was to prevent it. */
+  get uncovered(): string[] {
+    const refused = [...this.#ifRefused].filter(([marker]) => fs.existsSync(marker));
+    return [...new Set([...this.#uncovered, ...refused.map(([, path]) => path)])].filter(
+      isWritable,
+    );
   }
 
   /** A new folder whose files replace those of `folder`. Undefined if that is in no own overlay. */
@@ -191,25 +198,61 @@ export class Root {
     return join(layer, join(this.path, folder).slice(mount.target.length));
   }
 
-  /** The type is empty for a bind mount. */
-  argumentsOf({ source, layers, options }: Mount): [type: string, options: string] {
-    if (layers) return ['overlay', overlayOptions(layers, this.#newFolder())];
-    return options === undefined ? ['', ''] : [source, options];
+  /** The type is empty for a bind mount. Who binds in place of an overlay creates `ifRefused`. */
+  argumentsOf(mount: Mount): [type: string, options: string, ifRefused: string] {
+    const { source, layers, options } = mount;
+    if (!layers) return options === undefined ? ['', '', ''] : [source, options, ''];
+    const work = this.#newFolder();
+    this.#ifRefused.set(join(work, 'refused'), source);
+    return ['overlay', overlayOptions(layers, work), join(work, 'refused')];
   }
 
-  #addLayers(
-    source: string,
-    below: readonly Root[],
-    at: string,
-    upper: string,
-    mayFail: boolean,
-  ): void {
+  #mountsIn(folder: string): string[] {
+    return this.hostMounts.filter((one) => one !== folder && isWithin(one, folder));
+  }
+
+  #topOf(folder: string): TopLevel {
+    return new TopLevel(folder, this.hostMounts, this.mostCopiedBytes);
+  }
+
+  #showCopy(file: string, at: string): void {
+    if (!canCopy(file, this.mostCopiedBytes)) {
+      this.#uncovered.add(file);
+      this.bind(file, at);
+      return;
+    }
+    const copy = join(this.#newFolder(), 'copy');
+    this.#copies.add(copy);
+    copyFile(file, copy);
+    this.bind(copy, at);
+  }
+
+  /** Leaves the mount points in the folder empty. */
+  #coverAround(folder: string, below: readonly Root[]): void {
+    const upper = this.#newFolder();
+    const file = fs.statSync(folder);
+    fs.chmodSync(upper, file.mode | 0o700);
+    takeOwner(upper, file);
+    const isRefused = this.#mountsIn(folder).length > 0 && usesUserNamespace();
+    const top = isRefused && isReadable(folder) ? this.#topOf(folder) : null;
+    this.#addLayers({ source: folder, at: folder, upper, top, mayFail: true }, below);
+    for (const path of top?.left.filter((one) => !this.hostTypes.has(one)) ?? [])
+      if (isFolder(path)) this.#coverAround(path, below);
+      else if (isPlainFile(path)) this.#showCopy(path, path);
+  }
+
+  #addLayers({ source, at, upper, top, mayFail }: Overlay, below: readonly Root[]): void {
+    const existing = this.shared?.existingViewOf(source, this.hostMounts);
+    if (existing) {
+      this.bind(existing, at, false);
+      return;
+    }
     const earlier = below.flatMap(({ mounts }) => mounts.filter((one) => one.source === source));
-    const lower = [...earlier.flatMap(({ layers }) => layers?.upper ?? []).reverse(), source];
+    const lowest = top?.copyTo(this.#newFolder()) ?? source;
+    const lower = [...earlier.flatMap(({ layers }) => layers?.upper ?? []).reverse(), lowest];
     const [target, layers] = [join(this.path, at), { lower, upper }];
-    const view =
-      this.shared?.existingViewOf(source, this.hostMounts) ??
-      this.shared?.viewOf(source, layers, mayFail);
+    const view = this.shared?.viewOf(source, layers, mayFail);
+    if (view === source) this.#uncovered.add(source);
     if (view) this.bind(view, at, false);
     else this.mounts.push({ source, target, isFile: false, layers, mayFail });
   }

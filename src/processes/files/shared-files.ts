@@ -9,6 +9,7 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { findTool } from '../launch.ts';
+import { canKeepUsers, keepUsersIn } from '../user.ts';
 import type { Workspace } from '../workspace.ts';
 import { isWithin, type Layers, overlayOptions } from './root.ts';
 
@@ -21,13 +22,17 @@ export class SharedFiles {
   /** By the host's folder, where its overlay is mounted. */
   readonly #views = new Map<string, string>();
   readonly #needsUser = spawnSync(tool('unshare'), ['-m', tool('true')]).status !== 0;
+  readonly #keepsUsers = this.#needsUser && canKeepUsers();
+  /** The folders whose views show only their top level. */
+  readonly #shallow = new Set<string>();
   readonly #holder: ChildProcess;
 
   constructor(workspace: Workspace) {
     this.#workspace = workspace;
     this.temporary = workspace.numberedFolder();
     chmodSync(this.temporary, 0o1777);
-    const words = [this.#needsUser ? '-rm' : '-m', '/bin/sh', '-c', 'echo; read _'];
+    const kinds = this.#keepsUsers ? '-Um' : this.#needsUser ? '-rm' : '-m';
+    const words = [kinds, '/bin/sh', '-c', 'echo; read _'];
     this.#holder = spawn(tool('unshare'), words, {
       detached: true,
       stdio: ['pipe', 'pipe', 'ignore'],
@@ -39,6 +44,7 @@ export class SharedFiles {
     const started = once(this.#holder.stdout!, 'data').then(() => true);
     const ended = once(this.#holder, 'exit').catch(String);
     if ((await Promise.race([started, ended])) !== true) throw unavailable('unshare failed');
+    if (this.#keepsUsers) keepUsersIn(this.#holder.pid!);
     const [program, ...args] = [...this.prefix, tool('true')];
     if (spawnSync(program!, args).status !== 0) throw unavailable('nsenter failed');
   }
@@ -46,7 +52,8 @@ export class SharedFiles {
   /** The words before a command that must see the overlays. It runs as the present user. */
   get prefix(): string[] {
     const ids = [`--map-user=${process.getuid!()}`, `--map-group=${process.getgid!()}`];
-    return [...this.#entering, ...(this.#needsUser ? [tool('unshare'), ...ids] : [])];
+    const isMapped = this.#needsUser && !this.#keepsUsers;
+    return [...this.#entering, ...(isMapped ? [tool('unshare'), ...ids] : [])];
   }
 
   /** Where the overlay of `source` is. Throws InvalidInputError, unless it `mayFail`. */
@@ -59,13 +66,16 @@ export class SharedFiles {
     if (status !== 0 && mayFail) return source;
     if (status !== 0) throw unavailable(error?.message ?? String(stderr).trim());
     this.#views.set(source, view);
+    if (layers.lower.at(-1) !== source) this.#shallow.add(source);
     return view;
   }
 
   /** The same for a folder that is part of an overlay already. */
   existingViewOf(path: string, hostMounts: readonly string[]): string | undefined {
     for (const [source, view] of this.#views) {
-      const isHidden = hostMounts.some((one) => isWithin(path, one) && !isWithin(source, one));
+      const isHidden =
+        (this.#shallow.has(source) && path !== source) ||
+        hostMounts.some((one) => isWithin(path, one) && !isWithin(source, one));
       if (isWithin(path, source) && !isHidden) return join(view, path.slice(source.length));
     }
     return undefined;

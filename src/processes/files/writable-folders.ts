@@ -9,7 +9,7 @@ import { isRoot } from '../user.ts';
 import { isFolder, isReadable, isWithin, isWritable, type Root, resolved, upFrom } from './root.ts';
 
 /** Even a look at another kind of file system can block, or start an automount. */
-const localDisk = /^(ext[234]|xfs|btrfs|zfs|f2fs|tmpfs)$/;
+export const localDisk = /^(ext[234]|xfs|btrfs|zfs|f2fs|tmpfs)$/;
 /** The search for an ordinary user's folders ends at this depth, as at /var/log/app. */
 const deepestLevel = 3;
 const mostEntries = 10_000;

@@ -6,6 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { statfsSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type MessagePort, workerData } from 'node:worker_threads';
@@ -57,7 +58,7 @@ const operations = {
 
   async start({ prepare, words }: ServerLaunch): Promise<string> {
     const prefix = withoutPrivileges();
-    const workspace = new Workspace();
+    const workspace = new Workspace(tmpdir());
     const directory = workspace.folder('server');
     const output: string[] = [];
     servers.set(directory, { workspace, output });

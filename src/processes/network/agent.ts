@@ -40,6 +40,12 @@ export class Agent {
     return this.acknowledged();
   }
 
+  /** Ends a wait for a line of input before the agent itself starts. */
+  resume(): Promise<void> {
+    this.#child.stdin.write('\n');
+    return this.acknowledged();
+  }
+
   async close(): Promise<void> {
     this.#child.stdin.end();
     await this.#closed;

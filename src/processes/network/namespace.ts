@@ -12,8 +12,10 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { Address } from '../../host/network.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
-import { withoutPrivileges } from '../capabilities.ts';
+import { withKeptCapabilities, withoutPrivileges } from '../capabilities.ts';
 import type { Root } from '../files/root.ts';
+import { findTool } from '../launch.ts';
+import { canKeepUsers, keepUsersIn } from '../user.ts';
 import { scriptCommand, type Workspace } from '../workspace.ts';
 import { Agent } from './agent.ts';
 import { withOwnProcesses } from './own-processes.ts';
@@ -24,8 +26,10 @@ const ownAddress = '198.19.255.2';
 /** The ports from here on are for outgoing connections. */
 export const firstClientPort = 61_000;
 const headerBytes = 300;
+/** Only a program that starts after its ids are mapped has capabilities. */
+const awaitingIds = ['/bin/sh', '-c', 'echo; read _; exec "$@"', 'sh'];
 
-/** Root needs no user namespace, and would lose its other users in one. */
+/** Root with all capabilities needs no user namespace. */
 export type Privilege = 'root' | 'user';
 
 export interface NamespaceParts {
@@ -77,13 +81,17 @@ export class Namespace {
     this.gateway = new Agent([
       ...(this.#parts.root.shared?.prefix ?? []),
       unshare,
-      privilege === 'root' ? '-nm' : '-rnm',
+      ...(this.#keepsUsers ? ['-Unm', ...awaitingIds] : [privilege === 'root' ? '-nm' : '-rnm']),
       ...script(
         [ip(`address add ${gatewayAddress}/32 dev lo`), ...gateway],
         ...['gateway', ipPath, outbound, gatewayAddress],
       ),
     ]);
     await this.gateway.acknowledged();
+    if (this.#keepsUsers) {
+      keepUsersIn(this.gateway.pid);
+      await this.gateway.resume();
+    }
     const inGateway = (words: string): string => `${line(this.#entering('-n'))} ${ip(words)}`;
     const clientPorts = setting('ip_local_port_range', `${firstClientPort} 65534`);
     const inner = [
@@ -112,12 +120,13 @@ export class Namespace {
   /** The command line that runs `words` inside, as the present user, in one process group. */
   enter(words: readonly string[], cwd: string, env: Launch['env'] = {}): string[] {
     const ids = [`--map-user=${process.getuid!()}`, `--map-group=${process.getgid!()}`];
+    const isMapped = this.#user.length > 0 && !this.#keepsUsers;
     return [
       ...[tool('nsenter'), '-t', String(this.inner.pid), '-n', '-m', '-i', ...this.#user],
       ...(existsSync(join(this.#folder, 'pids')) ? withOwnProcesses(this.#parts.root, env) : []),
-      ...[tool('unshare'), ...(this.#user.length > 0 ? ids : [])],
+      ...[tool('unshare'), ...(isMapped ? ids : [])],
       ...[`--root=${this.#parts.root.path}`, `--wd=${cwd}`, '--'],
-      ...(this.#user.length > 0 ? [] : withoutPrivileges()),
+      ...(isMapped ? [] : this.#keepsUsers ? withKeptCapabilities() : withoutPrivileges()),
       ...words,
     ];
   }
@@ -152,15 +161,20 @@ export class Namespace {
         ? `${line([...mkdir, dirname(target)])}; : >${line([target])}`
         : line([...mkdir, target]);
       const bind = line([...mount, '--rbind', source, target]);
-      const [type, options] = root.argumentsOf(one);
+      const [type, options, ifRefused] = root.argumentsOf(one);
       const otherwise = mayFail ? optional(bind) : `${bind}; : >${line([this.#folder])}/no-overlay`;
-      const typed = `${line([...mount, '-t', type, '-o', options, source, target])} || { ${otherwise}; }`;
+      const noted = mayFail ? `${line([...mkdir, ifRefused])}; ` : '';
+      const typed = `${line([...mount, '-t', type, '-o', options, source, target])} || { ${noted}${otherwise}; }`;
       return [
         `[ -e ${line([target])} ] || { ${create}; }`,
         type ? typed : mayFail ? otherwise : bind,
         ...(one.isReadOnly ? [line([...mount, '-o', 'remount,bind,ro', target])] : []),
       ];
     });
+  }
+
+  get #keepsUsers(): boolean {
+    return this.#parts.privilege === 'user' && canKeepUsers() && findTool('setpriv') !== undefined;
   }
 
   get #user(): string[] {

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { findProgram } from '../launch.ts';
-import { cachePath, packageFile } from '../workspace.ts';
+import { cachePath, packageFile } from '../package-paths.ts';
 
 const usageExitCode = 64;
 let found: string | undefined;

@@ -75,7 +75,11 @@ export interface CommandRunner {
   /** By entry of `machines`, the system calls that the supervisor has refused. */
   readonly refusedCalls?: ReadonlyMap<string, ReadonlySet<string>>;
   /** After `close`, by entry of `machines`: a path of the host that it lacked, with the remedy. */
-  readonly hiddenPaths?: { readonly found: ReadonlyMap<string, string> };
+  readonly hiddenPaths?: {
+    readonly found: ReadonlyMap<string, string>;
+    /** The host's files and folders that got neither an overlay nor a copy. */
+    readonly uncovered: ReadonlyMap<string, readonly string[]>;
+  };
   /** By instance, a file that a power loss has spared, because others share it. */
   readonly sparedFiles?: ReadonlyMap<string, string>;
   /** The instances that began with snapshots, each with the reason if it went on without them. */
