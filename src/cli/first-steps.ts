@@ -1,9 +1,10 @@
-/** Declares `init`, `try` and `docs`. */
+/** Declares `init`, `try`, `doctor` and `docs`. */
 
 import { type Command, Option } from 'commander';
 import type { InitFlags } from '../init/steps.ts';
 import { exitCode, UsageError } from '../sweep/exit.ts';
 import { docs } from './commands/docs.ts';
+import type { DoctorFlags } from './commands/doctor.ts';
 import type { TryFlags } from './commands/try.ts';
 import { collect, type Done, single } from './options.ts';
 
@@ -99,6 +100,17 @@ export function addFirstSteps(ordeal: Command, done: Done): void {
     .action(async (name: string | undefined, flags: TryFlags) => {
       const { tryCommand } = await import('./commands/try.ts');
       done(await tryCommand(name, flags));
+    });
+
+  ordeal
+    .command('doctor')
+    .description(
+      'try what Ordeal needs of this host or container, and print the remedy for what fails; exits with 2 if simulated services or the virtual clock do not work',
+    )
+    .option('--json', 'print the result as JSON')
+    .action(async (flags: DoctorFlags) => {
+      const { doctor } = await import('./commands/doctor.ts');
+      done(await doctor(flags));
     });
 
   ordeal

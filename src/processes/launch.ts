@@ -9,7 +9,7 @@ import { type Launch, launchOf } from '../services/commands/wiring.ts';
 import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
 import { isWithin, upFrom } from './files/root.ts';
 import { loopback } from './ports.ts';
-import { isRoot, otherUserOf, whyNotAs } from './user.ts';
+import { isRoot, otherUserOf, userProblem } from './user.ts';
 
 /** What finds a toolchain. Any other variable of the shell could lead to production. */
 const inherited = [
@@ -77,7 +77,8 @@ function* problemsOf(settings: OwnMachine, cwd: string): Iterable<string> {
   if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
     yield `cwd: ${cwd} is not a directory: correct it`;
   const user = otherUserOf(settings);
-  if (user && whyNotAs(user)) yield `user: ${whyNotAs(user)}`;
+  const problem = user && userProblem(user);
+  if (problem) yield `user: ${problem.join(': ')}`;
   if (settings.user !== undefined && isRoot() && user === undefined)
     yield `user: /etc/passwd has no user "${settings.user}": use one that exists, such as nobody`;
   for (const [at, source] of Object.entries(settings.mounts ?? {}))

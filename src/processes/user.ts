@@ -22,6 +22,7 @@ export function otherUserOf({ user }: Pick<OwnMachine, 'user'>): User | undefine
 
 const capabilityNumbers = {
   CHOWN: 0,
+  DAC_OVERRIDE: 1,
   SETGID: 6,
   SETUID: 7,
   NET_ADMIN: 12,
@@ -63,19 +64,25 @@ export function keepUsersIn(pid: number): void {
   }
 }
 
-/** Why root cannot run a process as this user, with the remedy. Null if it can. */
-export function whyNotAs({ uid, gid }: User): string | null {
+/** Why root cannot run a process as this user. Null if it can. */
+export function userProblem({ uid, gid }: User): [why: string, remedy: string] | null {
   if (process.platform !== 'linux' || uid === 0) return null;
-  const missing = lacking('CHOWN', 'SETUID', 'SETGID');
+  const missing = lacking('CHOWN', 'DAC_OVERRIDE', 'SETUID', 'SETGID');
   const flags = missing.map((name) => `--cap-add ${name}`).join(' ');
   const otherwise = 'or run Ordeal as an ordinary user';
   if (missing.length > 0)
-    return `root lacks ${missing.join(', ')} here: start the container with \`${flags}\`, ${otherwise}`;
+    return [
+      `root lacks ${missing.join(', ')} here`,
+      `start the container with \`${flags}\`, ${otherwise}`,
+    ];
   const has = (map: 'uid_map' | 'gid_map', id: number): boolean =>
     rangesOf(map).some(({ first, count }) => id >= first && id < first + count);
   return has('uid_map', uid) && has('gid_map', gid)
     ? null
-    : `this user namespace lacks the ids ${uid}:${gid}: give its owner a range in /etc/subuid and /etc/subgid, ${otherwise}`;
+    : [
+        `this user namespace lacks the ids ${uid}:${gid}`,
+        `give its owner a range in /etc/subuid and /etc/subgid, ${otherwise}`,
+      ];
 }
 
 export function giveTo(user: User | undefined, folder: string): string {

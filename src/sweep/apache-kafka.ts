@@ -122,9 +122,7 @@ export async function checkApacheKafka(folder: string): Promise<void> {
   if (whyRealTime({ machines: {} }) === null) return;
   const available = await isolation();
   if ('whyNot' in available)
-    throw new UsageError(
-      `--kafka: each node needs a network of its own, but ${available.whyNot}: see ordeal docs real-processes`,
-    );
+    throw new UsageError(`--kafka: each node needs a network of its own, but ${available.whyNot}`);
 }
 
 /** With a `folder`, the runner's trials run on Apache Kafka. Throws a UsageError. */

@@ -25,7 +25,7 @@ export function withRealProcesses(options: KafkaOptions, why: string | null): Ka
   if (why === null) return { ...options, commands: (world) => new VirtualProcesses(world) };
   if (options.recordDigests)
     throw new UsageError(
-      `--verify: the trial runs in real time and does not replay exactly, because ${why}: remove the option`,
+      `--verify: the trial runs in real time and does not replay exactly, because ${why}. Remove that cause, or the option`,
     );
   let runner: RealProcesses;
   return {

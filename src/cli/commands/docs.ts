@@ -42,6 +42,7 @@ const readingOrder: readonly string[] = [
   'guides/real-processes',
   'guides/java',
   'guides/servers',
+  'guides/containers',
   'guides/debug',
   'guides/fix-bugs',
   'guides/search',

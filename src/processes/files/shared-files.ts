@@ -8,12 +8,27 @@ import { once } from 'node:events';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { remedyFor } from '../doctor/remedy.ts';
 import { findTool } from '../launch.ts';
 import { canKeepUsers, keepUsersIn } from '../user.ts';
 import type { Workspace } from '../workspace.ts';
 import { isWithin, type Layers, overlayOptions } from './root.ts';
 
 const tool = (name: string): string => findTool(name) ?? name;
+
+export class SharingError extends InvalidInputError {
+  readonly failure: string;
+
+  constructor(failure: string) {
+    super(
+      `sharedFiles: this host cannot mount a shared overlay (${failure}): ${remedyFor(failure)}, or set hostFiles: true on each machine`,
+    );
+    this.failure = failure;
+  }
+}
+
+const failureOf = (program: string, error = `${program} of util-linux failed`): SharingError =>
+  new SharingError(findTool(program) ? error : `${program} is missing`);
 
 export class SharedFiles {
   /** Their /tmp. */
@@ -43,10 +58,10 @@ export class SharedFiles {
   async start(): Promise<void> {
     const started = once(this.#holder.stdout!, 'data').then(() => true);
     const ended = once(this.#holder, 'exit').catch(String);
-    if ((await Promise.race([started, ended])) !== true) throw unavailable('unshare failed');
+    if ((await Promise.race([started, ended])) !== true) throw failureOf('unshare');
     if (this.#keepsUsers) keepUsersIn(this.#holder.pid!);
     const [program, ...args] = [...this.prefix, tool('true')];
-    if (spawnSync(program!, args).status !== 0) throw unavailable('nsenter failed');
+    if (spawnSync(program!, args).status !== 0) throw failureOf('nsenter');
   }
 
   /** The words before a command that must see the overlays. It runs as the present user. */
@@ -62,9 +77,10 @@ export class SharedFiles {
     const view = this.#workspace.numberedFolder();
     const options = overlayOptions(layers, this.#workspace.numberedFolder());
     const [program, ...args] = [...this.#entering, tool('mount'), '-nt', 'overlay', '-o', options];
-    const { status, stderr, error } = spawnSync(program!, [...args, source, view]);
+    const { status, stderr } = spawnSync(program!, [...args, source, view]);
     if (status !== 0 && mayFail) return source;
-    if (status !== 0) throw unavailable(error?.message ?? String(stderr).trim());
+    if (status !== 0)
+      throw failureOf('mount', `overlay mount of ${source}: ${stderr}`.split('\n')[0]);
     this.#views.set(source, view);
     if (layers.lower.at(-1) !== source) this.#shallow.add(source);
     return view;
@@ -90,8 +106,3 @@ export class SharedFiles {
     return [tool('nsenter'), '-t', String(this.#holder.pid), '-m', ...user];
   }
 }
-
-const unavailable = (why: string): InvalidInputError =>
-  new InvalidInputError(
-    `sharedFiles: this host cannot mount a shared overlay (${why}): install util-linux 2.35 or later, or set hostFiles: true on each machine`,
-  );

@@ -1,12 +1,22 @@
 /** Whether this host can isolate a process. It is tried once, by doing so. */
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { remedyFor, withCause } from '../doctor/remedy.ts';
 import { Root } from '../files/root.ts';
 import { Workspace } from '../workspace.ts';
 import { Namespace, type Privilege } from './namespace.ts';
+import { tool } from './shell.ts';
 
-export type Isolation = { readonly privilege: Privilege } | { readonly whyNot: string };
+/** `failure` is the error of the probe. `whyNot` has it too, and ends with the remedy. */
+export type Isolation =
+  | { readonly privilege: Privilege }
+  | { readonly failure: string; readonly whyNot: string };
+
+const unavailable = (failure: string): Isolation => ({
+  failure,
+  whyNot: `namespaces are unavailable (${failure}): ${remedyFor(failure)}`,
+});
 
 /** By PATH, which decides which tools are found. */
 const known = new Map<string | undefined, Promise<Isolation>>();
@@ -18,28 +28,37 @@ export function isolation(): Promise<Isolation> {
 }
 
 async function probe(): Promise<Isolation> {
-  if (process.platform !== 'linux') return { whyNot: 'only Linux has namespaces' };
+  if (process.platform !== 'linux') return unavailable('only Linux has them');
   const workspace = new Workspace();
   const privileges: Privilege[] = process.getuid!() === 0 ? ['root', 'user'] : ['user'];
-  let whyNot = '';
+  let failure = '';
   try {
     for (const privilege of privileges) {
       const root = new Root(() => workspace.numberedFolder(), ['/tmp']);
       const namespace = new Namespace({ workspace, privilege, root, onConnect() {} });
       try {
+        tryUnshare(privilege);
         await namespace.start();
         const [program, ...args] = namespace.enter(['/bin/sh', '-c', ':'], '/');
         const [code] = await once(spawn(program!, args, { stdio: 'ignore' }), 'exit');
         if (code === 0) return { privilege };
-        whyNot = 'nsenter or unshare failed: they must be of util-linux 2.35 or later';
+        failure = 'nsenter or unshare failed: they must be of util-linux 2.35 or later';
       } catch (error) {
-        whyNot = `namespaces are unavailable (${(error as Error).message})`;
+        failure = withCause((error as Error).message);
       } finally {
         await namespace.close();
       }
     }
-    return { whyNot };
+    return unavailable(failure);
   } finally {
     await workspace.close();
   }
+}
+
+/** It comes first, because where the kernel denies namespaces, no further program would help. */
+function tryUnshare(privilege: Privilege): void {
+  const words = [privilege === 'root' ? '-nm' : '-rnm', '/bin/sh', '-c', ':'];
+  const env = { ...process.env, LC_ALL: 'C' };
+  const { status, stderr } = spawnSync(tool('unshare'), words, { env, encoding: 'utf8' });
+  if (status !== 0) throw new Error(stderr?.trim().split('\n').at(-1) || 'unshare failed');
 }

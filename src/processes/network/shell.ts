@@ -5,7 +5,7 @@ import { findTool } from '../launch.ts';
 export function tool(name: string): string {
   const path = findTool(name);
   if (path !== undefined) return path;
-  throw new Error(`${name} is missing: install ${name === 'ip' ? 'iproute2' : 'util-linux'}`);
+  throw new Error(`${name} is missing`);
 }
 
 export const line = (words: readonly string[]): string =>

@@ -18,6 +18,9 @@ const installed = /\/(node_modules|(site|dist)-packages)\//;
 /** What native/processor.c needs of the host to show its whole processor. */
 const neededFlags = ['cpuid_fault', 'avx2', 'bmi2', 'fma', 'aes', 'movbe', 'f16c', 'abm'];
 
+export const isProcessorFixed = (cpu = fs.readFileSync('/proc/cpuinfo', 'utf8')): boolean =>
+  neededFlags.every((flag) => cpu.includes(` ${flag} `));
+
 interface Identity {
   readonly hash: string;
   readonly goVersion?: string | undefined;
@@ -48,7 +51,7 @@ export function toolchainOf(all: readonly Sandbox[]): Toolchain {
   return {
     kernel: release(),
     processor: /^model name\s*: (.*)/m.exec(cpu)?.[1] ?? 'unknown',
-    isProcessorFixed: neededFlags.every((flag) => cpu.includes(` ${flag} `)),
+    isProcessorFixed: isProcessorFixed(cpu),
     userId: ofHost.length > 0 ? process.getuid!() : 0,
     variables: Object.assign({}, ...all.map(({ host }) => host.inherited)),
     files: Object.fromEntries([...files].sort()),

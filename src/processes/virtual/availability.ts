@@ -2,13 +2,15 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import type { HasMachines } from '../../services/machines/schema.ts';
+import { remedyFor, withCause } from '../doctor/remedy.ts';
 import { isFolder } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';
+import { otherUserOf, type User, userProblem } from '../user.ts';
 import { Workspace } from '../workspace.ts';
 import { canExecute, supervisorPath } from './executable.ts';
 import { Sandbox } from './sandbox.ts';
 
-/** By directory, because not every file system can be part of an overlay. */
+/** By user, and by directory, because not every file system can be part of an overlay. */
 const known = new Map<string, string | null>();
 
 /** Null if they can. A trial has one clock, so one machine decides for all. */
@@ -18,28 +20,38 @@ export function whyRealTime({ machines }: HasMachines): string | null {
       if (machine[field]) return `${name} sets ${field}`;
   if (process.env.ORDEAL_REAL_TIME === '1') return 'ORDEAL_REAL_TIME is set';
   const folders = Object.values(machines).flatMap((one) => (one.command ? cwdOf(one) : []));
-  return whyNoSupervisor(folders.find(isFolder) ?? '/');
+  // The `user` of an image is emulated. `checkCommands` rejects one that root cannot become.
+  const user = Object.values(machines)
+    .map((one) => (one.image === undefined ? otherUserOf(one) : undefined))
+    .find((one) => one && userProblem(one) === null);
+  return whyNoSupervisor(folders.find(isFolder) ?? '/', user);
 }
 
-export function whyNoSupervisor(cwd: string): string | null {
-  return getOrCreate(known, cwd, () => {
+/** Null if it can run. The text ends with the remedy. */
+export function whyNoSupervisor(cwd: string, user?: User): string | null {
+  const failure = supervisorFailure(cwd, user);
+  return failure && `the supervisor cannot run here (${failure}): ${remedyFor(failure)}`;
+}
+
+export function supervisorFailure(cwd: string, user?: User): string | null {
+  return getOrCreate(known, JSON.stringify([cwd, user]), () => {
     try {
-      probe(cwd);
+      probe(cwd, user);
       return null;
     } catch (error) {
-      return `the supervisor cannot run here (${(error as Error).message})`;
+      return withCause((error as Error).message || 'it ended without a message');
     }
   });
 }
 
-function probe(cwd: string): void {
+function probe(cwd: string, user: User | undefined): void {
   if (!canExecute(supervisorPath())) throw new Error(`${supervisorPath()} cannot be executed`);
   const workspace = new Workspace();
   const launch = { words: ['/bin/sh', '-c', 'echo'], env: {} };
   try {
     const parts = { workspace, machine: 'probe', settings: { cwd }, launches: [launch] };
     const alone = { usesHostFiles: false, below: [], startDateMs: 0, inherits: false };
-    const link = new Sandbox({ ...parts, ...alone }).start(launch, 0);
+    const link = new Sandbox({ ...parts, ...alone, user }).start(launch, 0);
     const messages = link.run(0);
     link.close();
     if (!messages.some(({ type, value }) => type === 'exit' && value === 0))

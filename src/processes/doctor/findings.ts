@@ -1,0 +1,135 @@
+/** Tries each thing that real processes need of this host. */
+
+import { SharedFiles, SharingError } from '../files/shared-files.ts';
+import { findProgram } from '../launch.ts';
+import { layerFolder, untried } from '../layer-folder.ts';
+import { isolation } from '../network/availability.ts';
+import { isProcessorFixed } from '../toolchain/record.ts';
+import { isRoot, otherUserOf, userProblem } from '../user.ts';
+import { supervisorFailure } from '../virtual/availability.ts';
+import { Workspace } from '../workspace.ts';
+import { remedyFor } from './remedy.ts';
+
+export interface Finding {
+  readonly name: string;
+  readonly works: boolean;
+  /** What was seen. */
+  readonly detail: string;
+  /** Null if it works. */
+  readonly remedy: string | null;
+}
+
+const imageTools = ['docker', 'podman', 'umoci', 'skopeo'] as const;
+
+export const working = (name: string, detail: string): Finding => ({
+  name,
+  works: true,
+  detail,
+  remedy: null,
+});
+
+export const failing = (name: string, detail: string, remedy = remedyFor(detail)): Finding => ({
+  name,
+  works: false,
+  detail,
+  remedy,
+});
+
+export async function findingsFor(cwd: string): Promise<Finding[]> {
+  const clock = virtualClock(cwd);
+  const needsClock = (name: string): Finding =>
+    failing(name, 'it needs the virtual clock', clock.remedy!);
+  const isolated = await isolationInRealTime();
+  const hasNamespaces = clock.works || isolated.works;
+  return [
+    clock,
+    clock.works
+      ? working('isolation', 'a process has a network and files of its own')
+      : { ...isolated, name: 'isolation' },
+    isolated,
+    temporaryFiles(needsClock),
+    otherUser(cwd, clock),
+    hasNamespaces ? await sharedFiles() : { ...isolated, name: 'shared-files' },
+    clock.works ? fixedProcessor() : needsClock('fixed-processor'),
+    ...images().map((one) => (one.works && !clock.works ? needsClock(one.name) : one)),
+  ];
+}
+
+function virtualClock(cwd: string): Finding {
+  const name = 'virtual-clock';
+  const failure = supervisorFailure(cwd);
+  if (failure !== null) return failing(name, failure);
+  return process.env.ORDEAL_REAL_TIME === '1'
+    ? failing(name, 'ORDEAL_REAL_TIME is set', 'unset ORDEAL_REAL_TIME')
+    : working(name, 'real processes replay exactly');
+}
+
+async function isolationInRealTime(): Promise<Finding> {
+  const name = 'real-time-isolation';
+  const available = await isolation();
+  return 'failure' in available
+    ? failing(name, available.failure)
+    : working(name, 'a process with realTime is isolated too');
+}
+
+function temporaryFiles(needsClock: (name: string) => Finding): Finding {
+  const name = 'temporary-files';
+  const { path, flaw } = layerFolder();
+  if (flaw === null) return working(name, `trials keep their files in ${path}`);
+  return flaw === untried ? needsClock(name) : failing(name, `${path} ${flaw}`);
+}
+
+function otherUser(cwd: string, clock: Finding): Finding {
+  if (!isRoot()) return working('user', 'Ordeal is not root, so processes keep its user');
+  const user = otherUserOf({ user: 'nobody' });
+  if (!user) return failing('user', '/etc/passwd has no user nobody', 'run `useradd nobody`');
+  const problem = userProblem(user);
+  if (problem) return failing('user', ...problem);
+  if (!clock.works) return failing('user', 'it was not tried in real time', clock.remedy!);
+  const failure = supervisorFailure(cwd, user);
+  return failure === null ? working('user', 'a process ran as nobody') : failing('user', failure);
+}
+
+async function sharedFiles(): Promise<Finding> {
+  const name = 'shared-files';
+  const workspace = new Workspace();
+  const shared = new SharedFiles(workspace);
+  try {
+    await shared.start();
+    const [lower, upper] = [workspace.numberedFolder(), workspace.numberedFolder()];
+    shared.viewOf(lower, { lower: [lower], upper }, false);
+    return working(name, 'processes can share one overlay');
+  } catch (error) {
+    return failing(name, error instanceof SharingError ? error.failure : String(error));
+  } finally {
+    shared.close();
+    await workspace.close();
+  }
+}
+
+const fixedProcessor = (): Finding =>
+  isProcessorFixed()
+    ? working('fixed-processor', 'programs see the same processor on every host')
+    : failing(
+        'fixed-processor',
+        "programs see parts of this host's processor, so a digest may differ on another host",
+        'use an x86-64-v3 host whose /proc/cpuinfo has cpuid_fault, or replay on this host',
+      );
+
+/** By name, the program's path, or null. */
+export const imagePrograms = (): Record<string, string | null> =>
+  Object.fromEntries(imageTools.map((name) => [name, findProgram(name, '/') ?? null]));
+
+function images(): Finding[] {
+  const found = imagePrograms();
+  const using = (name: string, tools: readonly string[], remedy: string): Finding => {
+    const present = tools.filter((tool) => found[tool]);
+    return present.length > 0
+      ? working(name, `found ${present.join(', ')}`)
+      : failing(name, `found none of ${tools.join(', ')}`, remedy);
+  };
+  return [
+    using('image-names', ['docker', 'podman'], 'install Docker or Podman, or use an archive'),
+    using('image-archives', ['umoci', 'docker', 'podman'], 'install umoci'),
+  ];
+}

@@ -1,0 +1,86 @@
+/** The remedy for a failed probe. `ordeal doctor` and the messages of runs all take it from here. */
+
+import { relative } from 'node:path';
+import { packageFile } from '../package-paths.ts';
+import { isRoot, lacking } from '../user.ts';
+import { type HostLimits, hostLimits } from './host-limits.ts';
+
+export const seccompProfile = (): string => packageFile('templates/container/seccomp.json');
+
+/** docs/guides/containers.md has the same flags, and test/runtimes/container.sh applies them. */
+export function containerFlags(engine: 'docker' | 'podman'): string {
+  // The engine reads the profile outside the container, where only a relative path is the same.
+  const near = relative('.', seccompProfile());
+  const path = near.startsWith('..') ? seccompProfile() : near;
+  const quoted = /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+  const own = engine === 'docker' ? ['systempaths=unconfined'] : ['unmask=ALL', 'label=disable'];
+  const options = [`seccomp=${quoted}`, 'apparmor=unconfined', ...own];
+  return `${options.map((option) => `--security-opt ${option}`).join(' ')} -v /tmp`;
+}
+
+/** Each kernel setting with the values that forbid user namespaces, and a value that allows them. */
+const namespaceSettings = [
+  ['kernel.apparmor_restrict_unprivileged_userns', /^1$/, 0],
+  ['kernel.unprivileged_userns_clone', /^0$/, 1],
+  ['user.max_user_namespaces', /^0$/, 15_000],
+] as const;
+const ptraceSetting = ['kernel.yama.ptrace_scope', /^[23]$/, 1] as const;
+const packages: Readonly<Record<string, string>> = { ip: 'iproute2', mkdir: 'coreutils' };
+
+/** Only with CAP_SETFCAP may root be root in a new user namespace. The kernel's error omits that. */
+export const withCause = (failure: string): string =>
+  failure.includes('uid_map') && isRoot() && lacking('SETFCAP').length > 0
+    ? `${failure}, because root lacks SETFCAP`
+    : failure;
+
+/** `failure` is the error of the probe. The result is a clause that begins with a verb. */
+export function remedyFor(failure: string, host: HostLimits = hostLimits()): string {
+  if (host.platform.startsWith('win32')) return 'run Ordeal in WSL';
+  if (!host.platform.startsWith('linux') || failure.includes('x86-64'))
+    return 'use a Linux host with an x86-64 processor';
+  const missing = /\b(\w+) is missing/.exec(failure)?.[1];
+  if (missing || failure.includes('util-linux')) {
+    const install = `install ${packages[missing ?? ''] ?? 'util-linux 2.35 or later'}`;
+    // Without `unshare`, no probe has shown that the container allows namespaces.
+    return missing === 'unshare' && host.engine && host.isConfined
+      ? `${install}, and ${withFlags(host.engine)}`
+      : install;
+  }
+  if (/C compiler|does not compile/.test(failure)) return 'install gcc and libc6-dev';
+  if (failure.includes('mkfifo')) return 'install coreutils';
+  if (failure.includes('cannot be executed'))
+    return 'unset ORDEAL_SUPERVISOR, or install Ordeal on a disk that can run programs';
+  const [major = 0, minor = 0] = host.kernel.split('.').map((part) => Number.parseInt(part, 10));
+  if (major * 1000 + minor < 5011) return 'use Linux 5.11 or later';
+  if (/\boverlay\b|^\/\S* (cannot|has no) /.test(failure)) return remedyForFiles(failure, host);
+  return remedyForDenial(failure, host);
+}
+
+function remedyForFiles(failure: string, { engine, holdsLayers }: HostLimits): string {
+  if (holdsLayers && failure.includes('mount'))
+    return 'keep the project and HOME on a local disk, such as one with ext4 or XFS';
+  return engine
+    ? 'start the container with `-v /tmp`, and leave TMPDIR unset'
+    : 'set TMPDIR to a folder on a local disk, such as one with ext4 or XFS';
+}
+
+function remedyForDenial(failure: string, host: HostLimits): string {
+  const { engine, isConfined, setting } = host;
+  const settings = (failure.includes('ptrace') ? [ptraceSetting] : namespaceSettings)
+    .filter(([name, forbids]) => forbids.test(setting(name)))
+    .map(([name, , allows]) => `${name}=${allows}`);
+  const steps = [
+    engine && failure.includes('lacks SETFCAP')
+      ? 'start the container with `--user 1000` or `--cap-add SETFCAP`'
+      : engine && isConfined && withFlags(engine),
+    settings.length > 0 &&
+      `run \`sudo sysctl -w ${settings.join(' ')}\`${engine ? " on the container's host" : ''}`,
+  ];
+  return (
+    steps.filter(Boolean).join(', and ') ||
+    'allow user namespaces, mounts and ptrace (ordeal docs containers)'
+  );
+}
+
+const withFlags = (engine: 'docker' | 'podman'): string =>
+  `start the container with \`${containerFlags(engine)}\` (ordeal docs containers)`;

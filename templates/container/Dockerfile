@@ -1,0 +1,15 @@
+# An image in which Ordeal runs. `ordeal docs containers` has the flags that it needs.
+# Add what your services need, such as Python or a JDK. Ordeal itself comes with your project.
+ARG BASE=docker.io/library/node:24-bookworm-slim
+FROM $BASE
+
+# git names the commit of a result. iproute2 and util-linux isolate processes in real time, and
+# share files. umoci unpacks the archives of images.
+RUN apt-get update \
+  && apt-get install -y --no-install-recommends ca-certificates git iproute2 umoci util-linux \
+  && rm -rf /var/lib/apt/lists/*
+
+# The container's own files cannot hold the layers of a trial's overlays.
+VOLUME /tmp
+WORKDIR /app
+CMD ["npx", "ordeal", "doctor"]
