@@ -4,7 +4,15 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getOrCreate } from '../base/collections.ts';
@@ -80,9 +88,10 @@ function newFolderIn(parent: string): string | undefined {
   }
 }
 
+/** An overlay leaves folders without permissions. */
 function remove(folder: string): void {
-  // An overlay leaves this folder without permissions.
-  const work = join(folder, 'work/work');
-  if (existsSync(work)) chmodSync(work, 0o700);
-  rmSync(folder, { recursive: true, force: true });
+  chmodSync(folder, 0o700);
+  for (const entry of readdirSync(folder, { withFileTypes: true }))
+    if (entry.isDirectory()) remove(join(folder, entry.name));
+  rmSync(folder, { recursive: true });
 }

@@ -2,9 +2,11 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { FileLimit } from '../../services/commands/runner.ts';
 import { hostPath } from '../toolchain/search-path.ts';
 import { isSocket } from './host-protection.ts';
 import type { InstanceFiles } from './instance-files.ts';
+import { limitsOf } from './limits.ts';
 import { isWithin, resolved } from './root.ts';
 
 /** The C library, the JVM and module loaders try these paths in every program. */
@@ -18,8 +20,8 @@ const mostPaths = 1_000;
 export class HiddenPaths {
   /** By entry of `machines`, the first such path with its remedy. `collect` fills it. */
   readonly found = new Map<string, string>();
-  /** By entry of `machines`, what it could change on the host by mistake. `collect` fills it. */
-  readonly uncovered = new Map<string, readonly string[]>();
+  /** Where the host has limited the files of the trial. `collect` fills it. */
+  readonly limits: FileLimit[] = [];
   readonly #instances: { service: string; files: InstanceFiles; printed: Set<string> }[] = [];
 
   /** Returns a function for each line of output. In real time, only printed paths are known. */
@@ -36,8 +38,7 @@ export class HiddenPaths {
   collect(): void {
     const all = this.#instances.splice(0);
     for (const { service, files, printed } of all) {
-      const { uncovered } = files.root;
-      if (uncovered.length > 0) this.uncovered.set(service, uncovered);
+      this.limits.push(...limitsOf(service, files.root));
       const whyUnshared = (path: string): string | null => {
         const writer = all.find((one) => one.service !== service && one.files.hasWritten(path));
         if (!writer || files.hasWritten(path) || probed.some((one) => one.test(path))) return null;

@@ -37,7 +37,8 @@ export class SharedFiles {
   /** By the host's folder, where its overlay is mounted. */
   readonly #views = new Map<string, string>();
   readonly #needsUser = spawnSync(tool('unshare'), ['-m', tool('true')]).status !== 0;
-  readonly #keepsUsers = this.#needsUser && canKeepUsers();
+  /** Whether `prefix` enters a user namespace with all users, in which root has all capabilities. */
+  readonly keepsUsers: boolean = this.#needsUser && canKeepUsers();
   /** The folders whose views show only their top level. */
   readonly #shallow = new Set<string>();
   readonly #holder: ChildProcess;
@@ -46,7 +47,7 @@ export class SharedFiles {
     this.#workspace = workspace;
     this.temporary = workspace.numberedFolder();
     chmodSync(this.temporary, 0o1777);
-    const kinds = this.#keepsUsers ? '-Um' : this.#needsUser ? '-rm' : '-m';
+    const kinds = this.keepsUsers ? '-Um' : this.#needsUser ? '-rm' : '-m';
     const words = [kinds, '/bin/sh', '-c', 'echo; read _'];
     this.#holder = spawn(tool('unshare'), words, {
       detached: true,
@@ -59,7 +60,7 @@ export class SharedFiles {
     const started = once(this.#holder.stdout!, 'data').then(() => true);
     const ended = once(this.#holder, 'exit').catch(String);
     if ((await Promise.race([started, ended])) !== true) throw failureOf('unshare');
-    if (this.#keepsUsers) keepUsersIn(this.#holder.pid!);
+    if (this.keepsUsers) keepUsersIn(this.#holder.pid!);
     const [program, ...args] = [...this.prefix, tool('true')];
     if (spawnSync(program!, args).status !== 0) throw failureOf('nsenter');
   }
@@ -67,7 +68,7 @@ export class SharedFiles {
   /** The words before a command that must see the overlays. It runs as the present user. */
   get prefix(): string[] {
     const ids = [`--map-user=${process.getuid!()}`, `--map-group=${process.getgid!()}`];
-    const isMapped = this.#needsUser && !this.#keepsUsers;
+    const isMapped = this.#needsUser && !this.keepsUsers;
     return [...this.#entering, ...(isMapped ? [tool('unshare'), ...ids] : [])];
   }
 

@@ -78,17 +78,20 @@ export class Namespace {
       optional(setting('tcp_child_ehash_entries', '1024')),
       optional(silent('-4', 65_534)),
     ];
+    const { shared } = this.#parts.root;
+    const hasPower = privilege === 'root' || (this.#keepsUsers && shared?.keepsUsers);
+    const mapsIds = this.#keepsUsers && !hasPower;
     this.gateway = new Agent([
-      ...(this.#parts.root.shared?.prefix ?? []),
+      ...(shared?.prefix ?? []),
       unshare,
-      ...(this.#keepsUsers ? ['-Unm', ...awaitingIds] : [privilege === 'root' ? '-nm' : '-rnm']),
+      ...(mapsIds ? ['-Unm', ...awaitingIds] : [hasPower ? '-nm' : '-rnm']),
       ...script(
         [ip(`address add ${gatewayAddress}/32 dev lo`), ...gateway],
         ...['gateway', ipPath, outbound, gatewayAddress],
       ),
     ]);
     await this.gateway.acknowledged();
-    if (this.#keepsUsers) {
+    if (mapsIds) {
       keepUsersIn(this.gateway.pid);
       await this.gateway.resume();
     }

@@ -77,8 +77,7 @@ export interface CommandRunner {
   /** After `close`, by entry of `machines`: a path of the host that it lacked, with the remedy. */
   readonly hiddenPaths?: {
     readonly found: ReadonlyMap<string, string>;
-    /** The host's files and folders that got neither an overlay nor a copy. */
-    readonly uncovered: ReadonlyMap<string, readonly string[]>;
+    readonly limits: readonly FileLimit[];
   };
   /** By instance, a file that a power loss has spared, because others share it. */
   readonly sparedFiles?: ReadonlyMap<string, string>;
@@ -113,4 +112,11 @@ export interface Job extends Pick<OwnMachine, 'mounts'> {
   /** By name, the text of files in its `{{scratch}}` while it runs. */
   readonly files: Readonly<Record<string, string>>;
   readonly seed: number;
+}
+
+/** A warning about what the host allowed for the files of a trial. */
+export interface FileLimit {
+  readonly rule: 'host-file-exposed' | 'temporary-files';
+  readonly about: string;
+  readonly message: string;
 }

@@ -31,12 +31,8 @@ export function settingWarnings(
   if (facts.violations?.length || facts.unfinished || facts.unchecked)
     for (const [service, message] of experiment.commands?.hiddenPaths?.found ?? [])
       warnings.add('host-file-hidden', service, message);
-  for (const [service, paths] of experiment.commands?.hiddenPaths?.uncovered ?? [])
-    warnings.add(
-      'host-file-exposed',
-      service,
-      `what ${service} writes to ${paths.join(', ')} outlasts the trial, because no overlay could cover that`,
-    );
+  for (const { rule, about, message } of experiment.commands?.hiddenPaths?.limits ?? [])
+    warnings.add(rule, about, message);
   return warnings.all;
 }
 

@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# Runs the Go example from the installed package in containers, as root and as a user without an account.
+# With Docker's defaults it must get the manual's flags as the remedy, and with those the host's digest.
+# It needs root, runc and Go.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+source=$PWD work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+chmod 755 "$work"
+mkdir "$work"/{checkout,app,node}
+cp "$(node -p process.execPath)" "$work/node"
+# Packing rebuilds dist, from which other tests may be running.
+git ls-files -z | xargs -0 cp --parents -t "$work/checkout"
+cp -al node_modules "$work/checkout" 2>/dev/null || cp -an node_modules "$work/checkout"
+(cd "$work/checkout" && npm pack --silent --pack-destination "$work" >/dev/null)
+cd "$work/app"
+echo '{ "private": true, "type": "module" }' >package.json
+npm install --no-audit --no-fund --loglevel=error "$work"/ordeal-*.tgz
+cp -r "$work"/checkout/examples/real-processes/{go,billing.ts} .
+(cd go && go build -trimpath -buildvcs=false)
+test -f node_modules/ordeal/templates/container/Dockerfile
+
+ordeal=(node node_modules/ordeal/bin/ordeal.js)
+example=(run go/go-billing.ts --seed 1 --workers 1 --no-shrink --complete)
+in_container() { bash "$source/test/runtimes/in-container.sh" "$@"; }
+# The flags in the manual's row with that title.
+documented() { sed -n "s/^| $1 | \`\([^\`]*\)\`.*/\1/p" "$source/docs/guides/containers.md" | grep .; }
+# expect CODE TEXT COMMAND...
+expect() {
+  local code=0
+  "${@:3}" >"$work/output" 2>&1 || code=$?
+  [ "$code" = "$1" ] && grep -qF -- "$2" "$work/output" && return
+  cat "$work/output" >&2
+  echo "expected the exit code $1 and: $2" >&2
+  exit 1
+}
+digest() {
+  rm -rf reports
+  expect 0 '1 passed' "$@" "${ordeal[@]}" "${example[@]}"
+  node -p "require('./reports/latest/results.json').runs[0].digest"
+}
+same_digest() {
+  local found
+  found=$(digest in_container "${@:2}" --)
+  echo "$1: $found, and $expected on the host"
+  [ "$found" = "$expected" ]
+  # The processor and the programs for images are the host's.
+  expect 0 '✓ virtual-clock' in_container "${@:2}" -- "${ordeal[@]}" doctor
+  ! grep ✗ "$work/output" | grep -v 'fixed-processor\|image-' || exit 1
+}
+
+flags=$(documented Docker)
+capabilities=$(documented 'Docker with capabilities')
+expect 0 "\"podman\":\"$(documented Podman)\"" "${ordeal[@]}" doctor --json
+for id in 0 4321; do
+  rm -rf reports node_modules/.cache
+  chown -R "$id:$id" .
+  as_user=(setpriv --reuid="$id" --regid="$id" --clear-groups env -i HOME=/ PATH="$work/node:/usr/bin")
+  expected=$(digest "${as_user[@]}")
+
+  remedy="start the container with \`$flags\`"
+  WITHOUT='/usr/bin/ip /usr/sbin/ip' expect 2 "$remedy" in_container --user "$id:$id" -- "${ordeal[@]}" doctor
+  ! grep iproute2 "$work/output" || exit 1
+  expect 64 "$remedy" in_container --user "$id:$id" -- "${ordeal[@]}" "${example[@]}" --verify
+  echo "user $id with Docker's defaults: $remedy"
+
+  same_digest "user $id with those flags" --user "$id:$id" $flags
+  [ "$id" != 0 ] || same_digest 'root with capabilities' $capabilities
+done
