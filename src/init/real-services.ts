@@ -6,10 +6,11 @@ import { commandsIn } from '../formats/shell.ts';
 import { checkCommands } from '../processes/launch.ts';
 import { isolation } from '../processes/network/availability.ts';
 import { Ports } from '../processes/ports.ts';
-import { whyRealTime } from '../processes/virtual/availability.ts';
+import { whyFallback, whyRealTime } from '../processes/virtual/availability.ts';
 import { printableLines } from '../report/printable.ts';
 import { machineSchema } from '../services/machines/schema.ts';
 import { UsageError } from '../sweep/exit.ts';
+import { announceFallback } from '../sweep/fallback-notice.ts';
 import { addAddress, type Draft } from './draft.ts';
 import { initWith } from './steps.ts';
 
@@ -61,6 +62,7 @@ export async function prepareRealServices(
   if (ready.length === 0) return;
   const available =
     whyRealTime({ machines: {} }) === null ? { isSupervised: true } : await isolation();
+  announceFallback(whyFallback({ machines: {} }));
   const lines = [
     'These run as real processes:',
     ...ready.map(({ name, command }) => `  ${name}: ${command!.join(' ')}`),

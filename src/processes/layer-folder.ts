@@ -30,8 +30,9 @@ export interface LayerFolder {
 
 export const untried = 'was not tried';
 export const noOverlay = 'cannot hold the layers of an overlay';
+export const noAttributes = 'has no extended attributes';
 /** By exit code of native/layers.c. */
-const flaws = [null, untried, noOverlay, 'has no extended attributes', 'cannot run programs'];
+const flaws = [null, untried, noOverlay, noAttributes, 'cannot run programs'];
 
 /** The path of a Unix socket in a workspace is limited to about 100 bytes. */
 const longestPath = 72;

@@ -15,13 +15,14 @@ import { join, resolve } from 'node:path';
 import { findProgram } from '../processes/launch.ts';
 import { isolation } from '../processes/network/availability.ts';
 import { withoutShim } from '../processes/toolchain/search-path.ts';
-import { whyRealTime } from '../processes/virtual/availability.ts';
+import { whyFallback, whyRealTime } from '../processes/virtual/availability.ts';
 import { cachedOutput } from '../processes/virtual/cached-output.ts';
 import { printable } from '../report/printable.ts';
 import type { ApacheKafka, LogFiles } from '../trial/apache/distribution.ts';
 import { isBefore } from '../trial/apache/versions.ts';
 import { fetchedRelease, isVersion } from './apache-releases.ts';
 import { UsageError } from './exit.ts';
+import { announceFallback } from './fallback-notice.ts';
 import type { KeptTrial } from './results/result-folder.ts';
 import type { TrialRunner } from './trial/request.ts';
 
@@ -123,6 +124,7 @@ export async function checkApacheKafka(folder: string): Promise<void> {
   const available = await isolation();
   if ('whyNot' in available)
     throw new UsageError(`--kafka: each node needs a network of its own, but ${available.whyNot}`);
+  announceFallback(whyFallback({ machines: {} }));
 }
 
 /** With a `folder`, the runner's trials run on Apache Kafka. Throws a UsageError. */

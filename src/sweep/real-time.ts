@@ -5,13 +5,14 @@ import { packageAround } from '../node-runtime/loader/resolve.ts';
 import { needsVirtualClock } from '../processes/images/with-images.ts';
 import { cwdOf } from '../processes/launch.ts';
 import { RealProcesses } from '../processes/real-processes.ts';
-import { whyRealTime } from '../processes/virtual/availability.ts';
+import { whyFallback, whyRealTime } from '../processes/virtual/availability.ts';
 import { VirtualProcesses } from '../processes/virtual/virtual-processes.ts';
 import { type HasMachines, hasImages, isReal } from '../services/machines/schema.ts';
 import { installGuard, sealProcess } from '../sim/guard.ts';
 import { latestPumped } from '../sim/pump.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
 import { UsageError } from './exit.ts';
+import { announceFallback } from './fallback-notice.ts';
 
 /** Makes the `cwd` of each command absolute, from the project of the scenario's file. */
 export function placeCommands({ machines }: HasMachines, file: string): void {
@@ -50,6 +51,7 @@ export async function runWithProcesses<T>(
   run: (options: KafkaOptions) => Promise<T>,
 ): Promise<T> {
   let why = whyRealTime(scenario);
+  announceFallback(why && whyFallback(scenario));
   if (why === null) {
     // The end of the day in UTC: whatever was issued today is valid, and a seed repeats all day.
     const today = options.today ?? new Date(Date.now() + dayMs).toISOString().slice(0, 10);

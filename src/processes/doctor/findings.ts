@@ -2,7 +2,7 @@
 
 import { SharedFiles, SharingError } from '../files/shared-files.ts';
 import { findProgram } from '../launch.ts';
-import { layerFolder, untried } from '../layer-folder.ts';
+import { layerFolder, noAttributes, untried } from '../layer-folder.ts';
 import { isolation } from '../network/availability.ts';
 import { isProcessorFixed } from '../toolchain/record.ts';
 import { isRoot, otherUserOf, userProblem } from '../user.ts';
@@ -37,23 +37,27 @@ export const failing = (name: string, detail: string, remedy = remedyFor(detail)
 
 export async function findingsFor(cwd: string): Promise<Finding[]> {
   const clock = virtualClock(cwd);
-  const needsClock = (name: string): Finding =>
-    failing(name, 'it needs the virtual clock', clock.remedy!);
   const isolated = await isolationInRealTime();
   const hasNamespaces = clock.works || isolated.works;
+  const needsClock = (one: Finding): Finding =>
+    one.works && !clock.works
+      ? failing(one.name, 'it needs the virtual clock', clock.remedy!)
+      : one;
   return [
     clock,
-    clock.works
+    hasNamespaces
       ? working('isolation', 'a process has a network and files of its own')
       : { ...isolated, name: 'isolation' },
     isolated,
-    temporaryFiles(needsClock),
+    temporaryFiles(clock),
     otherUser(cwd, clock),
     hasNamespaces ? await sharedFiles() : { ...isolated, name: 'shared-files' },
-    clock.works ? fixedProcessor() : needsClock('fixed-processor'),
-    ...images().map((one) => (one.works && !clock.works ? needsClock(one.name) : one)),
+    ...[fixedProcessor(), ...images()].map(needsClock),
   ];
 }
+
+const notTried = (name: string, { remedy }: Finding): Finding =>
+  failing(name, 'it is tried only with the virtual clock', remedy!);
 
 function virtualClock(cwd: string): Finding {
   const name = 'virtual-clock';
@@ -72,11 +76,13 @@ async function isolationInRealTime(): Promise<Finding> {
     : working(name, 'a process with realTime is isolated too');
 }
 
-function temporaryFiles(needsClock: (name: string) => Finding): Finding {
+function temporaryFiles(clock: Finding): Finding {
   const name = 'temporary-files';
   const { path, flaw } = layerFolder();
-  if (flaw === null) return working(name, `trials keep their files in ${path}`);
-  return flaw === untried ? needsClock(name) : failing(name, `${path} ${flaw}`);
+  if (flaw === untried && !clock.works) return notTried(name, clock);
+  return flaw === null || flaw === untried
+    ? working(name, `trials keep their files in ${path}`)
+    : failing(name, `${path} ${flaw}`);
 }
 
 function otherUser(cwd: string, clock: Finding): Finding {
@@ -85,7 +91,7 @@ function otherUser(cwd: string, clock: Finding): Finding {
   if (!user) return failing('user', '/etc/passwd has no user nobody', 'run `useradd nobody`');
   const problem = userProblem(user);
   if (problem) return failing('user', ...problem);
-  if (!clock.works) return failing('user', 'it was not tried in real time', clock.remedy!);
+  if (!clock.works) return notTried('user', clock);
   const failure = supervisorFailure(cwd, user);
   return failure === null ? working('user', 'a process ran as nobody') : failing('user', failure);
 }
@@ -108,7 +114,7 @@ async function sharedFiles(): Promise<Finding> {
 }
 
 const fixedProcessor = (): Finding =>
-  isProcessorFixed()
+  process.platform !== 'linux' || process.arch !== 'x64' || isProcessorFixed()
     ? working('fixed-processor', 'programs see the same processor on every host')
     : failing(
         'fixed-processor',
@@ -122,7 +128,10 @@ export const imagePrograms = (): Record<string, string | null> =>
 
 function images(): Finding[] {
   const found = imagePrograms();
+  const { path, flaw } = layerFolder();
   const using = (name: string, tools: readonly string[], remedy: string): Finding => {
+    // The owners of an image's files are extended attributes.
+    if (flaw === noAttributes) return failing(name, `${path} ${flaw}`);
     const present = tools.filter((tool) => found[tool]);
     return present.length > 0
       ? working(name, `found ${present.join(', ')}`)

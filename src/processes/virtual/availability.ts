@@ -14,11 +14,20 @@ import { Sandbox } from './sandbox.ts';
 const known = new Map<string, string | null>();
 
 /** Null if they can. A trial has one clock, so one machine decides for all. */
-export function whyRealTime({ machines }: HasMachines): string | null {
+export const whyRealTime = (given: HasMachines): string | null =>
+  whyAskedFor(given) ?? whyFallback(given);
+
+function whyAskedFor({ machines }: HasMachines): string | null {
   for (const [name, machine] of Object.entries(machines))
     for (const field of ['realTime', 'realNetwork'] as const)
       if (machine[field]) return `${name} sets ${field}`;
-  if (process.env.ORDEAL_REAL_TIME === '1') return 'ORDEAL_REAL_TIME is set';
+  return process.env.ORDEAL_REAL_TIME === '1' ? 'ORDEAL_REAL_TIME is set' : null;
+}
+
+/** Why they run in real time, although nobody has asked for that. Null if they do not. */
+export function whyFallback(given: HasMachines): string | null {
+  if (whyAskedFor(given) !== null) return null;
+  const { machines } = given;
   const folders = Object.values(machines).flatMap((one) => (one.command ? cwdOf(one) : []));
   // The `user` of an image is emulated. `checkCommands` rejects one that root cannot become.
   const user = Object.values(machines)

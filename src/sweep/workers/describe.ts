@@ -1,4 +1,5 @@
 import { UsageError } from '../exit.ts';
+import { announceFallback } from '../fallback-notice.ts';
 import type { DescribedScenario } from './described.ts';
 import { WorkerLost, WorkerStalled } from './worker-process.ts';
 import type { Workers } from './workers.ts';
@@ -17,6 +18,7 @@ export async function describe(
     const described = await workers.request('describe', asked);
     if (described.missingServer && !isReplay)
       throw new UsageError(`${asked}: ${described.missingServer}`);
+    announceFallback(described.whyFallback);
     return described;
   } catch (error) {
     if (error instanceof WorkerStalled) {

@@ -3,9 +3,11 @@
 import { createHash } from 'node:crypto';
 import { isFaultKind } from '../../harness/faults/kind.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
+import { whyFallback } from '../../processes/virtual/availability.ts';
 import { hasImages, instancesOf } from '../../services/machines/schema.ts';
 import { whySimulatedOnly } from '../../trial/apache/limits.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
+import type { Scenario } from '../../trial/scenario/scenario.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { inFile, loadScenario, summaryOf } from '../scenarios.ts';
 import type { AnyScenario } from '../systems.ts';
@@ -27,6 +29,8 @@ export interface DescribedScenario {
   readonly machines: readonly string[];
   /** Set if it has a `command`. */
   readonly realTime?: true;
+  /** Why, if the scenario does not ask for real time. */
+  readonly whyFallback?: string | null;
   /** Set if the program of a real server is not installed. */
   readonly missingServer?: string;
   /** Set if it has `swarm`: its subject is the broker itself. */
@@ -77,7 +81,7 @@ export async function describeScenario(
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
     ...(isKafka(scenario) && scenario.swarm && { swarm: true }),
     faults: digestOf(scenario.faults),
-    ...(isRealTime(scenario) && { realTime: true }),
+    ...(isRealTime(scenario) && { realTime: true, whyFallback: whyFallback(scenario as Scenario) }),
     machines: isKafka(scenario) ? [...instancesOf(scenario).values()].flat() : [],
     bringsCode: bringsCode(scenario),
     code: scenarioDigest(file, scenario),
