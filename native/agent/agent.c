@@ -102,10 +102,10 @@ static void reseed(Table tool, Table java) {
 
 static void await_new_seed(Table tool, Table java, void *argument) {
   (void)argument;
-  call(AGENT_CALL, AWAIT_NEW_SEED, 0);
+  call(__NR_clock_getres, AGENT_CLOCK, AWAIT_NEW_SEED);
   SET_EVENT(tool, false, EVENT_CLASS_LOAD);
   reseed(tool, java);
-  call(AGENT_CALL, HAS_RESEEDED, 0);
+  call(__NR_clock_getres, AGENT_CLOCK, HAS_RESEEDED);
 }
 
 static bool is_client(const char *name) {
@@ -121,7 +121,7 @@ static void on_class_load(Table tool, Table java, Handle thread, Handle class) {
   (void)java, (void)thread;
   char *name = NULL;
   if (CLASS_NAME(tool, class, &name, NULL)) return;
-  if (is_client(name)) call(AGENT_CALL, AWAIT_CLOCK, 0);
+  if (is_client(name)) call(__NR_clock_getres, AGENT_CLOCK, AWAIT_CLOCK);
   DEALLOCATE(tool, name);
 }
 

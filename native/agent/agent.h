@@ -1,9 +1,12 @@
-/* The call with which the JVM's agent reaches the supervisor. Linux has no call of this number. */
+/*
+ * The JVM's agent reaches the supervisor with clock_getres, on a clock that Linux does not have.
+ * The seccomp profile of a container would reject a call with a number of its own.
+ */
 #pragma once
 
-#define AGENT_CALL 1000
+#define AGENT_CLOCK 0x4f52444c
 
-/* Its only argument. */
+/* Its second argument. */
 typedef enum {
   AWAIT_NEW_SEED, /* returns when the start-up ends, before any other thread runs */
   HAS_RESEEDED,

@@ -1,5 +1,4 @@
 /* Hands a stopped call to its handler, and gives the thread a result. */
-#include "../agent/agent.h"
 #include "../snapshot/snapshot.h"
 
 static SystemCall call_of(long number) {
@@ -27,8 +26,8 @@ Progress dispatch(Thread *t) {
   SystemCall call = call_of(number_of(t));
   if (t->call.continuation) return t->call.continuation(t);
   note_call(t);
+  if (is_agent_call(t)) return on_agent_call(t);
   if (handler_of(number_of(t))) return call.handler(t);
-  if (number_of(t) == AGENT_CALL) return on_agent_call(t);
   /* The program may have a filter of its own. */
   return call.class == PASSED ? DONE : refuse(t);
 }

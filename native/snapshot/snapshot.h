@@ -14,6 +14,7 @@ void defer_launch(const char *folders);
 bool is_starting_up(void);
 void await_launch(char **words, char **variables);
 void start_up_message(const Message *m, const char *bytes);
+bool is_agent_call(const Thread *t);
 Handler on_agent_call;
 const char *check_settings(const Thread *t);
 

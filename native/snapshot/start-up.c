@@ -64,8 +64,12 @@ const char *check_settings(const Thread *t) {
   return settings_of(t) == first_settings ? NULL : "it has changed its user, root or limits";
 }
 
+bool is_agent_call(const Thread *t) {
+  return number_of(t) == SYS_clock_getres && arg(t, 0) == AGENT_CLOCK;
+}
+
 Progress on_agent_call(Thread *t) {
-  AgentRequest request = arg(t, 0);
+  AgentRequest request = arg(t, 1);
   if (request == HAS_RESEEDED) phase = ORDINARY;
   if (phase == ORDINARY || (phase == RESEEDING && request == AWAIT_NEW_SEED)) return respond(t, 0);
   if (request == AWAIT_NEW_SEED && !first_settings) first_settings = settings_of(t);
@@ -75,7 +79,7 @@ Progress on_agent_call(Thread *t) {
 
 static void wake_agent_calls(void) {
   for (Thread *t = threads; t; t = t->next)
-    if (t->state == BLOCKED && t->call.is_open && number_of(t) == AGENT_CALL) t->state = READY;
+    if (t->state == BLOCKED && t->call.is_open && is_agent_call(t)) t->state = READY;
 }
 
 /* Unlike at M_WALL, a wait for a time of the wall clock keeps its length. */
