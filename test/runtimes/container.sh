@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the Go example from the installed package in containers, as root and as a user without an account.
 # With Docker's defaults it must get the manual's flags as the remedy, and with those the host's digest.
-# It needs root, runc and Go.
+# So must a JVM that is restored from a snapshot. It needs root, runc, Go and a JDK.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source=$PWD work=$(mktemp -d)
@@ -18,6 +18,10 @@ echo '{ "private": true, "type": "module" }' >package.json
 npm install --no-audit --no-fund --loglevel=error "$work"/ordeal-*.tgz
 cp -r "$work"/checkout/examples/real-processes/{go,billing.ts} .
 (cd go && go build -trimpath -buildvcs=false)
+snapshots=$source/test/processes/snapshots
+javac -d probe "$snapshots"/*.java
+cp "$snapshots/probe.ts" probe
+echo "import { probeScenario } from './probe/probe.ts'; export default probeScenario('probe').scenario;" >jvm.ts
 test -f node_modules/ordeal/templates/container/Dockerfile
 
 ordeal=(node node_modules/ordeal/bin/ordeal.js)
@@ -67,3 +71,10 @@ for id in 0 4321; do
   same_digest "user $id with those flags" --user "$id:$id" $flags
   [ "$id" != 0 ] || same_digest 'root with capabilities' $capabilities
 done
+
+example=(run jvm.ts --seed 1 --workers 1 --no-shrink)
+chown -R 0:0 .
+expected=$(digest env -i HOME="$work" PATH="$work/node:/usr/bin")
+mkdir "$work/cache"
+same_digest 'a JVM' $flags -v "$work/cache:/root/.cache"
+find "$work/cache/ordeal/snapshots" -size +1M | grep -q .

@@ -1,0 +1,60 @@
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { hasSupervisor } from '../kit.ts';
+import { bin, newFolder, writeScenario } from './kit.ts';
+
+const ordeal = (top, words, env) =>
+  spawnSync(process.execPath, [bin, ...words], {
+    cwd: join(top, 'project'),
+    env: { ...process.env, ...env },
+    encoding: 'utf8',
+  });
+
+function doctor(top, env) {
+  const { stdout, status } = ordeal(top, ['doctor', '--json'], env);
+  const found = JSON.parse(stdout);
+  return { ...found, status, of: Object.fromEntries(found.checks.map((one) => [one.name, one])) };
+}
+
+describe.runIf(hasSupervisor())('ordeal doctor', () => {
+  it('passes on this host, and names the programs that images lack', () => {
+    const top = newFolder();
+    fs.writeFileSync(join(top, 'empty/umoci'), '', { mode: 0o755 });
+    const { status, ok, of, programs, containers } = doctor(top, { PATH: join(top, 'empty') });
+    expect([status, ok]).toEqual([0, true]);
+    const working = ['simulated-services', 'virtual-clock', 'isolation', 'user', 'shared-files'];
+    for (const name of [...working, 'temporary-files', 'image-archives'])
+      expect(of[name]).toMatchObject({ works: true, remedy: null });
+    expect(of['image-names'].remedy).toContain('install Docker or Podman');
+    const umoci = join(top, 'empty/umoci');
+    expect(programs).toEqual({ docker: null, podman: null, umoci, skopeo: null });
+    expect([containers.seccompProfile, containers.dockerfile].every(fs.existsSync)).toBe(true);
+  });
+
+  it('fails if a variable turns off the virtual clock', () => {
+    const { status, stdout } = ordeal(newFolder(), ['doctor'], { ORDEAL_REAL_TIME: '1' });
+    expect(stdout).toMatch(/^✗ virtual-clock +ORDEAL_REAL_TIME is set$/m);
+    expect(stdout).toMatch(/^For virtual-clock.*:\n {2}unset ORDEAL_REAL_TIME$/m);
+    expect(status).toBe(2);
+  });
+
+  it('gives the remedy that other commands give when they fall back to real time', () => {
+    const top = newFolder();
+    const env = { ORDEAL_SUPERVISOR: '/bin/false' };
+    const { status, of } = doctor(top, env);
+    const { remedy } = of['virtual-clock'];
+    expect([status, of['simulated-services'].works]).toEqual([2, true]);
+    expect(remedy).toContain('unset ORDEAL_SUPERVISOR');
+
+    const command = ['node', '-e', 'http.createServer((_, it) => it.end()).listen(8080)'];
+    writeScenario(top, { one: { command } });
+    const verified = ordeal(top, ['run', 'look.ts', '--verify'], env);
+    expect(verified.stderr).toContain(`${remedy}. Remove that cause, or the option`);
+    // This command prints no result that could name the cause.
+    const { stderr } = ordeal(top, ['explain', 'look.ts', '--seed', '1'], env);
+    const notices = stderr.split('\n').filter((line) => line.includes('run in real time'));
+    expect(notices).toEqual([expect.stringContaining(remedy)]);
+  });
+});
