@@ -72,7 +72,7 @@ static bool enter_user_namespace(int kinds) {
 
 static bool make_mounts_private(void) { return !mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL); }
 
-/* src/processes/user.ts has the same three capabilities. */
+/* src/processes/user-namespace.ts has the same three capabilities. */
 void unshare_with_power(int kinds) {
   bool needs_map = has_emulated_ids && (geteuid() || getegid());
   bool has_power = has_capability(CAP_SYS_ADMIN) && has_capability(CAP_NET_ADMIN) &&

@@ -27,7 +27,8 @@ Progress dispatch(Thread *t) {
   if (t->call.continuation) return t->call.continuation(t);
   note_call(t);
   if (is_agent_call(t)) return on_agent_call(t);
-  if (handler_of(number_of(t))) return call.handler(t);
+  Handler *handler = handler_of(number_of(t));
+  if (handler) return handler(t);
   /* The program may have a filter of its own. */
   return call.class == PASSED ? DONE : refuse(t);
 }

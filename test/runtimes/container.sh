@@ -21,7 +21,7 @@ cp -r "$work"/checkout/examples/real-processes/{go,billing.ts} .
 snapshots=$source/test/processes/snapshots
 javac -d probe "$snapshots"/*.java
 cp "$snapshots/probe.ts" probe
-echo "import { probeScenario } from './probe/probe.ts'; export default probeScenario('probe').scenario;" >jvm.ts
+echo "import { probeScenario } from './probe/probe.ts'; export default probeScenario('probe').scenario;" >probe.ts
 test -f node_modules/ordeal/templates/container/Dockerfile
 
 ordeal=(node node_modules/ordeal/bin/ordeal.js)
@@ -72,7 +72,7 @@ for id in 0 4321; do
   [ "$id" != 0 ] || same_digest 'root with capabilities' $capabilities
 done
 
-example=(run jvm.ts --seed 1 --workers 1 --no-shrink)
+example=(run probe.ts --seed 1 --workers 1 --no-shrink)
 chown -R 0:0 .
 expected=$(digest env -i HOME="$work" PATH="$work/node:/usr/bin")
 mkdir "$work/cache"

@@ -2,7 +2,8 @@
 
 import { relative } from 'node:path';
 import { packageFile } from '../package-paths.ts';
-import { isRoot, lacking } from '../user.ts';
+import { isRoot } from '../user.ts';
+import { lacking } from '../user-namespace.ts';
 import { type HostLimits, hostLimits } from './host-limits.ts';
 
 export const seccompProfile = (): string => packageFile('templates/container/seccomp.json');

@@ -2,7 +2,7 @@
 
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { usesUserNamespace } from '../user.ts';
+import { usesUserNamespace } from '../user-namespace.ts';
 import type { SharedFiles } from './shared-files.ts';
 import { canCopy, copyFile, TopLevel, takeOwner } from './top-level.ts';
 

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { remedyFor } from '../doctor/remedy.ts';
 import { findTool } from '../launch.ts';
-import { canKeepUsers, keepUsersIn } from '../user.ts';
+import { canKeepUsers, keepUsersIn } from '../user-namespace.ts';
 import type { Workspace } from '../workspace.ts';
 import { isWithin, type Layers, overlayOptions } from './root.ts';
 

@@ -15,7 +15,7 @@ import type { Launch } from '../../services/commands/wiring.ts';
 import { withKeptCapabilities, withoutPrivileges } from '../capabilities.ts';
 import type { Root } from '../files/root.ts';
 import { findTool } from '../launch.ts';
-import { canKeepUsers, keepUsersIn } from '../user.ts';
+import { canKeepUsers, keepUsersIn } from '../user-namespace.ts';
 import { scriptCommand, type Workspace } from '../workspace.ts';
 import { Agent } from './agent.ts';
 import { withOwnProcesses } from './own-processes.ts';
