@@ -39,8 +39,8 @@ export const tasks: Readonly<Record<string, Readonly<Record<string, CommandHelp>
         Results: '--trace --verify --output-dir',
       },
     },
-    doctor: { summary: 'check what works on this host or in this container', example: '--json' },
     docs: { summary: 'print a page of the manual', example: 'getting-started' },
+    doctor: { summary: 'check what works on this host or in this container', example: '--json' },
   },
   'Find more failures': {
     explore: {

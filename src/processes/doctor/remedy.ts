@@ -19,7 +19,7 @@ export function containerFlags(engine: 'docker' | 'podman'): string {
   return `${options.map((option) => `--security-opt ${option}`).join(' ')} -v /tmp`;
 }
 
-/** Each kernel setting with the values that forbid user namespaces, and a value that allows them. */
+/** Each setting with the values that forbid user namespaces, and a value that allows them. */
 const namespaceSettings = [
   ['kernel.apparmor_restrict_unprivileged_userns', /^1$/, 0],
   ['kernel.unprivileged_userns_clone', /^0$/, 1],

@@ -3,7 +3,6 @@
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { usesUserNamespace } from '../user-namespace.ts';
-import type { SharedFiles } from './shared-files.ts';
 import { canCopy, copyFile, TopLevel, takeOwner } from './top-level.ts';
 
 export interface Mount {
@@ -24,6 +23,15 @@ export interface Mount {
 export interface Layers {
   readonly lower: string[];
   readonly upper: string;
+}
+
+/** shared-files.ts describes each. */
+export interface SharedViews {
+  readonly temporary: string;
+  readonly prefix: string[];
+  readonly keepsUsers: boolean;
+  viewOf(source: string, layers: Layers, mayFail: boolean): string;
+  existingViewOf(path: string, hostMounts: readonly string[]): string | undefined;
 }
 
 interface Overlay {
@@ -63,7 +71,7 @@ export const isPlainFile = (path: string): boolean =>
 export class Root {
   readonly path: string;
   readonly mounts: Mount[] = [];
-  readonly shared: SharedFiles | undefined;
+  readonly shared: SharedViews | undefined;
   /** A larger file that cannot be part of an overlay stays the host's. */
   protected readonly mostCopiedBytes: number = 16 << 20;
   readonly #newFolder: () => string;
@@ -83,7 +91,7 @@ export class Root {
   readonly hostMounts = [...this.hostTypes.keys()];
 
   /** It shows all of the host's files, except that the paths in `own` do not exist yet. */
-  constructor(newFolder: () => string, own: readonly string[], shared?: SharedFiles) {
+  constructor(newFolder: () => string, own: readonly string[], shared?: SharedViews) {
     this.shared = shared;
     this.#newFolder = newFolder;
     this.path = newFolder();

@@ -12,7 +12,7 @@ import { remedyFor } from '../doctor/remedy.ts';
 import { findTool } from '../launch.ts';
 import { canKeepUsers, keepUsersIn } from '../user-namespace.ts';
 import type { Workspace } from '../workspace.ts';
-import { isWithin, type Layers, overlayOptions } from './root.ts';
+import { isWithin, type Layers, overlayOptions, type SharedViews } from './root.ts';
 
 const tool = (name: string): string => findTool(name) ?? name;
 
@@ -30,7 +30,7 @@ export class SharingError extends InvalidInputError {
 const failureOf = (program: string, error = `${program} of util-linux failed`): SharingError =>
   new SharingError(findTool(program) ? error : `${program} is missing`);
 
-export class SharedFiles {
+export class SharedFiles implements SharedViews {
   /** Their /tmp. */
   readonly temporary: string;
   readonly #workspace: Workspace;

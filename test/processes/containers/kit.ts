@@ -1,4 +1,4 @@
-/** Runs the command with the mounts and the capabilities of a container, in a namespace of its own. */
+/** Runs the command with a container's mounts and capabilities, in a namespace of its own. */
 
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
