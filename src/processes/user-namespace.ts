@@ -5,7 +5,6 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 const allIds = 2 ** 32 - 1;
 const capabilityNumbers = {
   CHOWN: 0,
-  DAC_OVERRIDE: 1,
   SETGID: 6,
   SETUID: 7,
   NET_ADMIN: 12,

@@ -22,7 +22,7 @@ export function otherUserOf({ user }: Pick<OwnMachine, 'user'>): User | undefine
 /** Why root cannot run a process as this user. Null if it can. */
 export function userProblem({ uid, gid }: User): [why: string, remedy: string] | null {
   if (process.platform !== 'linux' || uid === 0) return null;
-  const missing = lacking('CHOWN', 'DAC_OVERRIDE', 'SETUID', 'SETGID');
+  const missing = lacking('CHOWN', 'SETUID', 'SETGID');
   const flags = missing.map((name) => `--cap-add ${name}`).join(' ');
   const otherwise = 'or run Ordeal as an ordinary user';
   if (missing.length > 0)
