@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the Go example from the installed package in containers, as root and as a user without an account.
 # With Docker's defaults it must get the manual's flags as the remedy, and with those the host's digest.
-# So must a JVM that is restored from a snapshot. It needs root, runc, Go and a JDK.
+# So must its image, and a JVM that is restored from a snapshot. It needs root, runc, umoci, Go and a JDK.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source=$PWD work=$(mktemp -d)
@@ -18,6 +18,8 @@ echo '{ "private": true, "type": "module" }' >package.json
 npm install --no-audit --no-fund --loglevel=error "$work"/ordeal-*.tgz
 cp -r "$work"/checkout/examples/real-processes/{go,billing.ts} .
 (cd go && go build -trimpath -buildvcs=false)
+(cd "$source" && node --import tsx test/runtimes/pack-example.ts "$work/app/go" "$work/app/go/go.tar")
+sed "s#command: .*#image: './go.tar',#; s/go-billing/from-image/" go/go-billing.ts >go/from-image.ts
 snapshots=$source/test/processes/snapshots
 javac -d probe "$snapshots"/*.java
 cp "$snapshots/probe.ts" probe
@@ -72,8 +74,15 @@ for id in 0 4321; do
   [ "$id" != 0 ] || same_digest 'root with capabilities' $capabilities
 done
 
-example=(run probe.ts --seed 1 --workers 1 --no-shrink)
+# An image has one digest for all users.
+example=(run go/from-image.ts --seed 1 --workers 1 --no-shrink --complete)
+expected=$(digest "${as_user[@]}")
+same_digest 'an image, as a user' --user 4321:4321 $flags
 chown -R 0:0 .
+same_digest 'an image, as root' $flags
+same_digest 'an image, with capabilities' $capabilities
+
+example=(run probe.ts --seed 1 --workers 1 --no-shrink)
 expected=$(digest env -i HOME="$work" PATH="$work/node:/usr/bin")
 mkdir "$work/cache"
 same_digest 'a JVM' $flags -v "$work/cache:/root/.cache"

@@ -1,4 +1,4 @@
-// The example that EXAMPLE names, from its image in the folder IMAGES. See pack-examples.ts.
+// The example that EXAMPLE names, from its image in the folder IMAGES. See pack-example.ts.
 import { scenario } from 'ordeal';
 import { BUG, billing } from '../../examples/real-processes/billing.ts';
 

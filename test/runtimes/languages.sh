@@ -11,9 +11,9 @@ cd "$(dirname "$0")/../../examples/real-processes"
 cd ../..
 images=$(mktemp -d)
 trap 'rm -rf "$images"' EXIT
-node --import tsx test/runtimes/pack-examples.ts "$images"
 for line in go/main.go:42 java/src/main/java/billing/Billing.java:24; do
   name=${line%%/*}
+  node --import tsx test/runtimes/pack-example.ts "examples/real-processes/$name" "$images/$name.tar"
   export EXAMPLE=$name IMAGES=$images
   for file in "examples/real-processes/$name/$name-billing.ts" test/runtimes/image-billing.ts; do
     reports=reports/$name-${file%%/*}

@@ -42,6 +42,7 @@ const readingOrder: readonly string[] = [
   'guides/real-processes',
   'guides/java',
   'guides/servers',
+  'guides/images',
   'guides/containers',
   'guides/debug',
   'guides/fix-bugs',
