@@ -217,9 +217,10 @@ export class InstanceFiles {
         ? `127.0.0.1 localhost\n::1 localhost\n${addressOf(machine, machine)} ${machine}\n`
         : `127.0.0.1 localhost ${machine} ${hostname()}\n::1 localhost\n`,
       'resolv.conf': `nameserver ${nameServer}\n`,
-      'nsswitch.conf': existsSync('/etc/nsswitch.conf')
-        ? readFileSync('/etc/nsswitch.conf', 'utf8').replace(/^hosts:.*/m, 'hosts: files dns')
-        : '',
+      'nsswitch.conf':
+        !isSupervised && existsSync('/etc/nsswitch.conf')
+          ? readFileSync('/etc/nsswitch.conf', 'utf8').replace(/^hosts:.*/m, 'hosts: files dns')
+          : 'passwd: files\ngroup: files\nhosts: files dns\n',
     };
     for (const [name, text] of Object.entries(files)) {
       if (!existsSync(`/etc/${name}`)) continue;

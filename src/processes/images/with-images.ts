@@ -7,8 +7,10 @@ import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { signalNumberOf } from '../../services/commands/fields.ts';
 import { launchOf } from '../../services/commands/wiring.ts';
 import { type HasMachines, hasImages, type OwnMachine } from '../../services/machines/schema.ts';
+import { remedyFor } from '../doctor/remedy.ts';
 import { isWithin } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';
+import { layerFolder, noAttributes } from '../layer-folder.ts';
 import { systemPath } from '../toolchain/search-path.ts';
 import { whyRealTime } from '../virtual/availability.ts';
 import { accountIn } from './account.ts';
@@ -29,6 +31,10 @@ export function withImages<T extends HasMachines>(scenario: T): T {
   return getOrCreate(completed as Map<HasMachines, HasMachines>, scenario, () => {
     const why = whyRealTime(scenario);
     if (why !== null) throw needsVirtualClock(scenario, why);
+    const { path, flaw } = layerFolder();
+    // The owners of files are attributes.
+    if (flaw === noAttributes)
+      throw problemOf(scenario, `${path} ${flaw}: ${remedyFor(`${path} ${flaw}`)}`);
     const machines = all.map(([name, machine]) => {
       const isAwaited = all.some(([, { dependsOn }]) => dependsOn?.includes(name));
       return [name, machine.image === undefined ? machine : complete(name, machine, isAwaited)];
@@ -38,9 +44,12 @@ export function withImages<T extends HasMachines>(scenario: T): T {
 }
 
 /** The error for a scenario with an image that would run in real time. */
-export function needsVirtualClock({ machines }: HasMachines, why: string): InvalidInputError {
+export const needsVirtualClock = (scenario: HasMachines, why: string): InvalidInputError =>
+  problemOf(scenario, `it needs the virtual clock, but ${why}`);
+
+function problemOf({ machines }: HasMachines, problem: string): InvalidInputError {
   const name = Object.keys(machines).find((one) => machines[one]!.image !== undefined);
-  return new InvalidInputError(`machines.${name}.image: it needs the virtual clock, but ${why}`);
+  return new InvalidInputError(`machines.${name}.image: ${problem}`);
 }
 
 function complete(name: string, given: OwnMachine, isAwaited: boolean): OwnMachine {

@@ -61,7 +61,7 @@ function whySnapshotsAreIdle({ scenario, given, plan, commands }: Experiment): s
   if (!isAsked) return null;
   if (commands?.isRealTime) return 'the trial ran in real time';
   if (!Object.values(scenario.machines).some(canUseSnapshots))
-    return 'no service has a command that begins with java';
+    return 'no service has a command that begins with java, or an image with a JVM';
   if (commands?.sharesJavaFiles && !commands.snapshots?.size)
     return "a service that shares files, or uses the host's, needs real starts";
   return null;
