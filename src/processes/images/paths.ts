@@ -1,7 +1,8 @@
 /** Finds the files of an unpacked image. Its links lead where they do in a container. */
 
 import { lstatSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { systemPath } from '../toolchain/search-path.ts';
 import type { Image } from './image.ts';
 
 /** As on Linux. */
@@ -31,6 +32,15 @@ export function hostPathIn(image: Image, path: string): string {
 
 export const statIn = (image: Image, path: string): Stats | undefined =>
   lstatOf(hostPathIn(image, path));
+
+/** The paths at which a program of that name may be, by the folders of `path`. */
+export const placesOf = (name: string, cwd: string, path = systemPath): string[] =>
+  (name.includes('/') ? ['.'] : path.split(':')).map((folder) => resolve(cwd, folder, name));
+
+export const programIn = (
+  image: Image,
+  ...where: Parameters<typeof placesOf>
+): string | undefined => placesOf(...where).find((path) => statIn(image, path)?.isFile());
 
 /** Empty unless the image has such a regular file. */
 export function textIn(image: Image, path: string): string {

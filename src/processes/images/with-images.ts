@@ -11,12 +11,11 @@ import { remedyFor } from '../doctor/remedy.ts';
 import { isWithin } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';
 import { layerFolder, noAttributes } from '../layer-folder.ts';
-import { systemPath } from '../toolchain/search-path.ts';
 import { whyRealTime } from '../virtual/availability.ts';
 import { accountIn } from './account.ts';
 import { type Image, ImageError } from './image.ts';
 import { imageOf, openedImages } from './opened.ts';
-import { resolvedIn, statIn } from './paths.ts';
+import { placesOf, resolvedIn, statIn } from './paths.ts';
 import { openImage } from './store/open-image.ts';
 
 const completed = new WeakMap<HasMachines, HasMachines>();
@@ -114,8 +113,7 @@ function* problemsOf(machine: OwnMachine, image: Image): Iterable<string> {
   const programs = { command, healthCheck: healthCheck || [], 'server.prepare': server?.prepare };
   for (const [field, [program] = []] of Object.entries(programs)) {
     if (program === undefined || program.includes('{{')) continue;
-    const folders = program.includes('/') ? ['.'] : (env.PATH ?? systemPath).split(':');
-    if (folders.some((folder) => canRun(resolve(workdir, folder, program)))) continue;
+    if (placesOf(program, workdir, env.PATH).some(canRun)) continue;
     const remedy = field === 'healthCheck' ? 'correct it, or set it to false' : 'correct it';
     yield `${field}: the image has no program ${JSON.stringify(program)}: ${program.includes(' ') ? 'list each argument separately' : remedy}`;
   }

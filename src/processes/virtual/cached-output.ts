@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { scratchPath } from '../../services/commands/fields.ts';
 import type { Job } from '../../services/commands/runner.ts';
+import { imageOf } from '../images/opened.ts';
 import { cachePath, Workspace } from '../workspace.ts';
 import { whyNoSupervisor } from './availability.ts';
 import { Connections } from './connections.ts';
@@ -12,6 +13,8 @@ import { supervisorPath } from './executable.ts';
 import { fill, Sandbox } from './sandbox.ts';
 
 const endsWithinUs = 300_000_000;
+const stopsWithinUs = 60_000_000;
+const [sigkill, sigterm] = [9, 15];
 /** Any fixed time serves, if it is before the trials. */
 const wallMs = Date.UTC(2025, 0);
 
@@ -28,7 +31,9 @@ export function cachedOutput(job: Job, inputs: readonly string[]): string | null
   const hashOf = (value: unknown): string =>
     createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
   const family = `output-${hashOf([job.description, job.command, supervisorPath(), inputs])}`;
-  const path = cachePath(join(family, hashOf(versions)));
+  // The result for an image is evicted with that image.
+  const parent = job.image ? dirname(imageOf(job)!.root) : cachePath('');
+  const path = join(parent, family, hashOf(versions));
   if (fs.existsSync(path)) return path;
   const draft = `${path}.${process.pid}`;
   fs.writeSync(2, `${job.description}, once…\n`);
@@ -53,26 +58,37 @@ export function cachedOutput(job: Job, inputs: readonly string[]): string | null
   return fs.existsSync(path) ? path : null;
 }
 
-function run({ command, env = {}, mounts, seed }: Job, folder: string): void {
+function run({ command, env = {}, mounts, image, seed, stopsAfterUs }: Job, folder: string): void {
   const workspace = new Workspace();
   const launch = { words: command.map(fill), env };
-  const parts = { workspace, machine: 'job', settings: { cwd: '/', mounts }, launches: [launch] };
+  const parts = {
+    workspace,
+    machine: 'job',
+    settings: { cwd: '/', mounts, image },
+    launches: [launch],
+  };
   const alone = { usesHostFiles: false, below: [], startDateMs: wallMs, inherits: false };
   const sandbox = new Sandbox({ ...parts, ...alone });
   sandbox.files.root.bind(folder, scratchPath);
   const link = sandbox.start(launch, seed);
   const connections = new Connections(link.send);
-  let output = '';
+  let [output, stopUs] = ['', stopsAfterUs ?? Infinity];
   try {
     link.send('wall', 0, wallMs * 1000);
-    for (let nowUs = 0; nowUs >= 0 && nowUs < endsWithinUs; )
+    for (let nowUs = 0; nowUs < endsWithinUs; ) {
+      if (nowUs >= stopUs) {
+        link.send('signal', 0, stopUs === stopsAfterUs ? sigterm : sigkill);
+        stopUs += stopsWithinUs;
+      }
       for (const { type, id, value, bytes } of link.run(nowUs)) {
         output = (output + bytes).slice(-500);
-        if (type === 'exit' && value === 0) return;
+        if (type === 'exit' && (value === 0 || stopsAfterUs)) return;
         if (['exit', 'failure', 'unsupported'].includes(type)) throw new Error(output);
         if (type === 'connect') connections.connect(id, () => null);
-        if (type === 'idle' && !link.hasUnsent) nowUs = value;
+        if (type === 'idle' && !link.hasUnsent)
+          nowUs = Math.min(value < 0 ? Infinity : value, stopUs);
       }
+    }
     throw new Error(`it did not end: ${output}`);
   } finally {
     link.close();

@@ -5,31 +5,34 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { shellWord } from '../../base/shell-word.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { fixedProject } from '../files/instance-files.ts';
 import { isFolder, isReadable, isWithin } from '../files/root.ts';
 import { ImageFiles } from '../images/image-files.ts';
+import { programIn } from '../images/paths.ts';
 import { cachedOutput } from './cached-output.ts';
 import type { Sandbox } from './sandbox.ts';
 
 const [folder, name] = ['/ordeal/classes', 'service.jsa'];
 const leastVersion = 17;
+const runsForUs = 5_000_000;
 /** The JVM archives no class of a jar inside a jar. The end of a jar lists its entries. */
 const [nestedJars, directoryBytes] = ['BOOT-INF/lib/', 1 << 20];
 /** With these, the user has chosen, or the JVM would warn and use no archive. */
 const excludes = /-Xshare|Archive|AOT|agent|module|--add-|bootclasspath|class\.loader/;
 
 /** Call it before the sandbox starts anything. A launch that can have no archive stays as it is. */
-export function withClassArchive(launch: Launch, { files, host }: Sandbox): Launch {
-  if (files instanceof ImageFiles) return launch;
+export function withClassArchive(launch: Launch, { files, host, parts }: Sandbox): Launch {
   const { words, env } = host.placed(launch);
   const at = words.indexOf('-jar');
   if (basename(words[0]!) !== 'java' || at < 0) return launch;
-  const [java, options] = [files.onHost(words[0]!), words.slice(1, at)];
+  const isImage = files instanceof ImageFiles;
+  const program = isImage ? programIn(files.image, words[0]!, files.cwd, env.PATH) : words[0];
+  if (program === undefined) return launch;
+  const [java, options] = [files.onHost(program), words.slice(1, at)];
   const jar = resolve(files.cwd, words[at + 1] ?? '');
   const all = [...options, env.JAVA_TOOL_OPTIONS, env.JDK_JAVA_OPTIONS].join(' ');
-  const isBuilt = isWithin(jar, fixedProject) && existsSync(files.onHost(jar));
+  const isBuilt = (isImage || isWithin(jar, fixedProject)) && existsSync(files.onHost(jar));
   if (!isBuilt || versionOf(java) < leastVersion || excludes.test(all)) return launch;
   if (readFileSync(files.onHost(jar)).includes(nestedJars, -directoryBytes)) return launch;
   const start = [
@@ -40,10 +43,11 @@ export function withClassArchive(launch: Launch, { files, host }: Sandbox): Laun
   const archive = cachedOutput(
     {
       description: `Archiving the classes of ${basename(jar)}`,
-      command: ['/bin/sh', '-c', `timeout -k 60 5 java ${start.map(shellWord).join(' ')}; true`],
-      env: { PATH: `${dirname(java)}:/usr/bin:/bin` },
+      command: [isImage ? program : java, ...start],
+      stopsAfterUs: runsForUs,
       files: {},
-      mounts: { [dirname(jar)]: source },
+      mounts: isImage ? Object.fromEntries(files.sources) : { [dirname(jar)]: source },
+      image: parts.settings.image,
       seed: 0,
     },
     [java, ...[source, join(source, 'lib')].flatMap(jarsIn)],

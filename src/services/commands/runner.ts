@@ -104,7 +104,7 @@ export interface CommandRunner {
 }
 
 /** A command that runs alone, before a trial. Its result is what it leaves in its `{{scratch}}`. */
-export interface Job extends Pick<OwnMachine, 'mounts'> {
+export interface Job extends Pick<OwnMachine, 'mounts' | 'image'> {
   /** What it does, for the user. With the command, it identifies the result. */
   readonly description: string;
   readonly command: readonly string[];
@@ -112,6 +112,8 @@ export interface Job extends Pick<OwnMachine, 'mounts'> {
   /** By name, the text of files in its `{{scratch}}` while it runs. */
   readonly files: Readonly<Record<string, string>>;
   readonly seed: number;
+  /** If set, the command gets SIGTERM at that time, and may exit with any code. */
+  readonly stopsAfterUs?: number;
 }
 
 /** A warning about what the host allowed for the files of a trial. */

@@ -6,6 +6,7 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Header, Pax } from 'tar';
+import { findProgram } from '../../../src/processes/launch.ts';
 
 /** A path that ends in `/` is a folder. An entry is written as it is, however wrong. */
 export interface Entry {
@@ -126,4 +127,22 @@ export function programEntries(program: string): Entry[] {
     path: source.slice(1),
     source,
   }));
+}
+
+/** The host's JVM in /opt/java, with its libraries, a shell and /tmp. */
+export function jdkEntries(): Entry[] {
+  const home = join(fs.realpathSync(findProgram('java', '/')), '../..');
+  const jdk = ['release', 'bin/java']
+    .concat(
+      ...['conf', 'lib'].map((top) =>
+        fs.readdirSync(join(home, top), { recursive: true }).map((name) => join(top, name)),
+      ),
+    )
+    .map((name) => ({ path: join('opt/java', name), source: join(home, name) }))
+    .filter(({ source }) => fs.existsSync(source) && fs.statSync(source).isFile());
+  const needed = execFileSync('ldd', [`${home}/bin/java`, `${home}/lib/server/libjvm.so`]);
+  const system = [...new Set(['/bin/sh', ...String(needed).match(/\/\S+(?= \()/g)])]
+    .filter((source) => !source.startsWith(home))
+    .map((source) => ({ path: source.slice(1), source }));
+  return [...jdk, ...system, { path: 'tmp/', mode: 0o1777 }];
 }
