@@ -1,5 +1,6 @@
 /** Builds a root directory out of the host's, as a list of mounts. It mounts nothing itself. */
 
+import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { usesUserNamespace } from '../user-namespace.ts';
@@ -25,7 +26,7 @@ export interface Layers {
   readonly upper: string;
 }
 
-/** shared-files.ts describes each. */
+/** The members of `SharedFiles` that a root uses. */
 export interface SharedViews {
   readonly temporary: string;
   readonly prefix: string[];
@@ -77,6 +78,8 @@ export class Root {
   readonly #newFolder: () => string;
   /** The files that are bound in place of an overlay. */
   readonly #copies = new Set<string>();
+  /** By upper layer, the folder of which it starts as a copy. */
+  readonly #seeds = new Map<string, string>();
   readonly #uncovered = new Set<string>();
   /** By the path that shows a refused overlay, its source. */
   readonly #ifRefused = new Map<string, string>();
@@ -173,6 +176,7 @@ export class Root {
   /** Removes what was written to its overlays. Nothing may have them mounted. */
   wipe(): void {
     for (const { layers } of this.mounts) if (layers) empty(layers.upper);
+    for (const upper of this.#seeds.keys()) this.#seed(upper);
     for (const path of ['/tmp', '/ordeal/tmp']) empty(this.folder(path));
     for (const name of fs.readdirSync(this.path))
       if (!fs.existsSync(`/${name}`) && name !== 'ordeal')
@@ -201,18 +205,34 @@ export class Root {
   patchOf(folder: string): string | undefined {
     const mount = this.mountAt(folder);
     if (mount?.layers === undefined) return undefined;
-    const layer = this.#newFolder();
-    mount.layers.lower.splice(-1, 0, layer);
+    const layer = this.#liesIn(mount.source) ? mount.layers.upper : this.#newFolder();
+    if (layer !== mount.layers.upper) mount.layers.lower.splice(-1, 0, layer);
     return join(layer, join(this.path, folder).slice(mount.target.length));
   }
 
-  /** The type is empty for a bind mount. Who binds in place of an overlay creates `ifRefused`. */
+  /**
+   * The type is empty for a bind mount. If an overlay is refused and its folder is bound instead,
+   * the program that mounts creates the path `ifRefused`.
+   */
   argumentsOf(mount: Mount): [type: string, options: string, ifRefused: string] {
     const { source, layers, options } = mount;
     if (!layers) return options === undefined ? ['', '', ''] : [source, options, ''];
     const work = this.#newFolder();
     this.#ifRefused.set(join(work, 'refused'), source);
     return ['overlay', overlayOptions(layers, work), join(work, 'refused')];
+  }
+
+  /** The kernel refuses a lower layer inside another one. Its files then go into the upper layer. */
+  #liesIn(source: string): boolean {
+    return isWithin(resolved(this.path), source);
+  }
+
+  #seed(upper: string): void {
+    const from = this.#seeds.get(upper);
+    if (from)
+      execFileSync('cp', ['-aT', from, upper], {
+        env: { PATH: `/usr/bin:/bin:${process.env.PATH}` },
+      });
   }
 
   #mountsIn(folder: string): string[] {
@@ -257,7 +277,13 @@ export class Root {
     }
     const earlier = below.flatMap(({ mounts }) => mounts.filter((one) => one.source === source));
     const lowest = top?.copyTo(this.#newFolder()) ?? source;
-    const lower = [...earlier.flatMap(({ layers }) => layers?.upper ?? []).reverse(), lowest];
+    const written = earlier.flatMap(({ layers }) => layers?.upper ?? []).reverse();
+    // The latest has copies of the others already.
+    if (this.#liesIn(source) && written.length > 0) {
+      this.#seeds.set(upper, written.splice(0)[0]!);
+      this.#seed(upper);
+    }
+    const lower = [...written, lowest];
     const [target, layers] = [join(this.path, at), { lower, upper }];
     const view = this.shared?.viewOf(source, layers, mayFail);
     if (view === source) this.#uncovered.add(source);

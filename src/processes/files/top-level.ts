@@ -47,7 +47,7 @@ export class TopLevel {
     });
   }
 
-  /** Returns that empty folder. */
+  /** Fills the empty folder `layer`, and returns it. */
   copyTo(layer: string): string {
     for (const entry of this.#entries) {
       const [path, copy] = [join(this.#folder, entry.name), join(layer, entry.name)];

@@ -31,8 +31,10 @@ export function relocate(
     const [from, to] = [join(environment, name), join(patch, name)];
     const file = fs.lstatSync(from);
     fs.mkdirSync(dirname(to), { recursive: true });
-    if (file.isSymbolicLink())
+    if (file.isSymbolicLink()) {
+      fs.rmSync(to, { force: true });
       fs.symlinkSync(inside(resolve(dirname(from), fs.readlinkSync(from))), to);
+    }
     if (!file.isFile() || file.size > mostTextBytes) continue;
     const text = fs.readFileSync(from, 'utf8');
     if (/[\0\ufffd]/.test(text)) continue;

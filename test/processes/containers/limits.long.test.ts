@@ -29,6 +29,30 @@ describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container',
     expect(rulesOf(result)).not.toContain('temporary-files');
   });
 
+  it.each([{}, { realTime: true }])(
+    'has set-up programs if the trial lies in the project: %o',
+    (mode) => {
+      const top = newFolder();
+      const setUp = (script) => ({ command: ['sh', '-c', script], setUp: true });
+      const one = serving('cat first second; ls; echo c >third', mode);
+      writeScenario(top, {
+        first: setUp('echo a >first; rm look.ts'),
+        second: setUp('echo b >second'),
+        one,
+      });
+      const { output } = resultIn(top, { env: { TMPDIR: join(top, 'project/inner') } });
+      expect(output.filter((line) => line !== 'reports')).toEqual([
+        'a',
+        'b',
+        'first',
+        'inner',
+        'package.json',
+        'second',
+      ]);
+      expect(fs.existsSync(join(top, 'project/third'))).toBe(false);
+    },
+  );
+
   it.each([{}, { realTime: true }])("leaves the container's /etc as it was: %o", (mode) => {
     const top = newFolder();
     fs.writeFileSync(join(top, 'mounted'), 'mounted\n');
