@@ -48,7 +48,7 @@ static unsigned *ids_of_call(Thread *t) {
 
 static bool is_root(const Thread *t) { return t->ids.users[EFFECTIVE] == 0; }
 
-/* Also for setfsuid and setfsgid, which so change nothing. */
+/* Also handles setfsuid and setfsgid, which return the current id and change nothing. */
 Progress on_get_id(Thread *t) {
   bool is_real = number_of(t) == SYS_getuid || number_of(t) == SYS_getgid;
   return respond(t, ids_of_call(t)[is_real ? REAL : EFFECTIVE]);

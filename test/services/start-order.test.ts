@@ -1,11 +1,14 @@
 import { expect, it } from 'vitest';
 import { scenario } from '../../src/index.ts';
 import { startOrderOf } from '../../src/services/machines/order.ts';
+import { SimRandom } from '../../src/sim/random.ts';
+import { drawPlan } from '../../src/trial/generate/draw.ts';
 
 const service = (...dependsOn) => ({ command: ['true'], dependsOn });
 const server = (...dependsOn) => ({ ...service(...dependsOn), server: { port: 80 } });
 const setUp = (...dependsOn) => ({ ...service(...dependsOn), setUp: true });
-const of = (machines) => scenario({ name: 'order', description: 'Machines start.', machines });
+const of = (machines, more = {}) =>
+  scenario({ name: 'order', description: 'Machines start.', machines, ...more });
 
 it('starts servers, set-up programs and services, each after its dependsOn', () => {
   const machines = {
@@ -18,6 +21,19 @@ it('starts servers, set-up programs and services, each after its dependsOn', () 
     db: server(),
   };
   expect(startOrderOf(of(machines)).join(' ')).toBe('db pool migrate seed api web last');
+});
+
+it('draws no late start for services that have an order', () => {
+  const lateStarts = (...dependsOn) => {
+    const given = of({ api: service(), web: service(...dependsOn) }, { faults: { service: {} } });
+    return Array.from({ length: 40 }, (_, seed) =>
+      drawPlan(given, `${seed}`, new SimRandom(`${seed}`, 'plan/')),
+    )
+      .flatMap(({ faults }) => faults)
+      .filter(({ kind }) => kind === 'late-start').length;
+  };
+  expect(lateStarts()).toBeGreaterThan(0);
+  expect(lateStarts('api')).toBe(0);
 });
 
 it.each([

@@ -1,7 +1,7 @@
 /** The fields of the machine that runs a container. */
 
 import { relative } from 'node:path';
-import { placeholder } from '../../services/commands/fields.ts';
+import { withoutPlaceholders } from '../../services/commands/fields.ts';
 import { machineSchema } from '../../services/machines/schema.ts';
 import type { Fields } from '../read/repository.ts';
 import { mapLeaves } from '../template.ts';
@@ -24,7 +24,7 @@ export function machineOf(drafting: Drafting, container: Container): Fields {
   /** Lists the Compose key if the field does not take its value. */
   const field = (to: keyof typeof machineSchema.shape, key: string, value: unknown): Fields => {
     if (value === undefined) return {};
-    const escaped = mapLeaves(value, withoutPlaceholders);
+    const escaped = mapLeaves(value, literal);
     const { error } = machineSchema.shape[to].safeParse(escaped);
     if (error) notes.unused(name, key, `A machine's ${to} cannot have this value.`);
     return error ? {} : { [to]: escaped };
@@ -67,12 +67,12 @@ export function machineOf(drafting: Drafting, container: Container): Fields {
     ...(role === 'setUp' && { setUp: true }),
     ...(role !== 'server' && { mayNotReach: consoleAddresses(drafting, container) }),
     mounts: Object.fromEntries([...mounts].map(([at, path]) => [at, relative(cwd, path) || '.'])),
-    env: mapLeaves(env, withoutPlaceholders),
+    env: mapLeaves(env, literal),
   };
 }
 
-const withoutPlaceholders = (leaf: unknown): unknown =>
-  typeof leaf === 'string' ? leaf.replace(placeholder, '{{braces}}$1}}') : leaf;
+const literal = (leaf: unknown): unknown =>
+  typeof leaf === 'string' ? withoutPlaceholders(leaf) : leaf;
 
 function healthCheckOf({ service: { healthcheck } }: Container): string[] | false | undefined {
   const [form, ...words] = healthcheck?.test ?? [];

@@ -46,7 +46,7 @@ export function rolesOf(
   return given;
 }
 
-/** A container that has a database's image for its client is none. */
+/** A container that uses a database's image only to run its client is not a database. */
 export const isDatabase = (one: Container, all: readonly Container[]): boolean =>
   databaseOf(one) !== undefined &&
   !isAwaited(one, all) &&

@@ -14,7 +14,7 @@ import { scratchPath, signalNumberOf } from '../../services/commands/fields.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { addressName } from '../../services/machines/router.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
-import { isFolder } from '../files/root.ts';
+import { isFolder, type Root } from '../files/root.ts';
 import { type Addresses, ownPort } from '../virtual/addresses.ts';
 import { Connections } from '../virtual/connections.ts';
 import { supervisorPath } from '../virtual/executable.ts';
@@ -91,15 +91,22 @@ function startAlone(parts: Parts, result: string): void {
   const { root } = sandbox.files as ImageFiles;
   const scratch = parts.workspace.numberedFolder();
   root.bind(scratch, scratchPath);
+  const before = stateOfMounts(root);
   const hasEnded = parts.all.every((launch, at, all) =>
     runToEnd(sandbox, launch, parts, all.length - at),
   );
-  const hasChangedMount = root.mounts
-    .slice(1)
-    .some(({ layers }) => layers && fs.readdirSync(layers.upper).length > 0);
-  if (!hasEnded || hasChangedMount) return;
+  if (!hasEnded || stateOfMounts(root) !== before) return;
   move(root.path, join(result, ofRoot), root.writtenNames);
   move(scratch, join(result, 'scratch'));
+}
+
+/** It differs after a change of a mounted file or folder. */
+function stateOfMounts(root: Root): string {
+  const states = root.mounts.slice(1).map(({ source, layers }) => {
+    if (layers) return fs.readdirSync(layers.upper).length;
+    return root.isCopy(source) && fs.statSync(source).ctimeMs;
+  });
+  return states.join();
 }
 
 /** `left` counts this launch and those after it. The last one is the server. */
@@ -154,7 +161,7 @@ function runToEnd(sandbox: Sandbox, launch: Launch, parts: Parts, left: number):
   }
 }
 
-/** Any other connection is refused in the trial too. */
+/** Whether the target is a machine or an address of the trial. Others refuse there too. */
 function reachesOther(addresses: Addresses, ip: string, port: number): boolean {
   const target = addresses.targetOf(ip, port, false);
   return (

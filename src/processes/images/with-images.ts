@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import { signalNumberOf } from '../../services/commands/fields.ts';
+import { signalNumberOf, withoutPlaceholders } from '../../services/commands/fields.ts';
 import { launchOf } from '../../services/commands/wiring.ts';
 import { type HasMachines, hasImages, type OwnMachine } from '../../services/machines/schema.ts';
 import { remedyFor } from '../doctor/remedy.ts';
@@ -63,23 +63,25 @@ function complete(name: string, given: OwnMachine, isAwaited: boolean): OwnMachi
   const image = imageOf(given) ?? inField('image', () => openImage(given.image!, cwdOf(given)));
   openedImages.set(image.id, image);
   const { settings } = image;
-  const ownCheck = (given.server || isAwaited) && settings.healthCheck.length > 0;
+  const env = Object.entries(settings.env).map(([key, text]) => [key, withoutPlaceholders(text)]);
+  const literal = (words: readonly string[]): string[] => words.map(withoutPlaceholders);
+  const ownCheck = (given.server || (isAwaited && !given.setUp)) && settings.healthCheck.length > 0;
   const machine: OwnMachine = {
     ...given,
     image: image.id,
     entrypoint: [],
     command: [
-      ...(given.entrypoint ?? settings.entrypoint),
-      ...(given.command ?? (given.entrypoint ? [] : settings.command)),
+      ...(given.entrypoint ?? literal(settings.entrypoint)),
+      ...(given.command ?? (given.entrypoint ? [] : literal(settings.command))),
       ...given.args,
     ],
     args: [],
-    env: { ...settings.env, ...launchOf(given).env },
+    env: { ...Object.fromEntries(env), ...launchOf(given).env },
     user: given.user ?? (settings.user || '0'),
     workdir: given.workdir ?? resolve('/', settings.workdir),
     volumes: [...settings.volumes.map((one) => resolve('/', one)), ...(given.volumes ?? [])],
     stopSignal: given.stopSignal ?? (settings.stopSignal || 'SIGTERM'),
-    healthCheck: given.healthCheck ?? (ownCheck ? [...settings.healthCheck] : false),
+    healthCheck: given.healthCheck ?? (ownCheck ? literal(settings.healthCheck) : false),
   };
   inField('user', () => accountIn(image, machine.user!));
   const [problem] = problemsOf(machine, image);

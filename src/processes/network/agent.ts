@@ -40,7 +40,7 @@ export class Agent {
     return this.acknowledged();
   }
 
-  /** Ends a wait for a line of input before the agent itself starts. */
+  /** Lets the shell that waits for its map of ids start the agent. */
   resume(): Promise<void> {
     this.#child.stdin.write('\n');
     return this.acknowledged();

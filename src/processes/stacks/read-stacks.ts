@@ -44,7 +44,7 @@ export function readStacks(
   const known = new Map<string, string | undefined>();
   const fileOf = (runtime: Runtime, frame: Frame): string => {
     const file = runtime.fileOf(frame, sources);
-    // A file that lacks the line only has the name of the library's file.
+    // A file that is too short for this line merely shares its name with a library's file.
     return file && frame.line <= linesOf(file).length ? file : '';
   };
   const all = targets.flatMap(({ target, runtime }) =>

@@ -1,9 +1,9 @@
 /** The source files of a real process's project, on the host. */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import type { InstanceFiles } from '../files/instance-files.ts';
-import { isReadable, isWithin } from '../files/root.ts';
+import { isPlainFile, isReadable, isWithin } from '../files/root.ts';
 import { ImageFiles } from '../images/image-files.ts';
 
 const foreign =
@@ -29,7 +29,7 @@ export class Sources {
   at(path: string): string | undefined {
     const file = resolve(this.#files.hostCwd, this.#files.onHost(path));
     if (this.has(file)) return file;
-    if (!this.areCopied || foreign.test(path) || !isReadable(file)) return undefined;
+    if (!this.areCopied || foreign.test(path) || !isPlainFile(file)) return undefined;
     const original = this.originalOf(path, basename(path));
     if (original === undefined && this.endingIn(basename(path)).length > 0) this.outdated ??= path;
     return original;
@@ -38,7 +38,12 @@ export class Sources {
   /** `file` is a path of the host. */
   has(file: string): boolean {
     const { project } = this.#files;
-    return isWithin(file, project) && !foreign.test(relative(project, file)) && existsSync(file);
+    return (
+      isWithin(file, project) &&
+      !foreign.test(relative(project, file)) &&
+      isPlainFile(file) &&
+      isReadable(file)
+    );
   }
 
   /** Those in the process's directory, if it has any. */

@@ -25,7 +25,7 @@ export interface IncarnationParts {
   readonly hidesLoopback: boolean;
   readonly health: HealthCheck | undefined;
   readonly stopSignal: number;
-  /** Whether a start-up with snapshots is under way, which any other input would end. */
+  /** Whether its JVM is in a stored start-up, which a health check would cut short. */
   isAtSnapshot(): boolean;
   /** The commands that are still to run, in order. The last one is the machine's own. */
   readonly steps: ((seed: number) => ProgramLink)[];

@@ -67,5 +67,9 @@ export const serverFields = z.strictObject({
 
 export const placeholder = /\{\{([a-z][\w:-]*)\}\}/g;
 
+/** A process gets the result as the given text. */
+export const withoutPlaceholders = (text: string): string =>
+  text.replace(placeholder, '{{braces}}$1}}');
+
 /** The value of `{{scratch}}` on the virtual clock. */
 export const scratchPath = '/ordeal/scratch';

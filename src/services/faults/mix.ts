@@ -78,7 +78,11 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
   };
 
   const deployed = names.filter((name) => machines[name]!.previousEntry !== undefined);
-  for (const [name, instances] of deployed.length > 0 ? [] : services) {
+  // A late start would break the order that these machines ask for.
+  const isOrdered = names.some((name) =>
+    machines[name]!.dependsOn?.some((one) => names.includes(one) && !machines[one]!.setUp),
+  );
+  for (const [name, instances] of deployed.length > 0 || isOrdered ? [] : services) {
     const uses = (part: string): boolean =>
       atMs === 0 &&
       !without.includes(part) &&

@@ -54,9 +54,8 @@ export class Instance {
   #current!: ServiceProcess;
   /** The service has seen `finished()` return true, so it may exit. */
   #knowsOfEnd = false;
-  #startsLate = false;
   readonly #files: ServiceFiles;
-  /** That of a real process. */
+  /** Set if the machine runs a real process. */
   #command: RunningCommand | undefined;
 
   constructor(parts: InstanceParts) {
@@ -69,16 +68,16 @@ export class Instance {
     return this.#parts.service;
   }
 
-  /** Null once its health check has succeeded, if it has none, or if a fault delays its start. */
+  /** Null once its health check has succeeded, or if it has none. */
   get whyUnhealthy(): string | null {
-    return this.#startsLate ? null : (this.#command?.whyUnhealthy?.() ?? null);
+    return this.#command?.whyUnhealthy?.() ?? null;
   }
 
   /** Whether a machine that depends on it must still wait. */
   get isStarting(): boolean {
     if (this.#settings.healthCheck) return this.whyUnhealthy !== null;
     const { end = null, isReady, hasEffect } = this.#current ?? {};
-    return end === null && !isReady && !hasEffect && !this.#startsLate;
+    return end === null && !isReady && !hasEffect;
   }
 
   async start(instance: number): Promise<void> {
@@ -93,7 +92,6 @@ export class Instance {
     };
     const program = this.#watched(await this.#deployed(instance));
     const delays = trial.plannedFor(machine.name, 'late-start');
-    this.#startsLate = delays.length > 0;
     for (const _ of delays.slice(1)) arena.supervisor.hold(machine);
     arena.supervisor[delays.length > 0 ? 'runLater' : 'run'](machine, program, (code, reason) => {
       surroundings.onExit(machine.name, code, reason);

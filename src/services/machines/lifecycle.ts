@@ -74,8 +74,13 @@ export async function startOwnMachines(
   );
 }
 
-/** Throws Inconclusive if a health check does not succeed. A service without one gets as long. */
+/**
+ * Throws Inconclusive if a health check does not succeed. A service without one is awaited equally
+ * long, and then the trial goes on.
+ */
 async function awaitStarted(trial: ServiceTrial, instances: readonly Instance[]): Promise<void> {
+  // A check may need the machine that a fault holds down until the faults begin.
+  if (trial.plan.faults.some(({ kind }) => kind === 'late-start')) return;
   await pollWhile(trial, () => instances.some(({ isStarting }) => isStarting), startsWithinUs);
   for (const { service, whyUnhealthy } of instances)
     if (whyUnhealthy !== null)

@@ -51,6 +51,11 @@ describe.runIf(canRunImages())('a machine from an image', () => {
     expect(output.app).toEqual(['/data: /www/more:', '/data: a /www/more: b']);
   });
 
+  it('takes no text of the image for a placeholder', async () => {
+    const image = busybox({ Cmd: serving('echo $A {{port}}'), Env: ['A={{name}} {{address}}'] });
+    expect((await run({ app: { image } })).output.app).toEqual(['{{name}} {{address}} {{port}}']);
+  });
+
   it('runs a program with the set-user-id bit as its owner', async () => {
     const id = programEntries('/usr/bin/id').map((one, at) =>
       at ? one : { ...one, uid: 5, mode: 0o4755 },

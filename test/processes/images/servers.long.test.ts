@@ -31,6 +31,15 @@ describe.runIf(canRunImages())('a server from an image', () => {
     expect((await run(machines)).output.db).toEqual(['70 second']);
   });
 
+  it('is initialized in the trial if it writes to a mounted file', async () => {
+    const mount = { cwd: folderWith({ value: 'base\n' }), mounts: { '/value': 'value' } };
+    const db = server({
+      ...mount,
+      command: initializing('echo more >>/value; ln -s /value /data'),
+    });
+    expect((await run({ db, app: client() })).output.db).toEqual(['initialized', '70 base more']);
+  });
+
   it('is initialized again on an empty disk', async () => {
     const db = server({ command: initializing('echo value >/data/value') });
     const wipe = { kind: 'wipe', target: 'db', atMs: 0, durationMs: 100 };
@@ -60,7 +69,7 @@ describe.runIf(canRunImages())('a server from an image', () => {
     });
   });
 
-  it('sees a service under its own address, and not on loopback', async () => {
+  it('sees a connection come from the client’s address, and not from loopback', async () => {
     const db = server({ command: serving('echo D:127.0.0.1 >/etc/httpd.conf') });
     const app = client('wget -qO- http://db || :');
     const local = { ...db, healthCheck: ['sh', '-c', 'wget http://127.0.0.1 2>&1 | grep 403'] };
@@ -110,6 +119,24 @@ describe.runIf(canRunImages())('a service with dependsOn', () => {
   it('otherwise waits until the other service listens', async () => {
     const { output } = await run({ app: app(), api: client(`sleep 9; ${late}`) });
     expect(output.app).toEqual([expect.stringContaining('404')]);
+  });
+
+  it("waits for the end of a set-up program, and not for its image's health check", async () => {
+    const image = busybox({ Healthcheck: { Test: ['CMD', 'false'] }, Cmd: ['echo', 'done'] });
+    const { output } = await run({
+      app: { ...client('echo up'), dependsOn: ['job'] },
+      job: { image, setUp: true },
+    });
+    expect(output).toEqual({ job: ['done'], app: ['up'] });
+  });
+
+  it('starts without the other service if a scripted fault delays that one', async () => {
+    const api = { ...client(late), healthCheck: ['test', '-e', '/www/ready'] };
+    const { result, output } = await run({ app: app(), api }, [
+      { kind: 'late-start', target: 'api', atMs: 0, durationMs: 1_000 },
+    ]);
+    expect(output.app).toEqual([expect.stringContaining('wget:')]);
+    expect(result.reason).not.toContain('healthCheck');
   });
 
   it('does not start if that health check fails', async () => {

@@ -27,6 +27,7 @@ describe.runIf(canRunImages())('the source of a frame in an image', () => {
     expect(sources.at('/app/main.py')).toBe(join(cwd, 'b/main.py'));
     expect(sources.at('/app/live/edit.py')).toBe(join(cwd, 'live/edit.py'));
     expect(sources.at('/usr/lib/python3.11/json.py')).toBeUndefined();
+    for (const folder of ['/app', '/app/live']) expect(sources.at(folder)).toBeUndefined();
     expect(sources.outdated).toBeUndefined();
   });
 

@@ -55,7 +55,7 @@ export class Reader {
     return joined(this.#read(files, outer), outer);
   }
 
-  /** All but `services`. An extension has lost its content. */
+  /** All but `services`. The values of `x-` keys are dropped. */
   topLevel(file: string, folder: string, scope: Scope): Fields {
     const entries = Object.entries(this.parse(file).data)
       .filter(([key]) => key !== 'services')
