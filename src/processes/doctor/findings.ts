@@ -65,7 +65,7 @@ function virtualClock(cwd: string): Finding {
   if (failure !== null) return failing(name, failure);
   return process.env.ORDEAL_REAL_TIME === '1'
     ? failing(name, 'ORDEAL_REAL_TIME is set', 'unset ORDEAL_REAL_TIME')
-    : working(name, 'real processes replay exactly');
+    : working(name, 'real processes run on the virtual clock');
 }
 
 async function isolationInRealTime(): Promise<Finding> {
@@ -118,8 +118,8 @@ const fixedProcessor = (): Finding =>
     ? working('fixed-processor', 'programs see the same processor on every host')
     : failing(
         'fixed-processor',
-        "programs see parts of this host's processor, so a digest may differ on another host",
-        'use an x86-64-v3 host whose /proc/cpuinfo has cpuid_fault, or replay on this host',
+        "a digest may differ on another host, and in each run of a program that uses the processor's random numbers, such as mongod",
+        'use an x86-64-v3 host whose /proc/cpuinfo has cpuid_fault',
       );
 
 /** By name, the program's path, or null. */

@@ -47,6 +47,8 @@ export function remedyFor(failure: string, host: HostLimits = hostLimits()): str
       ? `${install}, and ${withFlags(host.engine)}`
       : install;
   }
+  if (/does not compile.*(Permission denied|Read-only)/s.test(failure))
+    return 'make node_modules/.cache writable';
   if (/C compiler|does not compile/.test(failure)) return 'install gcc and libc6-dev';
   if (failure.includes('mkfifo')) return 'install coreutils';
   if (failure.includes('cannot be executed'))

@@ -17,6 +17,8 @@ export class ImageHost {
       PATH: systemPath,
       HOME: this.account.home,
       HOSTNAME: machine,
+      // `npm start` would ask the registry, which the trial does not have.
+      NPM_CONFIG_UPDATE_NOTIFIER: 'false',
       ...hiddenRandomness,
     };
   }

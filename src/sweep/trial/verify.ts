@@ -68,6 +68,9 @@ export async function verify(
   );
   const real = realServers.join(', ');
   let message = `${difference.message}${real && ` (the responses of the real server ${real} may be the cause)`}`;
+  if (record.toolchain?.isProcessorFixed === false)
+    message +=
+      ' (on this host, a real process such as mongod can use the random numbers of the processor: see ordeal doctor)';
   if (difference.event !== null) {
     const third = { ...again, traceEvent: difference.event };
     const { eventLines } = await runner.run({ ...third, facts: ['eventLines'] });

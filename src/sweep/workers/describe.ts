@@ -19,6 +19,10 @@ export async function describe(
     if (described.missingServer && !isReplay)
       throw new UsageError(`${asked}: ${described.missingServer}`);
     announceFallback(described.whyFallback);
+    if (described.hasImages && workers.isWatching)
+      process.stderr.write(
+        'An edit reaches an image only by a build. After the build, save a file to run again.\n',
+      );
     return described;
   } catch (error) {
     if (error instanceof WorkerStalled) {

@@ -29,6 +29,7 @@ export interface DescribedScenario {
   readonly machines: readonly string[];
   /** Set if it has a `command`. */
   readonly realTime?: true;
+  readonly hasImages?: boolean;
   /** Why, if the scenario does not ask for real time. */
   readonly whyFallback?: string | null;
   /** Set if the program of a real server is not installed. */
@@ -81,6 +82,7 @@ export async function describeScenario(
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
     ...(isKafka(scenario) && scenario.swarm && { swarm: true }),
     faults: digestOf(scenario.faults),
+    ...(isKafka(scenario) && hasImages(scenario) && { hasImages: true }),
     ...(isRealTime(scenario) && { realTime: true, whyFallback: whyFallback(scenario as Scenario) }),
     machines: isKafka(scenario) ? [...instancesOf(scenario).values()].flat() : [],
     bringsCode: bringsCode(scenario),

@@ -45,6 +45,11 @@ export class Workers implements TrialRunner {
     this.#processes = Array.from({ length: Math.min(count, atOnce) }, takeWorker);
   }
 
+  /** Whether they run a round of `--watch`. */
+  get isWatching(): boolean {
+    return this.#keep !== undefined;
+  }
+
   readonly run = ((request) => this.request('trial', request)) as TrialRunner['run'];
 
   /** Throws what `WorkerProcess.request` throws. */
