@@ -222,7 +222,7 @@ export class Root {
     return ['overlay', overlayOptions(layers, work), join(work, 'refused')];
   }
 
-  /** The kernel refuses a lower layer inside another one. Its files then go into the upper layer. */
+  /** The kernel refuses a lower layer inside another one, so its files go into the upper layer. */
   #liesIn(source: string): boolean {
     return isWithin(resolved(this.path), source);
   }
