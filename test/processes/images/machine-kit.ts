@@ -10,7 +10,8 @@ import { hasSupervisor, phases } from '../kit.ts';
 import { programEntries, writeImage } from './kit.ts';
 
 export const canRunImages = () =>
-  hasSupervisor() && (process.env.CI === 'true' || ['busybox', 'umoci'].every(findTool));
+  hasSupervisor() &&
+  (process.env.CI === 'true' || ['busybox', 'umoci', 'musl-gcc'].every(findTool));
 
 let top = '';
 
