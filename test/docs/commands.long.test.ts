@@ -31,6 +31,7 @@ project.write('scenarios/orders.ts', `export default ${JSON.stringify(orders)};\
 
 for (const name of ['server.properties', 'producer.properties', 'consumer.properties', 'kafka.env'])
   project.write(name, read(`test/fixtures/audit/${name}`));
+project.write('images/compose.yaml', read('examples/compose/compose.yaml'));
 project.write('topics.txt', read('test/fixtures/audit/describe.txt'));
 
 const port = await freePorts(8);
@@ -46,6 +47,7 @@ const scaled: readonly (readonly [RegExp, string])[] = [
   [/ --kafka \S+/, ''],
   [/coordinator-failover|(?<=^run )upgrade/, 'scenarios/orders.ts'],
   [/^init$/, 'init --example'],
+  [/^init --images$/, 'init images --images'],
   // The scenario that the guide's `init --entry` writes.
   [/^try --/, 'try scenarios/shop.ts --'],
   [/^try$/, 'try scenarios/shop.ts'],

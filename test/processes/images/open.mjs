@@ -1,10 +1,9 @@
 // Usage: open.mjs MODULE REFERENCE. Prints the image or the error, and ends when its input does.
-import { createRequire } from 'node:module';
 
 const { openImage } = await import(process.argv[2]);
 if (process.env.AS_USER && process.getuid() === 0) {
   // That user may not be able to read the checkout.
-  createRequire(import.meta.url)('tar');
+  (await import(process.argv[2].replace('open-image', 'tar-file'))).tar();
   process.setgid(65534);
   process.setuid(65534);
 }

@@ -5,8 +5,13 @@ import { createRequire } from 'node:module';
 import { posix } from 'node:path';
 import type * as Tar from 'tar';
 
+let loaded: typeof Tar | undefined;
+
 /** Loaded on demand, because a warm start reads no archive. */
-export const tar = (): typeof Tar => createRequire(import.meta.url)('tar');
+export function tar(): typeof Tar {
+  loaded ??= createRequire(import.meta.url)('tar');
+  return loaded!;
+}
 
 /** Each piece is valid until the next one is read. */
 export function* piecesOf(path: string): Iterable<Uint8Array> {
