@@ -23,6 +23,9 @@ export type ImageMachine = Pick<
 /** Ordeal fills these folders. They hide whatever the image has under their names. */
 const ownFolders = ['dev', 'ordeal', 'proc', 'sys'];
 
+/** No mount point may lie there: until the root changes, /proc/self/root leads to the host. */
+export const isInOwnFolder = (path: string): boolean => ownFolders.includes(path.split('/')[1]!);
+
 class ImageRoot extends Root {
   /** A write must never reach the host. */
   protected override readonly mostCopiedBytes = Infinity;
@@ -99,6 +102,7 @@ export class ImageFiles {
   /** The supervisor creates each mount point, so a folder that is bound to itself exists. */
   #addFolder(path: string): void {
     const at = this.#inside(path);
-    if (!statIn(this.image, at)) this.root.bind(join(this.root.path, at), at, false);
+    if (!statIn(this.image, at) && !isInOwnFolder(at))
+      this.root.bind(join(this.root.path, at), at, false);
   }
 }

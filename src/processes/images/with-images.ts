@@ -14,9 +14,11 @@ import { layerFolder, noAttributes } from '../layer-folder.ts';
 import { whyRealTime } from '../virtual/availability.ts';
 import { accountIn } from './account.ts';
 import { type Image, ImageError } from './image.ts';
+import { isInOwnFolder } from './image-files.ts';
 import { imageOf, openedImages } from './opened.ts';
 import { placesOf, resolvedIn, statIn } from './paths.ts';
 import { openImage } from './store/open-image.ts';
+import { printable } from './store/tools.ts';
 
 const completed = new WeakMap<HasMachines, HasMachines>();
 
@@ -108,6 +110,15 @@ function* problemsOf(machine: OwnMachine, image: Image): Iterable<string> {
   }
   for (const at of [workdir, ...machine.volumes!, ...mounts.map(([one]) => resolve(workdir, one))])
     if (resolvedIn(image, at) === undefined) yield `image: its links at ${at} form a loop`;
+  for (const at of [
+    '/etc/hosts',
+    '/etc/resolv.conf',
+    ...mounts.map(([one]) => resolve(workdir, one)),
+  ]) {
+    const target = resolvedIn(image, at) ?? '/';
+    if (isInOwnFolder(target))
+      yield `image: its links lead ${at} to ${printable(target)}, where nothing can be mounted: correct them`;
+  }
   if (command!.length === 0) yield 'command: the image has no command or entry point: set one';
   const canRun = (path: string): boolean =>
     mounts.some(([at]) => isWithin(path, resolve(workdir, at))) ||
