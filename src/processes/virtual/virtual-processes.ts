@@ -237,7 +237,7 @@ export class VirtualProcesses implements CommandRunner {
         expectedAt: isImage ? `port ${server.port} of an address other than loopback` : undefined,
         check: server.ready && check,
       },
-      hidesLoopback: isImage && server !== undefined,
+      hidesLoopback: isImage,
       health: health && new HealthCheck(health),
       isAtSnapshot: () => snapshots?.isStartingUp === true,
       stopSignal: signalNumberOf(settings.stopSignal ?? 'SIGTERM')!,

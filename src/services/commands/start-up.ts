@@ -72,7 +72,7 @@ export async function awaitCommands(trial: ServiceTrial, context: ServiceContext
   if (stuck === undefined) return;
   const hint = trial.commands.shared.has(stuck.service)
     ? unconnectedHint
-    : 'it has opened no connection and no port';
+    : `it has opened no connection and no port${machines[stuck.service]!.image ? ' on an address other than loopback' : ''}`;
   const output = stuck.output.at(-1)?.text ?? 'none';
   throw new Inconclusive(
     `${stuck.machine} runs, but ${hint}. If it starts slowly, set startUpMs. Its last output: ${output}`,

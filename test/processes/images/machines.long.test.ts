@@ -56,6 +56,37 @@ describe.runIf(canRunImages())('a machine from an image', () => {
     expect((await run({ app: { image } })).output.app).toEqual(['{{name}} {{address}} {{port}}']);
   });
 
+  it('creates no mount point on the host through /proc', async () => {
+    const outside = folderWith();
+    const away = { path: 'away', link: `/proc/self/root${outside}` };
+    const Volumes = { '/away/linked': {}, [`${away.link}/named`]: {}, '/dev/shm': {} };
+    const image = busybox({ Volumes, Cmd: serving('echo up') }, [away]);
+    expect((await run({ app: { image } })).output.app).toEqual(['up']);
+    expect(fs.readdirSync(outside)).toEqual([]);
+    const mounts = { '/away/mounted': folderWith() };
+    await expect(run({ app: { image, mounts } })).rejects.toThrow(
+      /app.image: its links lead \/away\/mounted to \/proc/,
+    );
+    const linkedEtc = imageOf([...programEntries(findTool('busybox')), { ...away, path: 'etc' }], {
+      Cmd: [findTool('busybox')],
+    });
+    await expect(run({ app: { image: linkedEtc } })).rejects.toThrow(
+      /its links lead \/etc\/hosts to \/proc/,
+    );
+    expect(fs.readdirSync(outside)).toEqual([]);
+  });
+
+  it.each([
+    ['80', 'pass'],
+    ['127.0.0.1:80', 'inconclusive'],
+  ])('that listens on %s gets the verdict %s under an HTTP load', async (address, verdict) => {
+    const app = { image: busybox({ Cmd: serving(':', address) }), mayIdle: false };
+    const load = [{ http: 'http://app:80/', request: () => ({ method: 'GET' }) }];
+    const { result } = await run({ app }, [], { load });
+    expect(result.verdict, result.reason).toBe(verdict);
+    if (verdict !== 'pass') expect(result.reason).toContain('other than loopback');
+  });
+
   it('runs a program with the set-user-id bit as its owner', async () => {
     const id = programEntries('/usr/bin/id').map((one, at) =>
       at ? one : { ...one, uid: 5, mode: 0o4755 },
