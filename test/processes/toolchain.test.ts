@@ -14,6 +14,7 @@ const before = {
 it.each([
   [{ kernel: '6.8' }, 'the kernel is 6.8, and was 6.1'],
   [{ processor: 'EPYC', isProcessorFixed: false }, "the processor is EPYC, and was Ordeal's own"],
+  [{ architecture: 'x86-64', kernel: '6.8' }, 'the kernel is 6.8, and was 6.1'],
   [{ userId: 1000 }, 'the user id is 1000, and was 0'],
   [{ variables: { PYTHONPATH: '/lib' } }, 'PYTHONPATH is /lib, and was not set'],
   [{ files: { python3: 'a', libc: 'x' } }, 'there is another version of libc'],
@@ -28,6 +29,11 @@ it.each([
   ['one more library', { files: { ...before.files, libz: 'x' } }],
 ])('finds the same toolchain after %s', (_, change) => {
   expect(otherToolchain(before, { ...before, ...change })).toBeNull();
+});
+
+it('names only the architecture if that differs, and takes a missing one for x86-64', () => {
+  const now = { ...before, architecture: 'arm64', kernel: '6.8', files: { libc: 'x' } };
+  expect(otherToolchain(before, now)).toBe('the architecture is arm64, and was x86-64');
 });
 
 it('does not take an unrecorded toolchain for the same one', () => {

@@ -28,7 +28,8 @@ import { ExplainProgress } from '../../sweep/explain/progress.ts';
 import { type Reduced, shrinkWithin } from '../../sweep/explain/shrink-within.ts';
 import { TimedWorkers } from '../../sweep/explain/timed-workers.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
-import { runFolder, smallestName } from '../../sweep/results/output.ts';
+import { foreignFailure, notRecurredText } from '../../sweep/results/foreign-failure.ts';
+import { planName, runFolder, smallestName } from '../../sweep/results/output.ts';
 import { pageName, storyFrom, writeFailurePage } from '../../sweep/results/pages/failure-file.ts';
 import { summaryWith } from '../../sweep/results/pages/summary.ts';
 import { loadPlan, planText } from '../../sweep/results/plan-file.ts';
@@ -105,14 +106,14 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
       const reduced = await smallestPlan(session, described, given);
       if (reduced === null) {
         progress.clear();
+        if (saysForeign(given, planName)) return exitCode.inconclusive;
         process.stdout.write(
           `${described.name} seed ${about.seed}: no property was violated, so there is nothing to explain\n`,
         );
         if (about.folder !== null) process.stdout.write(failureNotRepeated(about.folder));
         return exitCode.ok;
       }
-      await tell(session, described, { ...given, ...reduced, futures });
-      return exitCode.ok;
+      return await tell(session, described, { ...given, ...reduced, futures });
     } catch (error) {
       progress.clear();
       if (interrupted.aborted) return exitCode.interrupted;
@@ -182,11 +183,18 @@ async function smallestPlan(
   return reduced;
 }
 
+/** For a plan that violated nothing. True if it is that of a failure from another architecture. */
+function saysForeign({ scenario, seed, folder }: Omit<Given, 'plan'>, plan: string): boolean {
+  const foreign = foreignFailure(join(folder, plan));
+  if (foreign !== null) process.stdout.write(notRecurredText(foreign, scenario, seed));
+  return foreign !== null;
+}
+
 interface Told extends Omit<Given, 'plan'>, Reduced {
   readonly futures: number;
 }
 
-async function tell(session: Session, described: DescribedScenario, told: Told): Promise<void> {
+async function tell(session: Session, described: DescribedScenario, told: Told): Promise<number> {
   const { runner, progress } = session;
   const { seed, plan, bug, futures } = told;
   const folder = join(told.folder, 'why');
@@ -200,6 +208,8 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   progress.step('replaying the failure');
   const { record } = await runner.run({ scenario, seed, planFile, bug, locates: true, files });
   const [violation] = record.violations;
+  progress.clear();
+  if (violation === undefined && saysForeign(told, smallestName)) return exitCode.inconclusive;
   if (violation === undefined)
     throw new UsageError(
       `${planFile} no longer fails. Delete ${join(told.folder, smallestName)} and run explain again`,
@@ -242,6 +252,7 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   const runs = `${counted(progress.runs, 'trial')} in ${duration(performance.now())}`;
   const page = unwritten === null ? `report: ${join(folder, pageName)}` : `no report: ${unwritten}`;
   process.stdout.write(`${runs}; ${page}\n`);
+  return exitCode.ok;
 }
 
 function storyInWords(violation: ViolationReport, { moments, turn }: Story): string {

@@ -14,6 +14,7 @@ import { checkApacheKafka } from '../../sweep/apache-kafka.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { makeFolder } from '../../sweep/files/make-folder.ts';
 import { firstDifferenceText } from '../../sweep/results/difference.ts';
+import { foreignFailure, originText } from '../../sweep/results/foreign-failure.ts';
 import { planName, replayFolder } from '../../sweep/results/output.ts';
 import {
   pageName,
@@ -35,7 +36,8 @@ import { reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts'
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
 import { inconclusiveResponse } from '../../sweep/trial/inconclusive.ts';
-import type { TrialResponse } from '../../sweep/trial/request.ts';
+import { replayForeign } from '../../sweep/trial/replay-foreign.ts';
+import type { TrialRequest, TrialResponse } from '../../sweep/trial/request.ts';
 import { removeCompared, verify } from '../../sweep/trial/verify.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
@@ -94,23 +96,30 @@ async function replayIn(
   openFolder(folder);
   const trace = flags.trace ?? join(folder, 'trace.jsonl');
   const untilUs = traceTimeOf(flags.until, '--until', Number.POSITIVE_INFINITY);
-  const plan = flags.plan ?? null;
+  const foreign = foreignFailure(flags.plan ?? join(dirname(folder), planName));
+  if (foreign !== null) process.stdout.write(`${originText(foreign)}\n`);
+  const plan = flags.plan ?? foreign?.plan ?? null;
   const digests = flags.verify === true ? join(folder, '.digests') : undefined;
   const trial = { scenario: file, seed, planFile: plan, bug };
   if (flags.debug) await runUnderDebugger(trial, interrupted);
   const files = { folder, keeps: 'all', trace, digests } as const;
   const request = { ...trial, kafka, complete, locates: true, announces: true, files };
   const startedMs = performance.now();
-  const result = await workers
-    .run(request)
-    .catch((error) => inconclusiveResponse({ name, seed }, error, performance.now() - startedMs));
+  const run = (one: TrialRequest): Promise<TrialResponse> =>
+    workers
+      .run(one)
+      .catch((error) => inconclusiveResponse({ name, seed }, error, performance.now() - startedMs));
+  const crossed = foreign && (await replayForeign(foreign, request, run));
+  const result = crossed?.result ?? (await run(request));
   if (interrupted.aborted) return exitCode.interrupted;
   const { record, unsaved, internal, thrown } = result;
   if (internal !== null) process.stderr.write(`ordeal: internal error: ${internal}\n`);
   if (thrown !== null) process.stderr.write(`ordeal: ${thrown}\n`);
   if (unsaved !== null) process.stderr.write(`ordeal: could not save the results: ${unsaved}\n`);
   const isKept = record.digest !== '' && unsaved === null;
-  const again = flags.plan ?? (isKept ? join(folder, planName) : null);
+  const kept = isKept ? join(folder, planName) : null;
+  // Only the plan that was kept here replays a failure from another architecture exactly.
+  const again = crossed && record.verdict === 'fail' ? (kept ?? plan) : (plan ?? kept);
   const outputDir = flags.outputDir ?? null;
   const reproduce = withFlagsOf(
     { ...record, strict: record.strict && bug === null },
@@ -119,13 +128,16 @@ async function replayIn(
   if (flags.logs === true) printLogs(described, trace);
   process.stdout.write(`${told(record, reproduce)}results in ${folder}, trace in ${trace}\n`);
   if (recorded !== null && record.digest !== '') {
-    const comparison = compareRuns(recorded, record, bug);
+    const comparison = {
+      ...compareRuns(recorded, record, bug),
+      ...(crossed && { matches: crossed.matches, message: crossed.message }),
+    };
     process.stdout.write(comparisonText(comparison, recorded));
     const parting = firstDifferenceText(
       { folder: dirname(recorded.source), digest: recorded.digest },
       { folder, digest: record.digest, trace },
     );
-    if (parting !== '') process.stdout.write(`${parting}\n`);
+    if (parting !== '' && !crossed) process.stdout.write(`${parting}\n`);
     if (record.verdict === 'pass' && record.processes && !comparison.matches)
       process.stdout.write(
         'A plan that passes does not prove a fix, because an edit can move the moment of a bug. A regression tries other moments too: see `ordeal docs debug`.\n',
@@ -137,7 +149,8 @@ async function replayIn(
     process.stdout.write(
       'A JVM started from a snapshot. To replay with real starts, set "snapshots" to false in the plan.\n',
     );
-  if (recorded === null && plan !== null) process.stdout.write(toolchainText(plan, record));
+  if (recorded === null && plan !== null && record.digest !== '')
+    process.stdout.write(crossed ? `${crossed.message}\n` : toolchainText(plan, record));
   if (recorded === null && record.realTime && plan !== null && record.verdict !== 'inconclusive')
     process.stdout.write(
       `${record.verdict === 'fail' ? 'A failure recurred' : 'No failure recurred'} with this plan.\n`,
@@ -148,7 +161,7 @@ async function replayIn(
       summary: summaryWith(described.summary, bug),
     });
   if (digests !== undefined && record.digest !== '') {
-    const difference = await verify(verifier, request, record).finally(() =>
+    const difference = await verify(verifier, crossed?.request ?? request, record).finally(() =>
       removeCompared(digests),
     );
     process.stdout.write(

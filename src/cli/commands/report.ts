@@ -1,4 +1,5 @@
 /** `ordeal report`: pages that tell why, of one trial's results or of a whole sweep's. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { htmlReporter } from '../../report/html/sweep-page.ts';
@@ -8,6 +9,7 @@ import { describeFailure } from '../../report/terminal.ts';
 import { packageVersion } from '../../sweep/about.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
+import { otherArchitecture } from '../../sweep/results/foreign-failure.ts';
 import { latest, planName, runFolder } from '../../sweep/results/output.ts';
 import { pageAssets } from '../../sweep/results/pages/assets.ts';
 import { indexName, pagesFrom } from '../../sweep/results/pages/failure-file.ts';
@@ -63,7 +65,12 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
     };
     const records: RunRecord[] = [];
     for (const record of chosenForPages(sweep.end.records, most)) {
-      if (scenarioOf(directory, record) !== null) records.push(record);
+      const other = otherArchitecture(record.toolchain);
+      if (other !== undefined) {
+        withoutPage(record, `it ran on ${other}, and digests differ between architectures`);
+        const command = reportCommand(runFolder(directory, record.scenario, record.seed));
+        process.stdout.write(`For a page of its plan as this host runs it: ${command}\n`);
+      } else if (scenarioOf(directory, record) !== null) records.push(record);
       else withoutPage(record, `${record.scenario}.ts is neither here nor in scenarios/`);
     }
     for await (const written of writePages(workers, { directory, records, most, reproduce })) {

@@ -8,7 +8,8 @@ import { onApacheKafka } from '../../sweep/apache-kafka.ts';
 import { parseBudget } from '../../sweep/budget.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
-import { runFolder, smallestName } from '../../sweep/results/output.ts';
+import { foreignFailure, notRecurredText } from '../../sweep/results/foreign-failure.ts';
+import { planName, runFolder, smallestName } from '../../sweep/results/output.ts';
 import { loadPlan, planText } from '../../sweep/results/plan-file.ts';
 import { failureNotRepeated } from '../../sweep/results/recorded-run.ts';
 import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
@@ -57,6 +58,12 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     const shrunk = await shrinkFailure(runner, subject, limits, progress.tell);
     progress.clear();
     if (shrunk === null) {
+      const folder = runFolder(flags.outputDir ?? 'reports', name, seed, bug);
+      const foreign = foreignFailure(planFile ?? join(folder, planName));
+      if (foreign !== null) {
+        process.stdout.write(notRecurredText(foreign, scenario, seed));
+        return exitCode.inconclusive;
+      }
       process.stdout.write(
         `${name} seed ${seed}: no property was violated, so there is nothing to shrink\n`,
       );

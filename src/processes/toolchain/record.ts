@@ -9,6 +9,7 @@ import type { Toolchain } from '../../services/commands/toolchain.ts';
 import { fixedProject, type InstanceFiles } from '../files/instance-files.ts';
 import { isFolder, isWithin } from '../files/root.ts';
 import { ImageFiles } from '../images/image-files.ts';
+import { architecture } from '../virtual/architecture.ts';
 import type { Sandbox } from '../virtual/sandbox.ts';
 
 /** A Python package counts as one file, and the standard library as part of its interpreter. */
@@ -49,6 +50,7 @@ export function toolchainOf(all: readonly Sandbox[]): Toolchain {
     }
   const cpu = fs.readFileSync('/proc/cpuinfo', 'utf8');
   return {
+    architecture: architecture(),
     kernel: release(),
     processor: /^model name\s*: (.*)/m.exec(cpu)?.[1] ?? 'unknown',
     isProcessorFixed: isProcessorFixed(cpu),

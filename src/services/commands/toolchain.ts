@@ -2,8 +2,12 @@
 
 import * as z from 'zod';
 
+export type Architecture = 'x86-64' | 'arm64';
+
 /** What real processes on the virtual clock used of the host. An exact replay needs the same. */
 export interface Toolchain {
+  /** Missing in the results of releases that ran only on x86-64. */
+  readonly architecture?: Architecture | undefined;
   readonly kernel: string;
   readonly processor: string;
   /** Whether the processes saw Ordeal's fixed processor instead. */
@@ -20,6 +24,7 @@ export interface Toolchain {
 const texts = z.record(z.string(), z.string());
 
 export const toolchainSchema: z.ZodType<Toolchain> = z.looseObject({
+  architecture: z.enum(['x86-64', 'arm64']).optional(),
   kernel: z.string(),
   processor: z.string(),
   isProcessorFixed: z.boolean(),
@@ -28,6 +33,9 @@ export const toolchainSchema: z.ZodType<Toolchain> = z.looseObject({
   files: texts,
   ownFiles: texts,
 });
+
+export const architectureOf = ({ architecture = 'x86-64' }: Toolchain): Architecture =>
+  architecture;
 
 const mostNamed = 5;
 
@@ -47,6 +55,9 @@ export function otherToolchain(
   if (before === undefined) return 'the toolchain of the earlier run is not known';
   const values = (what: string, of: (one: Toolchain) => string | number): string[] =>
     of(before) === of(now) ? [] : [`${what} is ${of(now)}, and was ${of(before)}`];
+  // Every program differs with the architecture, so the other differences say nothing.
+  const [other] = values('the architecture', architectureOf);
+  if (other !== undefined) return other;
   const changed = changedFiles(before.files, now.files);
   const added = Object.keys(now.files).filter((path) => !(path in before.files));
   const missing = Object.keys(before.files).filter((path) => !(path in now.files));

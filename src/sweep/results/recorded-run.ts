@@ -23,7 +23,7 @@ import type { RunRecord } from '../../trial/run/result.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { writeAside } from '../files/write-aside.ts';
-import { notesIn } from '../triage/store.ts';
+import { notesIn, storedPlanName } from '../triage/store.ts';
 import { planName, resultName } from './output.ts';
 import { readStoredPlan } from './read-plan.ts';
 import { readResult } from './result-file.ts';
@@ -132,7 +132,7 @@ function causeOf(
 /** From the result or the notes of the store beside a plan file. */
 function toolchainOfPlan(plan: string): Toolchain | undefined {
   const folder = dirname(plan);
-  if (!/^plan-[\da-f]+\.json$/.test(basename(plan))) return runIn(folder)?.record?.toolchain;
+  if (!storedPlanName.test(basename(plan))) return runIn(folder)?.record?.toolchain;
   const notes = notesIn(folder, () => {}).filter((note) => note.is === 'seen');
   return notes.findLast((note) => note.plan === basename(plan))?.toolchain;
 }

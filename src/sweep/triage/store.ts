@@ -25,6 +25,7 @@ import { responsesFile } from '../results/responses-file.ts';
 const noteVersion = 5;
 const mostNoteMiB = 1;
 export const mostPlanMiB = 32;
+export const storedPlanName = /^plan-[0-9a-f]+\.json$/;
 
 const text = z.string().max(10_000);
 const common = { at: z.iso.datetime(), commit: text };
@@ -45,7 +46,7 @@ const noteSchema = z.discriminatedUnion('is', [
     /** Kinds and roles of the faults that matter; null where it was not shrunk. */
     story: text.nullable(),
     /** The smallest plan: a file of the same folder, and what is in it. */
-    plan: z.string().regex(/^plan-[0-9a-f]+\.json$/),
+    plan: z.string().regex(storedPlanName),
     faults: z.int().min(0),
     /** Null where records are sent at a steady rate. */
     records: z.int().min(0).nullable(),

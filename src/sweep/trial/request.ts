@@ -44,6 +44,7 @@ export interface TrialRequest<F extends Fact = Fact> {
     | 'brokerChecks'
     | 'isRegression'
     | 'isExact'
+    | 'failedOn'
     | 'guaranteesOnly'
     | 'today'
   >;

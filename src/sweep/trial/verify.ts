@@ -38,9 +38,10 @@ export function removeCompared(digests: string): void {
 /** `first` is the result of `request`. Null if the second run is the same. */
 export async function verify(
   runner: TrialRunner,
-  { scenario, seed, planFile = null, bug = null, kafka, complete, files }: TrialRequest,
+  request: TrialRequest,
   first: RunRecord,
 ): Promise<Difference | null> {
+  const { scenario, seed, planFile = null, bug = null, kafka, complete, files } = request;
   const [path, secondPath] = [files!.digests!, ofSecondRun(files!.digests!)];
   const digestsIn = (file: string): DigestRecording =>
     DigestRecording.fromBytes(readFileSync(file));
@@ -51,7 +52,8 @@ export async function verify(
   const today = first.warnings?.find(
     ({ rule, subject }) => rule === 'setting-added' && subject === 'startDate',
   )?.detail;
-  const options = { brokerChecks: wasTraced, isExact: wasTraced, today };
+  const { failedOn } = request.options ?? {};
+  const options = { brokerChecks: wasTraced, isExact: wasTraced, today, failedOn };
   const again = { scenario, seed, planFile, bug, kafka, complete, options };
   const { record, realServers } = await runner.run({
     ...again,

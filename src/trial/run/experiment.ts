@@ -10,6 +10,7 @@ import type { ClusterSetting } from '../../kafka-suite/run/setting.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
 import type { Warnings } from '../../services/checks/warnings.ts';
 import type { CommandRunner } from '../../services/commands/runner.ts';
+import type { Architecture } from '../../services/commands/toolchain.ts';
 import type { ServerRunner } from '../../services/lock-step/real-server.ts';
 import type { World } from '../../sim/world.ts';
 import type { ApacheKafka } from '../apache/distribution.ts';
@@ -53,6 +54,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly isExact?: boolean;
   /** Treats `plan` like the plan of a regression file. */
   readonly isRegression?: boolean;
+  /** `plan` failed on this other architecture. It is tried like a regression, and cannot pass. */
+  readonly failedOn?: Architecture | undefined;
   /** Lists the fault points that the services reach. The digest is the same. */
   readonly findsPoints?: boolean;
   /** Source paths in results are relative to this folder, if they are below it. */

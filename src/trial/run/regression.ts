@@ -23,11 +23,24 @@ export async function finishRegression(
   seed: string,
   options: KafkaOptions,
 ): Promise<FinishedTrial> {
+  const done = await triedSituation(scenario, seed, options);
+  const { failedOn } = options;
+  if (failedOn === undefined || judge(done).result.verdict !== 'pass') return done;
+  const unfinished = `the failure from ${failedOn} did not recur on this architecture, where the timing differs. Replay it on ${failedOn}, or search for it here with ordeal run or ordeal explore`;
+  return { ...done, facts: { ...done.facts, unfinished } };
+}
+
+async function triedSituation(
+  scenario: Scenario,
+  seed: string,
+  options: KafkaOptions,
+): Promise<FinishedTrial> {
   const saved = options.plan ?? planOfScenario(scenario, planSchema);
   const { length } = saved?.faults ?? [];
-  const isSituation =
-    saved?.seed === seed && length > 0 && length <= mostFaults && ownMachinesOf(scenario).size > 0;
-  const isExact = options.isExact || options.trace || (options.plan && !options.isRegression);
+  const { failedOn, isRegression } = options;
+  const isShrunk = length <= mostFaults && ownMachinesOf(scenario).size > 0;
+  const isSituation = saved?.seed === seed && length > 0 && (isShrunk || failedOn);
+  const isExact = options.isExact || options.trace || (options.plan && !isRegression && !failedOn);
   if (!isSituation || isExact || scenario.breaks) return finishTrial(scenario, seed, options);
 
   const exact = await finishTrial(scenario, seed, { ...options, findsPoints: true });
