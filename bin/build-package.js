@@ -54,14 +54,24 @@ async function build() {
   const redisServer = 'src/dependencies/redis/server.mjs';
   cpSync(join(root, redisServer), join(root, 'dist', redisServer));
   copyPrivatePackages(root);
-  buildSupervisor();
+  buildSupervisors();
   run('dist/src/sweep/results/pages/build.js');
 }
 
-/** A package without it compiles it on first use. */
-function buildSupervisor() {
-  const canBuild = process.platform === 'linux' && process.arch === 'x64';
-  const words = ['native/build.sh', 'dist/supervisor'];
-  if (!canBuild || spawnSync('sh', words, { cwd: root, stdio: 'inherit' }).status !== 0)
-    console.error('The package has no supervisor: building one needs cc on Linux x86-64.');
+/** A package that lacks a program compiles it on first use. A release must have both. */
+function buildSupervisors() {
+  const isRelease = process.env.npm_command === 'publish' || process.env.ORDEAL_RELEASE === '1';
+  for (const [arch, name, path, crossCompiler] of [
+    ['x64', 'x86-64', 'dist/supervisor', 'x86_64-linux-gnu-gcc'],
+    ['arm64', 'arm64', 'dist/supervisor-arm64', 'aarch64-linux-gnu-gcc'],
+  ]) {
+    const isOwn = process.platform === 'linux' && process.arch === arch;
+    const CC = isOwn ? process.env.CC || 'cc' : crossCompiler;
+    const options = { cwd: root, stdio: 'inherit', env: { ...process.env, CC } };
+    const hasCompiler = spawnSync('sh', ['-c', '$CC --version'], { env: options.env }).status === 0;
+    if (hasCompiler && spawnSync('sh', ['native/build.sh', path], options).status === 0) continue;
+    const lack = `The package has no supervisor for ${name}: building one needs ${CC}.`;
+    if (isRelease) throw new Error(`${lack} A release must have both programs.`);
+    console.error(`${lack} It will be compiled on first use.`);
+  }
 }

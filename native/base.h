@@ -19,6 +19,8 @@
 typedef uint64_t u64;
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
+/* Of this kernel. */
+#define PAGE_BYTES ((u64)getpagesize())
 #define LEAST(a, b) ((a) < (b) ? (a) : (b))
 
 /* Reports a failure of the supervisor, with errno, and ends it and all its processes. */
@@ -34,6 +36,9 @@ static inline void *resize(void *memory, size_t size) {
 
 /* A variable that is part of an image: see snapshot/snapshot.h. It must hold no pointer. */
 #define KEPT __attribute__((section("kept")))
+
+/* For a symbol that assembly defines. Otherwise arm64 would look it up in a table, wrongly. */
+#define HIDDEN __attribute__((visibility("hidden")))
 
 static inline char *copy_text(const char *text) {
   return memcpy(resize(NULL, strlen(text) + 1), text, strlen(text) + 1);

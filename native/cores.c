@@ -3,41 +3,13 @@
  * within a core is several times cheaper. This affects only the wall time.
  */
 #include "supervisor.h"
-#include <asm/prctl.h>
 #include <sched.h>
-#include <sys/prctl.h>
 
 #define KEPT_FOR (50 * MS)
 
 static cpu_set_t allowed;
 static int core = -1;
 static Nanos chosen_at;
-static volatile sig_atomic_t has_traps;
-
-static void set_traps(bool is_on) {
-  prctl(PR_SET_TSC, is_on ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
-  syscall(SYS_arch_prctl, ARCH_SET_CPUID, !is_on);
-  has_traps = is_on;
-}
-
-/* Call it in a child that runs a program of the host, which would inherit the traps and crash. */
-void drop_traps(void) { set_traps(false); }
-
-/* The instruction runs again without the traps. Any other fault recurs, and ends the supervisor. */
-static void on_own_trap(int signal) {
-  (void)signal;
-  set_traps(false);
-}
-
-/*
- * The program runs with traps for RDTSC and CPUID. Unless the supervisor has them too, each switch
- * writes two control registers, which in a virtual machine makes it five times as expensive.
- */
-static void share_traps(void) {
-  struct sigaction once = {.sa_handler = on_own_trap, .sa_flags = SA_RESETHAND};
-  sigaction(SIGSEGV, &once, NULL);
-  set_traps(true);
-}
 
 static Nanos real_time(void) {
   struct timespec now;
@@ -59,7 +31,7 @@ void release_core(void) {
 }
 
 void share_core(Thread *t) {
-  if (!has_traps) share_traps();
+  share_traps();
   if (core < 0) {
     sched_getaffinity(0, sizeof allowed, &allowed);
     core = sched_getcpu();

@@ -1,26 +1,18 @@
-/* Replaces the sources of time and chance that need no system call: the vDSO, RDTSC and CPUID. */
+/* Replaces the sources of time and chance that need no system call, such as the vDSO. */
 #include "calls/calls.h"
-#include <asm/prctl.h>
-#include <elf.h>
 #include <sys/mman.h>
 
 #define PAGE_FILE "/ordeal/clock"
-#define CODE_SEGMENT_64 0x33
-#define SYSCALL "\x0f\x05"
-#define CPUID "\x0f\xa2"
-#define RDTSC "\x0f\x31"
-#define RDTSCP "\x0f\x01\xf9"
-#define TICKS_PER_NS 2
 
 __asm__(".section .rodata\nvdso_start: .incbin \"vdso.so\"\nvdso_end:\n.previous");
-extern const char vdso_start[], vdso_end[];
+extern const char vdso_start[] HIDDEN, vdso_end[] HIDDEN;
 #define VDSO_BYTES ((size_t)(vdso_end - vdso_start))
 
 Page *page;
 
 void create_page(void) {
   SCOPED_FD fd = open(PAGE_FILE, O_RDWR | O_CREAT, 0666);
-  if (fchmod(fd, 0666) || ftruncate(fd, PAGE_BYTES)) fail(PAGE_FILE);
+  if (fchmod(fd, 0666) || ftruncate(fd, (off_t)PAGE_BYTES)) fail(PAGE_FILE);
   page = mmap(NULL, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   if (page == MAP_FAILED) fail(PAGE_FILE);
   *page = (Page){0};
@@ -36,7 +28,7 @@ static void map_clock(Thread *t, u64 site) {
   const u64 writable = PROT_READ | PROT_WRITE, anonymous = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED;
   require(inject(t, site, (Request){SYS_mmap, {VDSO_ADDRESS, VDSO_BYTES, writable, anonymous}}));
   poke(t, VDSO_ADDRESS, PAGE_FILE, sizeof PAGE_FILE);
-  u64 fd = require(inject(t, site, (Request){SYS_open, {VDSO_ADDRESS, O_RDWR}}));
+  u64 fd = require(inject(t, site, (Request){SYS_openat, {AT_FDCWD, VDSO_ADDRESS, O_RDWR}}));
   poke(t, VDSO_ADDRESS, vdso_start, VDSO_BYTES);
   const Request rest[] = {
       {SYS_mprotect, {VDSO_ADDRESS, VDSO_BYTES, PROT_READ | PROT_EXEC}},
@@ -48,15 +40,17 @@ static void map_clock(Thread *t, u64 site) {
 
 /* The stack has the argument count, two lists that end with 0, and the auxiliary vector. */
 static void edit_auxiliary_vector(Thread *t) {
-  u64 at = t->regs.rsp + sizeof(u64), word;
+  u64 at = t->regs.SP + sizeof(u64), word;
   for (int lists = 0; lists < 2 && peek(t, at, &word, sizeof word); at += sizeof word)
     lists += word == 0;
   for (Elf64_auxv_t one; peek(t, at, &one, sizeof one) && one.a_type != AT_NULL; at += sizeof one) {
-    if (one.a_type == AT_SYSINFO_EHDR) poke(t, at + sizeof word, &(u64){VDSO_ADDRESS}, sizeof word);
+    word = visible_auxiliary(one.a_type, one.a_un.a_val);
+    if (one.a_type == AT_SYSINFO_EHDR) word = VDSO_ADDRESS;
     if (has_emulated_ids && one.a_type >= AT_UID && one.a_type <= AT_EGID) {
       const u64 ids[] = {t->ids.users[0], t->ids.users[1], t->ids.groups[0], t->ids.groups[1]};
-      poke(t, at + sizeof word, &ids[one.a_type - AT_UID], sizeof word);
+      word = ids[one.a_type - AT_UID];
     }
+    if (word != one.a_un.a_val) poke(t, at + sizeof word, &word, sizeof word);
     if (one.a_type == AT_RANDOM) fill_randomly(t, one.a_un.a_val, 16);
   }
 }
@@ -64,16 +58,15 @@ static void edit_auxiliary_vector(Thread *t) {
 /* Call it at the stop after execve. */
 void prepare_image(Thread *t) {
   if (next_stop(t, PTRACE_SYSCALL) == ENDED) return;
-  ptrace(PTRACE_GETREGS, t->tid, 0, &t->regs);
-  if (t->regs.cs != CODE_SEGMENT_64) unsupported(0, "a 32-bit program");
+  get_registers(t, &t->regs);
+  if (!is_64_bit(t)) unsupported(0, "a 32-bit program");
   memset(t->process->segv_action, 0, sizeof t->process->segv_action);
-  u64 site = t->regs.rip;
+  u64 site = t->regs.PC;
   long code = ptrace(PTRACE_PEEKTEXT, t->tid, site, 0), patched = code;
   memcpy(&patched, SYSCALL, sizeof SYSCALL - 1);
   ptrace(PTRACE_POKETEXT, t->tid, site, patched);
   map_clock(t, site);
-  /* Where the processor cannot trap CPUID, this fails, and the program can find RDRAND. */
-  inject(t, site, (Request){SYS_arch_prctl, {ARCH_SET_CPUID, 0}});
+  limit_processor(t, site);
   ptrace(PTRACE_POKETEXT, t->tid, site, code);
   edit_auxiliary_vector(t);
 }
@@ -96,28 +89,19 @@ static void restore_segv_action(Thread *t) {
   ptrace(PTRACE_SETSIGMASK, t->tid, sizeof mask, &mask);
 }
 
+/* What the processor's time counter shows. */
+Nanos read_counter(void) {
+  page->now += US;
+  return page->now + UPTIME;
+}
+
 /* Call it at a SIGSEGV. Returns whether a trapped instruction caused it. */
 bool emulate_instruction(Thread *t) {
   siginfo_t info;
-  char code[3] = {0};
-  Registers *r = &t->regs;
   if (ptrace(PTRACE_GETSIGINFO, t->tid, 0, &info) || info.si_code != SI_KERNEL) return false;
-  ptrace(PTRACE_GETREGS, t->tid, 0, r);
-  peek(t, r->rip, code, sizeof code);
-  bool is_rdtscp = memcmp(code, RDTSCP, 3) == 0;
-  if (memcmp(code, CPUID, 2) == 0) {
-    emulate_cpuid(r);
-  } else if (is_rdtscp || memcmp(code, RDTSC, 2) == 0) {
-    page->now += US;
-    u64 ticks = TICKS_PER_NS * (page->now + UPTIME);
-    r->rax = (uint32_t)ticks;
-    r->rdx = ticks >> 32;
-    if (is_rdtscp) r->rcx = 0;
-  } else {
-    return false;
-  }
-  r->rip += is_rdtscp ? 3 : 2;
-  ptrace(PTRACE_SETREGS, t->tid, 0, r);
+  get_registers(t, &t->regs);
+  if (!complete_instruction(t)) return false;
+  set_registers(t, &t->regs);
   restore_segv_action(t);
   return true;
 }

@@ -2,7 +2,6 @@
 #include "network/network.h"
 #include <grp.h>
 #include <sys/personality.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 
 #define CANNOT_EXECUTE 127
@@ -46,9 +45,8 @@ static _Noreturn void become_program(char **words, char **variables, int output,
   set_limit(RLIMIT_NOFILE, 1 << 16, true);
   set_limit(RLIMIT_STACK, 8 << 20, false);
   environ = variables;
-  /* In this order: an allocator may read the host's clock, which repeats RDTSC unpredictably. */
-  if (drop_capabilities() && become_user() && install_filter() &&
-      prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0)
+  /* In this order: an allocator may read the host's clock, and so the counter, at random. */
+  if (drop_capabilities() && become_user() && install_filter() && trap_counter())
     execvp(words[0], words);
   perror(words[0]);
   _exit(CANNOT_EXECUTE);

@@ -39,7 +39,7 @@ typedef enum {
   M_IDLE,        /* id: how far the clock is past M_RUN; value: the next deadline, or -1 */
   /* For stacks.c. */
   M_MAPPING, /* a request, or a response. id: a process; bytes: a line of its /proc/PID/maps */
-  M_EXECUTE, /* id: a process; bytes: machine code */
+  M_EXECUTE, /* id: a process; bytes: the addresses of two functions, and a text for the second */
   M_HOLD,
   /* For disk/disk.h. */
   M_DISK,    /* to the supervisor. value: what it asks and reports */

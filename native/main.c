@@ -1,7 +1,9 @@
 /* Usage: supervisor [--launcher] INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h.
  * `supervisor --calls` lists the system calls with their classes. For `--owners`, see
- * files/owners.c, and for `--layers`, layers.c. */
+ * files/owners.c, and for `--layers`, layers.c. `--counter` exits with 0 if the kernel can trap
+ * reads of the time counter. */
 #include "snapshot/snapshot.h"
+#include <sys/prctl.h>
 
 /* The program may get this far ahead of the simulation, which saves round trips. */
 #define LEAD (500 * US)
@@ -93,6 +95,7 @@ int main(int count, char **words) {
   }
   if (count == 2 && strcmp(words[1], "--owners") == 0) return store_owners();
   if (count == 3 && strcmp(words[1], "--layers") == 0) _exit(try_layers(words[2]));
+  if (count == 2 && strcmp(words[1], "--counter") == 0) return prctl(PR_GET_TSC, &(int){0}) != 0;
   bool is_launcher = count == 4 && strcmp(words[1], "--launcher") == 0;
   if (count != 3 && !is_launcher) {
     fputs("Ordeal starts this program to run a process on its virtual clock.\n", stderr);

@@ -1,5 +1,6 @@
 /* The virtual clock: a page that the supervisor shares with every supervised process. */
 #pragma once
+#include "program.h"
 #include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
@@ -10,9 +11,8 @@ typedef int64_t Nanos;
 #define SECOND 1000000000L
 #define NEVER INT64_MAX
 
-#define PAGE_BYTES 4096
 #define PAGE_ADDRESS 0x6f0000000000UL
-#define VDSO_ADDRESS (PAGE_ADDRESS + PAGE_BYTES)
+#define VDSO_ADDRESS (PAGE_ADDRESS + LARGEST_PAGE)
 /* What a monotonic clock shows when the program starts. */
 #define UPTIME (1000 * SECOND)
 

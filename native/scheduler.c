@@ -42,7 +42,7 @@ static void handle_call(Thread *t) {
 }
 
 static void on_call(Thread *t) {
-  ptrace(PTRACE_GETREGS, t->tid, 0, &t->regs);
+  get_registers(t, &t->regs);
   t->call = (Call){.is_open = true, .is_held = must_hold(t)};
   t->deadline = NEVER;
   if (trace)

@@ -4,6 +4,7 @@
  * interpreter keeps the counter of a loop on the heap.
  */
 #include "supervisor.h"
+#include <sys/uio.h>
 
 #define LONGEST_CYCLE 400
 /* A larger mapping is the shadow memory of a sanitizer, whose page table takes minutes to read. */
@@ -12,7 +13,7 @@
 
 typedef struct {
   Registers general;
-  struct user_fpregs_struct floating;
+  FloatRegisters floating;
   char stack[512];
 } State;
 
@@ -29,15 +30,15 @@ static u64 hash_of(u64 hash, const void *bytes, size_t length) {
 
 static u64 hash_of_mapping(const Thread *t, int page_table, u64 address, u64 end) {
   static u64 entries[4096];
-  char bytes[PAGE_BYTES];
+  static char bytes[LARGEST_PAGE];
   u64 hash = 0;
   for (size_t at = 0; address < end; address += PAGE_BYTES, at = (at + 1) % COUNT(entries)) {
     size_t wanted = LEAST((end - address) / PAGE_BYTES * sizeof(u64), sizeof entries);
     off_t position = (off_t)(address / PAGE_BYTES * sizeof(u64));
     if (at == 0 && pread(page_table, entries, wanted, position) < 0)
       memset(entries, 0xff, sizeof entries);
-    if (entries[at] & IS_PRESENT_OR_SWAPPED && peek(t, address, bytes, sizeof bytes))
-      hash += hash_of(address, bytes, sizeof bytes);
+    if (entries[at] & IS_PRESENT_OR_SWAPPED && peek(t, address, bytes, PAGE_BYTES))
+      hash += hash_of(address, bytes, PAGE_BYTES);
   }
   return hash;
 }
@@ -63,16 +64,17 @@ static u64 hash_of_memory(const Thread *t) {
 
 /* Runs one instruction. Returns false, and sets `stop`, if the thread stops for another reason. */
 static bool step(Thread *t, State *state, int *stop) {
-  int status = next_stop(t, PTRACE_SINGLESTEP);
+  int status = step_instruction(t);
   if (status == ENDED || status >> 8 != SIGTRAP) {
     *stop = status;
     return false;
   }
   memset(state, 0, sizeof *state);
-  ptrace(PTRACE_GETREGS, t->tid, 0, &state->general);
-  ptrace(PTRACE_GETFPREGS, t->tid, 0, &state->floating);
-  peek(t, state->general.rsp - sizeof state->stack / 4, state->stack, sizeof state->stack);
-  state->general.eflags = state->general.orig_rax = 0;
+  get_registers(t, &state->general);
+  struct iovec floating = {&state->floating, sizeof state->floating};
+  ptrace(PTRACE_GETREGSET, t->tid, NT_PRFPREG, &floating);
+  peek(t, state->general.SP - sizeof state->stack / 4, state->stack, sizeof state->stack);
+  state->general.FLAGS = state->general.CALL = 0;
   return true;
 }
 
@@ -81,7 +83,7 @@ static bool step_to(Thread *t, const State *goal, Turn *turn, int *stop) {
   *turn = (Turn){.least = *goal};
   for (int steps = 0; steps < LONGEST_CYCLE && step(t, &now, stop); steps++) {
     turn->states += hash_of(0, &now, sizeof now);
-    turn->instructions += hash_of(0, &now.general.rip, sizeof now.general.rip);
+    turn->instructions += hash_of(0, &now.general.PC, sizeof now.general.PC);
     if (memcmp(&now, &turn->least, sizeof now) < 0) turn->least = now;
     if (memcmp(&now, goal, sizeof now) == 0) return true;
   }

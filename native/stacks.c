@@ -1,6 +1,6 @@
 /*
- * What src/processes/stacks needs to make a program print its stacks. All of it disturbs the program,
- * so it is used only at the end of a replay.
+ * What src/processes/stacks needs to make a program print its stacks. All of it disturbs the
+ * program, so it is used only at the end of a replay.
  */
 #include "supervisor.h"
 #include <sys/mman.h>
@@ -29,17 +29,19 @@ void report_mappings(void) {
   }
 }
 
-/* The first thread leaves the call in which it waits, and runs `code`, which must not return. */
-void execute_in(pid_t pid, const void *code, size_t length) {
+/* The first thread leaves the call in which it waits, and runs the code at `caller_start`. */
+void execute_in(pid_t pid, const void *arguments, size_t length) {
   Thread *t = thread_of_process(pid);
   if (!t || !t->call.is_open) return;
   u64 access = PROT_READ | PROT_WRITE | PROT_EXEC, kind = MAP_PRIVATE | MAP_ANONYMOUS;
-  long address = attempt(t, (Request){SYS_mmap, {0, length, access, kind, ~0UL, 0}});
-  if (address < 0 || !poke(t, address, code, length)) return;
-  t->regs.orig_rax = -1;
-  t->regs.rip = address;
-  t->regs.rsp = (t->regs.rsp - RED_ZONE) / STACK_ALIGNMENT * STACK_ALIGNMENT;
-  ptrace(PTRACE_SETREGS, t->tid, 0, &t->regs);
+  u64 code = (u64)caller_end - (u64)caller_start;
+  long address = attempt(t, (Request){SYS_mmap, {0, code + length, access, kind, ~0UL, 0}});
+  if (address < 0 || !poke_code(t, address, caller_start, code)) return;
+  poke(t, address + code, arguments, length);
+  t->regs.CALL = -1;
+  t->regs.PC = address;
+  t->regs.SP = (t->regs.SP - RED_ZONE) / STACK_ALIGNMENT * STACK_ALIGNMENT;
+  set_registers(t, &t->regs);
   t->call = (Call){0};
   t->state = READY;
   prefer(t);

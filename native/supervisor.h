@@ -1,18 +1,15 @@
 /*
- * The supervisor runs a Linux x86-64 program on a virtual clock, one thread at a time. A seccomp
+ * The supervisor runs a Linux program on a virtual clock, one thread at a time. A seccomp
  * filter stops a thread at each system call that can block, or whose result depends on the time,
  * chance or the host. No thread blocks in the kernel: it stays stopped until its call can complete.
  * docs/design/supervisor.md explains the method.
  */
 #pragma once
+#include "architecture.h"
 #include "link.h"
 #include "page.h"
 #include <sys/ptrace.h>
-#include <sys/user.h>
 #include <sys/wait.h>
-
-typedef struct user_regs_struct Registers;
-typedef struct Thread Thread;
 
 /*
  * After DONE the thread continues. The kernel then runs its call, unless `respond` or `perform` has
@@ -181,7 +178,7 @@ bool begins_stall(Thread *t);
 /* stacks.c */
 Thread *thread_of_process(pid_t pid);
 void report_mappings(void);
-void execute_in(pid_t pid, const void *code, size_t length);
+void execute_in(pid_t pid, const void *arguments, size_t length);
 void hold_writes(void);
 bool must_hold(const Thread *t);
 
@@ -195,7 +192,6 @@ int inspect(Thread *t);
 bool is_spinning(Thread *t, int *stop);
 
 /* cores.c */
-void drop_traps(void);
 void release_core(void);
 void share_core(Thread *t);
 
@@ -205,7 +201,7 @@ typedef struct {
   long number;
   u64 args[6];
 } Request;
-static inline long number_of(const Thread *t) { return (long)t->regs.orig_rax; }
+static inline long number_of(const Thread *t) { return (long)t->regs.CALL; }
 Request request_of(const Thread *t);
 static inline u64 arg(const Thread *t, int index) { return request_of(t).args[index]; }
 bool peek(const Thread *t, u64 address, void *to, size_t length);
@@ -223,7 +219,5 @@ long inject(Thread *t, u64 site, Request request);
 void create_page(void);
 u64 syscall_site(void);
 void prepare_image(Thread *t);
+Nanos read_counter(void);
 bool emulate_instruction(Thread *t);
-
-/* processor.c */
-void emulate_cpuid(Registers *r);

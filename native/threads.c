@@ -121,14 +121,14 @@ int next_stop(Thread *t, enum __ptrace_request request) {
 void on_clone(Thread *t, int event) {
   unsigned long message;
   ptrace(PTRACE_GETEVENTMSG, t->tid, 0, &message);
-  ptrace(PTRACE_GETREGS, t->tid, 0, &t->regs);
+  get_registers(t, &t->regs);
   pid_t tid = (pid_t)message;
   if (tid != early_child) TEMP_FAILURE_RETRY(waitpid(tid, NULL, __WALL));
   early_child = 0;
   u64 flags = number_of(t) == SYS_clone ? arg(t, 0) : 0;
   Thread *child = flags & CLONE_THREAD ? add_thread(tid, t->process) : add_process(tid, t->process);
   child->ids = t->ids;
-  if (flags & CLONE_CHILD_CLEARTID) child->exit_word = arg(t, 3);
+  if (flags & CLONE_CHILD_CLEARTID) child->exit_word = arg(t, CLONE_EXIT_WORD);
   if (event != PTRACE_EVENT_VFORK) return;
   child->process->vforker = t;
   t->state = BLOCKED;

@@ -2,18 +2,16 @@
 #include "supervisor.h"
 #include <sys/uio.h>
 
-#define SYSCALL_INSTRUCTION_BYTES 2
-
 Request request_of(const Thread *t) {
-  const Registers *r = &t->regs;
-  return (Request){number_of(t), {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}};
+  const unsigned long long *at[] = {ARGUMENTS(&t->regs)};
+  return (Request){number_of(t), {*at[0], *at[1], *at[2], *at[3], *at[4], *at[5]}};
 }
 
 static Registers registers_for(const Thread *t, const Request *request) {
   Registers r = t->regs;
-  unsigned long long *places[] = {&r.rdi, &r.rsi, &r.rdx, &r.r10, &r.r8, &r.r9};
+  unsigned long long *places[] = {ARGUMENTS(&r)};
   for (size_t i = 0; i < COUNT(places); i++) *places[i] = request->args[i];
-  r.orig_rax = r.rax = request->number;
+  r.CALL = r.NUMBER = request->number;
   return r;
 }
 
@@ -51,7 +49,16 @@ const char *read_proc(const Thread *t, const char *name) {
 }
 
 static long result_of(const Thread *t) {
-  return t->state == GONE ? -ESRCH : ptrace(PTRACE_PEEKUSER, t->tid, offsetof(Registers, rax), 0);
+  Registers r = {.RESULT = -ESRCH};
+  if (t->state != GONE) get_registers(t, &r);
+  return (long)r.RESULT;
+}
+
+/* Gives the thread its own arguments again, after a call in place of its own. */
+static void restore_arguments(const Thread *t, long result) {
+  Registers own = t->regs;
+  own.RESULT = result;
+  set_registers(t, &own);
 }
 
 static u64 swap_mask(const Thread *t, u64 mask) {
@@ -65,32 +72,32 @@ static u64 swap_mask(const Thread *t, u64 mask) {
 long perform(Thread *t, const Request *instead) {
   if (instead) {
     Registers changed = registers_for(t, instead);
-    ptrace(PTRACE_SETREGS, t->tid, 0, &changed);
+    set_registers(t, &changed);
   }
   next_stop(t, PTRACE_SYSCALL);
-  t->regs.rax = result_of(t);
-  if (instead) ptrace(PTRACE_SETREGS, t->tid, 0, &t->regs);
-  return (long)t->regs.rax;
+  long result = result_of(t);
+  if (instead) restore_arguments(t, result);
+  return result;
 }
 
 /* Like `perform`, for an execve. If that succeeds, the thread has another program. */
 void perform_exec(Thread *t, const Request *instead) {
   Registers changed = registers_for(t, instead);
-  ptrace(PTRACE_SETREGS, t->tid, 0, &changed);
+  set_registers(t, &changed);
   if (next_stop(t, PTRACE_SYSCALL) >> 16 == PTRACE_EVENT_EXEC) {
     on_exec(t);
     return;
   }
-  t->regs.rax = result_of(t);
-  ptrace(PTRACE_SETREGS, t->tid, 0, &t->regs);
+  restore_arguments(t, result_of(t));
 }
 
 /* Makes the thread begin the call in its `regs` again, and stop there. */
 void return_to_call(Thread *t) {
   Registers again = t->regs;
-  again.rax = again.orig_rax;
-  again.rip -= SYSCALL_INSTRUCTION_BYTES;
-  ptrace(PTRACE_SETREGS, t->tid, 0, &again);
+  again.NUMBER = again.CALL;
+  again.CALL = -1;
+  again.PC -= sizeof SYSCALL - 1;
+  set_registers(t, &again);
   for (int status = 0; status != ENDED && status >> 16 != PTRACE_EVENT_SECCOMP;)
     status = next_stop(t, PTRACE_CONT);
 }
@@ -108,14 +115,14 @@ long attempt(Thread *t, Request request) {
 long inject(Thread *t, u64 site, Request request) {
   u64 mask = swap_mask(t, ~0UL);
   Registers changed = registers_for(t, &request);
-  changed.rip = site;
-  changed.orig_rax = -1;
-  ptrace(PTRACE_SETREGS, t->tid, 0, &changed);
+  changed.PC = site;
+  changed.CALL = -1;
+  set_registers(t, &changed);
   /* It stops at the entry and at the exit, and for the filter in between. */
   for (int stops = 0; stops < 2 && t->state != GONE;)
     stops += next_stop(t, PTRACE_SYSCALL) >> 8 == (SIGTRAP | 0x80);
   long result = result_of(t);
-  ptrace(PTRACE_SETREGS, t->tid, 0, &t->regs);
+  set_registers(t, &t->regs);
   swap_mask(t, mask);
   return result;
 }

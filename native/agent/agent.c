@@ -7,6 +7,7 @@
  *   generators of the JDK get new seeds, even one whose seed the program has chosen.
  */
 #include "agent.h"
+#include "../program.h"
 #include "jvmti.h"
 #include <asm/unistd.h>
 #include <stdbool.h>
@@ -15,16 +16,9 @@
 /* The constructor of each client loads it. Shading changes only the start of the name. */
 #define CLIENT_CLASS "/kafka/clients/NetworkClient;"
 
-static void call(long number, long first, long second) {
-  __asm__ volatile("syscall"
-                   : "+a"(number)
-                   : "D"(first), "S"(second), "d"(0L)
-                   : "rcx", "r11", "memory");
-}
-
 static int64_t new_seed(void) {
   int64_t seed = 0;
-  call(__NR_getrandom, (long)&seed, sizeof seed);
+  raw_call(__NR_getrandom, (long)&seed, sizeof seed);
   /* Random.seedUniquifier is multiplied on each use, so it must not be zero. */
   return seed | 1;
 }
@@ -102,10 +96,10 @@ static void reseed(Table tool, Table java) {
 
 static void await_new_seed(Table tool, Table java, void *argument) {
   (void)argument;
-  call(__NR_clock_getres, AGENT_CLOCK, AWAIT_NEW_SEED);
+  raw_call(__NR_clock_getres, AGENT_CLOCK, AWAIT_NEW_SEED);
   SET_EVENT(tool, false, EVENT_CLASS_LOAD);
   reseed(tool, java);
-  call(__NR_clock_getres, AGENT_CLOCK, HAS_RESEEDED);
+  raw_call(__NR_clock_getres, AGENT_CLOCK, HAS_RESEEDED);
 }
 
 static bool is_client(const char *name) {
@@ -121,7 +115,7 @@ static void on_class_load(Table tool, Table java, Handle thread, Handle class) {
   (void)java, (void)thread;
   char *name = NULL;
   if (CLASS_NAME(tool, class, &name, NULL)) return;
-  if (is_client(name)) call(__NR_clock_getres, AGENT_CLOCK, AWAIT_CLOCK);
+  if (is_client(name)) raw_call(__NR_clock_getres, AGENT_CLOCK, AWAIT_CLOCK);
   DEALLOCATE(tool, name);
 }
 

@@ -44,9 +44,9 @@ void print_calls(void) {
 /* Skips the thread's call, and gives it this result. */
 Progress respond(Thread *t, long result) {
   Registers changed = t->regs;
-  changed.orig_rax = -1;
-  changed.rax = result;
-  ptrace(PTRACE_SETREGS, t->tid, 0, &changed);
+  changed.CALL = -1;
+  changed.RESULT = result;
+  set_registers(t, &changed);
   return DONE;
 }
 

@@ -1,6 +1,5 @@
 /* The seccomp filter that follows from the table of system calls. */
 #include "../snapshot/snapshot.h"
-#include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/mman.h>
@@ -35,7 +34,7 @@ bool install_filter(void) {
   /* The calls of 32-bit code have other numbers. */
   const struct sock_filter first[] = {
       LOAD(offsetof(struct seccomp_data, arch)),
-      JUMP(AUDIT_ARCH_X86_64, 1, 0),
+      JUMP(FILTER_ARCHITECTURE, 1, 0),
       RETURN(SECCOMP_RET_ERRNO | ENOSYS),
       LOAD(offsetof(struct seccomp_data, nr)),
   };

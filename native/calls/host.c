@@ -66,7 +66,7 @@ Progress on_sysinfo(Thread *t) {
  */
 Progress on_uname(Thread *t) {
   struct utsname names = {
-      .sysname = "Linux", .release = "5.11.0", .version = "#1", .machine = "x86_64"};
+      .sysname = "Linux", .release = "5.11.0", .version = "#1", .machine = MACHINE_NAME};
   gethostname(names.nodename, sizeof names.nodename);
   return respond_with(t, arg(t, 0), &names, sizeof names);
 }

@@ -28,8 +28,8 @@ static bool is_last_thread(const Thread *t) {
 Progress on_exit_call(Thread *t) {
   Process *p = t->process;
   if (number_of(t) == SYS_exit_group || is_last_thread(t)) {
-    t->regs.orig_rax = SYS_exit_group;
-    ptrace(PTRACE_SETREGS, t->tid, 0, &t->regs);
+    t->regs.CALL = SYS_exit_group;
+    set_registers(t, &t->regs);
     ptrace(PTRACE_CONT, t->tid, 0, 0);
     await_end(p);
     return DONE;

@@ -1,8 +1,12 @@
 /*
- * A store through a shared mapping makes no call. So a file that is mapped for writing has a shadow:
- * a copy on the host's disk, as the simulation knows the file. What differs from it was stored.
+ * A store through a shared mapping makes no call. So a file that is mapped for writing has a
+ * shadow: a copy on the host's disk, as the simulation knows the file. What differs from it was
+ * stored.
  */
 #include "disk.h"
+
+/* The smallest page. */
+#define COMPARED_BYTES 4096
 
 typedef struct Shadow {
   struct Shadow *next;
@@ -43,8 +47,8 @@ int shadowed_file(const Inode *inode) { return inode->shadow->file; }
 
 /* One write, from the first byte of the page that differs to the last. */
 static void compare_page(const Shadow *s, off_t at) {
-  char now[PAGE_BYTES], known[PAGE_BYTES] = {0}, path[PATH_MAX];
-  long first = 0, end = pread(s->file, now, PAGE_BYTES, at);
+  char now[COMPARED_BYTES], known[COMPARED_BYTES] = {0}, path[PATH_MAX];
+  long first = 0, end = pread(s->file, now, COMPARED_BYTES, at);
   if (end <= 0 || pread(s->copy, known, end, at) < 0 || memcmp(now, known, end) == 0) return;
   while (now[first] == known[first]) first++;
   while (now[end - 1] == known[end - 1]) end--;
@@ -61,8 +65,8 @@ static void compare_page(const Shadow *s, off_t at) {
 
 void report_stores(int own, off_t from, off_t end) {
   const Shadow *s = shadows ? inode_of(own)->shadow : NULL;
-  for (off_t at = from; s && (at = next_data(s->file, at, end)) < end; at += PAGE_BYTES) {
-    at -= at % PAGE_BYTES;
+  for (off_t at = from; s && (at = next_data(s->file, at, end)) < end; at += COMPARED_BYTES) {
+    at -= at % COMPARED_BYTES;
     compare_page(s, at);
   }
 }

@@ -48,7 +48,7 @@ static bool next_region(FILE *maps, Region *r) {
 }
 
 static bool is_zero(const char *bytes) {
-  static const char zeros[PAGE_BYTES];
+  static const char zeros[LARGEST_PAGE];
   return memcmp(bytes, zeros, PAGE_BYTES) == 0;
 }
 
@@ -60,19 +60,19 @@ static void put_run(u64 address, const char *bytes, u64 length) {
 
 /* A page beyond the end of a file cannot be read, and is left out. */
 static void save_run(int memory, u64 address, u64 count, bool skips_zeros) {
-  static char bytes[BATCH_PAGES * PAGE_BYTES];
+  static char bytes[BATCH_PAGES * LARGEST_PAGE];
   long length = count ? pread(memory, bytes, count * PAGE_BYTES, (off_t)address) : 0, from = 0;
-  for (long at = 0; skips_zeros && at < length; at += PAGE_BYTES) {
+  for (long at = 0; skips_zeros && at < length; at += (long)PAGE_BYTES) {
     if (!is_zero(bytes + at)) continue;
     put_run(address + from, bytes + from, at - from);
-    from = at + PAGE_BYTES;
+    from = at + (long)PAGE_BYTES;
   }
   if (length > from) put_run(address + from, bytes + from, length - from);
 }
 
 static void save_pages(const Region *r, bool needs_all, int page_table, int memory) {
   u64 entries[BATCH_PAGES];
-  for (u64 at = r->from; at < r->to; at += (u64)BATCH_PAGES * PAGE_BYTES) {
+  for (u64 at = r->from; at < r->to; at += BATCH_PAGES * PAGE_BYTES) {
     u64 count = LEAST((r->to - at) / PAGE_BYTES, BATCH_PAGES), first = 0;
     if (pread(page_table, entries, count * sizeof(u64), (off_t)(at / PAGE_BYTES * sizeof(u64))) < 0)
       fail("read the page table");
@@ -115,7 +115,7 @@ const char *save_memory(const Thread *t) {
 
 static void map_region(Thread *t, const Region *r, const char *path, int protection) {
   u64 flags = MAP_FIXED | MAP_NORESERVE | (r->is_shared ? MAP_SHARED : MAP_PRIVATE), fd = ~0UL;
-  if (*path == '/') fd = RUN(t, open, in_scratch(path, strlen(path) + 1), O_RDONLY);
+  if (*path == '/') fd = RUN(t, openat, AT_FDCWD, in_scratch(path, strlen(path) + 1), O_RDONLY);
   else flags |= MAP_ANONYMOUS | (strcmp(path, "[stack]") == 0 ? MAP_GROWSDOWN : 0);
   RUN(t, mmap, r->from, r->to - r->from, protection, flags, fd, *path == '/' ? r->offset : 0);
   if (*path == '/') RUN(t, close, fd);
@@ -128,7 +128,9 @@ static void restore_region(Thread *t, const Region *r, const char *path, const c
   int protection = r->protection | (run.length > 0 ? PROT_WRITE : 0);
   map_region(t, r, path, protection);
   for (; run.length > 0; get(&run, sizeof run)) {
-    if (!poke(t, run.address, whole + ftell(image), run.length)) fail("restore the memory");
+    if (!(protection & PROT_EXEC ? poke_code : poke)(t, run.address, whole + ftell(image),
+                                                     run.length))
+      fail("restore the memory");
     fseek(image, (long)run.length, SEEK_CUR);
   }
   if (protection != r->protection) RUN(t, mprotect, r->from, r->to - r->from, r->protection);

@@ -1,6 +1,5 @@
 /* The process of an image: its threads and signal actions, and the order of all other parts. */
 #include "snapshot.h"
-#include <elf.h>
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/uio.h>
@@ -19,10 +18,15 @@ typedef struct {
   char program[PATH_MAX], directory[PATH_MAX];
 } Header;
 
+static const long register_sets[] = {OTHER_REGISTERS};
+
 typedef struct {
   Thread thread;
-  char vectors[12 << 10], name[16];
-  size_t vector_bytes;
+  struct {
+    char bytes[(12 << 10) / COUNT(register_sets)];
+    size_t length;
+  } sets[COUNT(register_sets)];
+  char name[16];
   u64 mask, robust_head, robust_bytes;
   stack_t signal_stack;
 } SavedThread;
@@ -44,9 +48,11 @@ static const char *check_threads(void) {
 static void save_thread(Thread *t) {
   static SavedThread saved;
   saved = (SavedThread){.thread = *t};
-  struct iovec vectors = {saved.vectors, sizeof saved.vectors};
-  if (ptrace(PTRACE_GETREGSET, t->tid, NT_X86_XSTATE, &vectors)) fail("read the registers");
-  saved.vector_bytes = vectors.iov_len;
+  for (size_t i = 0; i < COUNT(register_sets); i++) {
+    struct iovec set = {saved.sets[i].bytes, sizeof saved.sets[i].bytes};
+    if (ptrace(PTRACE_GETREGSET, t->tid, register_sets[i], &set)) fail("read the registers");
+    saved.sets[i].length = set.iov_len;
+  }
   ptrace(PTRACE_GETSIGMASK, t->tid, sizeof saved.mask, &saved.mask);
   syscall(SYS_get_robust_list, t->tid, &saved.robust_head, &saved.robust_bytes);
   sscanf(read_proc(t, "comm"), "%15[^\n]", saved.name);
@@ -90,7 +96,7 @@ static Thread *create_thread(Thread *first, pid_t last, pid_t tid) {
     if (unused == 0) _exit(0);
     waitpid(unused, NULL, 0);
   }
-  if (RUN(first, clone, THREAD_FLAGS, first->regs.rsp) != tid) fail("give a thread its id");
+  if (RUN(first, clone, THREAD_FLAGS, first->regs.SP) != tid) fail("give a thread its id");
   waitpid(tid, NULL, __WALL);
   return add_thread(tid, first->process);
 }
@@ -103,9 +109,13 @@ static void restore_thread(Thread *t, SavedThread *saved) {
   if (saved->robust_head) RUN(t, set_robust_list, saved->robust_head, saved->robust_bytes);
   RUN(t, prctl, PR_SET_NAME, in_scratch(saved->name, sizeof saved->name));
   RUN(t, sigaltstack, in_scratch(&saved->signal_stack, sizeof saved->signal_stack));
-  struct iovec vectors = {saved->vectors, saved->vector_bytes};
-  if (ptrace(PTRACE_SETREGSET, t->tid, NT_X86_XSTATE, &vectors)) fail("set the registers");
+  for (size_t i = 0; i < COUNT(register_sets); i++) {
+    struct iovec set = {saved->sets[i].bytes, saved->sets[i].length};
+    if (ptrace(PTRACE_SETREGSET, t->tid, register_sets[i], &set)) fail("set the registers");
+  }
   return_to_call(t);
+  /* Only this stop lets arm64 set all registers. */
+  set_registers(t, &t->regs);
   ptrace(PTRACE_SETSIGMASK, t->tid, sizeof saved->mask, &saved->mask);
   /* Its handler runs again, and borrows the new descriptors. */
   if (old->awaited.length > 0) old->state = READY;

@@ -11,7 +11,7 @@
 #define RESEEDS_WITHIN (100 * MS)
 
 __asm__(".section .rodata\nagent_start: .incbin \"agent.so\"\nagent_end:\n.previous");
-extern const char agent_start[], agent_end[];
+extern const char agent_start[] HIDDEN, agent_end[] HIDDEN;
 
 /* src/processes/snapshots/memo.ts has the same values. */
 typedef enum { SAVED, DECLINED, NOT_WRITTEN } SaveResult;

@@ -6,22 +6,16 @@
 static int read_clock(int clock, struct timespec *out) {
   volatile Page *page = (Page *)PAGE_ADDRESS;
   page->now += page->read_cost;
-  if (is_cpu_clock(clock) || page->now >= page->slice_end) {
-    int result;
-    __asm__ volatile("syscall"
-                     : "=a"(result)
-                     : "a"(__NR_clock_gettime), "D"(clock), "S"(out)
-                     : "rcx", "r11", "memory");
-    return result;
-  }
+  if (is_cpu_clock(clock) || page->now >= page->slice_end)
+    return (int)raw_call(__NR_clock_gettime, clock, (long)out);
   Nanos time = page->now + (is_wall_clock(clock) ? page->wall_offset : UPTIME);
   *out = (struct timespec){time / SECOND, time % SECOND};
   return 0;
 }
 
-int __vdso_clock_gettime(int clock, struct timespec *out) { return read_clock(clock, out); }
+int VDSO(clock_gettime)(int clock, struct timespec *out) { return read_clock(clock, out); }
 
-int __vdso_gettimeofday(struct timeval *out, struct timezone *zone) {
+int VDSO(gettimeofday)(struct timeval *out, struct timezone *zone) {
   struct timespec time = {0};
   read_clock(CLOCK_REALTIME, &time);
   if (out) *out = (struct timeval){time.tv_sec, time.tv_nsec / US};
@@ -29,14 +23,14 @@ int __vdso_gettimeofday(struct timeval *out, struct timezone *zone) {
   return 0;
 }
 
-time_t __vdso_time(time_t *out) {
+time_t VDSO(time)(time_t *out) {
   struct timespec time = {0};
   read_clock(CLOCK_REALTIME, &time);
   if (out) *out = time.tv_sec;
   return time.tv_sec;
 }
 
-int __vdso_getcpu(unsigned *cpu, unsigned *node) {
+int VDSO(getcpu)(unsigned *cpu, unsigned *node) {
   if (cpu) *cpu = 0;
   if (node) *node = 0;
   return 0;

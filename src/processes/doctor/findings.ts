@@ -4,9 +4,10 @@ import { SharedFiles, SharingError } from '../files/shared-files.ts';
 import { findProgram } from '../launch.ts';
 import { layerFolder, noAttributes, untried } from '../layer-folder.ts';
 import { isolation } from '../network/availability.ts';
-import { isProcessorFixed } from '../toolchain/record.ts';
 import { isRoot, otherUserOf, userProblem } from '../user.ts';
+import { architecture } from '../virtual/architecture.ts';
 import { supervisorFailure } from '../virtual/availability.ts';
+import { hostCounter, isProcessorFixed, trapsCounter } from '../virtual/processor.ts';
 import { Workspace } from '../workspace.ts';
 import { remedyFor } from './remedy.ts';
 
@@ -52,7 +53,8 @@ export async function findingsFor(cwd: string): Promise<Finding[]> {
     temporaryFiles(clock),
     otherUser(cwd, clock),
     hasNamespaces ? await sharedFiles() : { ...isolated, name: 'shared-files' },
-    ...[fixedProcessor(), ...images()].map(needsClock),
+    fixedProcessor(clock),
+    ...images().map(needsClock),
   ];
 }
 
@@ -113,14 +115,20 @@ async function sharedFiles(): Promise<Finding> {
   }
 }
 
-const fixedProcessor = (): Finding =>
-  process.platform !== 'linux' || process.arch !== 'x64' || isProcessorFixed()
-    ? working('fixed-processor', 'programs see the same processor on every host')
+function fixedProcessor(clock: Finding): Finding {
+  const name = 'fixed-processor';
+  if (!clock.works) return notTried(name, clock);
+  if (!trapsCounter()) return failing(name, hostCounter.effect, hostCounter.remedy);
+  if (architecture() === 'arm64')
+    return working(name, 'programs see the same features and time counter on every arm64 host');
+  return isProcessorFixed()
+    ? working(name, 'programs see the same processor on every x86-64 host')
     : failing(
-        'fixed-processor',
+        name,
         "a digest may differ on another host, and in each run of a program that uses the processor's random numbers, such as mongod",
         'use an x86-64-v3 host whose /proc/cpuinfo has cpuid_fault',
       );
+}
 
 /** By name, the program's path, or null. */
 export const imagePrograms = (): Record<string, string | null> =>

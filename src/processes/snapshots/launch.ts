@@ -13,6 +13,7 @@ import type { Launch } from '../../services/commands/wiring.ts';
 import { supervisorPath } from '../virtual/executable.ts';
 import { withJvmOptions } from '../virtual/jvm-options.ts';
 import type { ProgramLink } from '../virtual/link.ts';
+import { processorFeatures, processorName } from '../virtual/processor.ts';
 import type { Sandbox, SandboxParts } from '../virtual/sandbox.ts';
 import { packageFile } from '../workspace.ts';
 import { SnapshotCache, snapshotFolder } from './cache.ts';
@@ -96,9 +97,8 @@ function hostIdentity(): string {
     release(),
     process.getuid!(),
     process.getgid!(),
-    readFileSync('/proc/cpuinfo', 'utf8')
-      .match(/^(model name|flags)\s*:.*/gm)
-      ?.slice(0, 2),
+    processorName(),
+    processorFeatures(),
     readFileSync(packageFile('package.json'), 'utf8'),
     hashOf(readFileSync(supervisorPath(), 'latin1')),
     stepsVersion,

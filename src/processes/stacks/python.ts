@@ -43,23 +43,6 @@ const isInterpreter = ({ path }: Mapping): boolean =>
 const hasPackages = (folder: string): boolean =>
   isReadable(folder) && readdirSync(folder).some((name) => name.endsWith('.dist-info'));
 
-/** x86-64 for `takeLock(); run(script); for (;;) pause();`. */
-function codeFor(takeLock: bigint, run: bigint): Buffer {
-  // mov rax, address; call rax
-  const call = (address: bigint): number[] => [
-    0x48,
-    0xb8,
-    ...new Uint8Array(BigUint64Array.of(address).buffer),
-    0xff,
-    0xd0,
-  ];
-  // mov eax, SYS_pause; syscall; jmp back
-  const rest = [...call(run), 0xb8, 34, 0, 0, 0, 0x0f, 0x05, 0xeb, 0xf7];
-  // lea rdi, [the script after the rest]
-  const argument = [0x48, 0x8d, 0x3d, rest.length, 0, 0, 0];
-  return Buffer.from([...call(takeLock), ...argument, ...rest, ...Buffer.from(script), 0]);
-}
-
 export const python: Runtime = {
   runs: ({ mappings }) => mappings.some(isInterpreter),
 
@@ -72,7 +55,8 @@ export const python: Runtime = {
     );
     if (takeLock === undefined || run === undefined) return [];
     program.readUntil(null, 0, restsWithinUs);
-    program.send('execute', pid, 0, codeFor(takeLock, run));
+    const functions = new Uint8Array(BigUint64Array.of(takeLock, run).buffer);
+    program.send('execute', pid, 0, Buffer.concat([functions, Buffer.from(`${script}\0`)]));
     return printedStacks(program);
   },
 

@@ -10,17 +10,13 @@ import { fixedProject, type InstanceFiles } from '../files/instance-files.ts';
 import { isFolder, isWithin } from '../files/root.ts';
 import { ImageFiles } from '../images/image-files.ts';
 import { architecture } from '../virtual/architecture.ts';
+import { isProcessorFixed, processorName } from '../virtual/processor.ts';
 import type { Sandbox } from '../virtual/sandbox.ts';
 
 /** A Python package counts as one file, and the standard library as part of its interpreter. */
 const pythonPackage = /^.*\/(?:site|dist)-packages\/[^/]+(?=.*\.py$)(?=\/)/;
 const standardLibrary = /\/lib(64)?\/python[\d.]+\/(?!(site|dist)-packages).*\.py$/;
 const installed = /\/(node_modules|(site|dist)-packages)\//;
-/** What native/processor.c needs of the host to show its whole processor. */
-const neededFlags = ['cpuid_fault', 'avx2', 'bmi2', 'fma', 'aes', 'movbe', 'f16c', 'abm'];
-
-export const isProcessorFixed = (cpu = fs.readFileSync('/proc/cpuinfo', 'utf8')): boolean =>
-  neededFlags.every((flag) => cpu.includes(` ${flag} `));
 
 interface Identity {
   readonly hash: string;
@@ -48,12 +44,11 @@ export function toolchainOf(all: readonly Sandbox[]): Toolchain {
       (isOwn ? ownFiles : files).set(name, identity.hash);
       if (isOwn && identity.goVersion) files.set(`the compiler of ${name}`, identity.goVersion);
     }
-  const cpu = fs.readFileSync('/proc/cpuinfo', 'utf8');
   return {
     architecture: architecture(),
     kernel: release(),
-    processor: /^model name\s*: (.*)/m.exec(cpu)?.[1] ?? 'unknown',
-    isProcessorFixed: isProcessorFixed(cpu),
+    processor: processorName(),
+    isProcessorFixed: isProcessorFixed(),
     userId: ofHost.length > 0 ? process.getuid!() : 0,
     variables: Object.assign({}, ...all.map(({ host }) => host.inherited)),
     files: Object.fromEntries([...files].sort()),

@@ -6,7 +6,10 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { findProgram } from '../launch.ts';
 import { cachePath, packageFile } from '../package-paths.ts';
+import { architecture } from './architecture.ts';
 
+/** bin/build-package.js has the same names. */
+const packedPrograms = { 'x86-64': 'dist/supervisor', arm64: 'dist/supervisor-arm64' } as const;
 const usageExitCode = 64;
 let found: string | undefined;
 
@@ -19,16 +22,18 @@ export function supervisorPath(): string {
 export const canExecute = (path: string): boolean => spawnSync(path).status === usageExitCode;
 
 function find(): string {
-  if (process.platform !== 'linux' || process.arch !== 'x64')
-    throw new Error('it needs Linux on x86-64');
-  const [sources, packed] = [packageFile('native'), packageFile('dist/supervisor')];
+  const own = architecture();
+  if (process.platform !== 'linux' || own === undefined)
+    throw new Error('it needs Linux on x86-64 or arm64');
+  const [sources, packed] = [packageFile('native'), packageFile(packedPrograms[own])];
   // In a checkout, the sources may be newer.
-  const isPacked = fs.existsSync(packed) && !fs.existsSync(packageFile('src'));
+  const isCheckout = fs.existsSync(packageFile('src'));
+  const isPacked = fs.existsSync(packed) && !isCheckout;
   if (isPacked && canExecute(packed)) return packed;
   const hash = createHash('sha256');
   for (const name of fs.readdirSync(sources, { recursive: true, encoding: 'utf8' }).sort())
     if (name.includes('.')) hash.update(fs.readFileSync(join(sources, name)));
-  const name = `supervisor-${hash.digest('hex').slice(0, 16)}`;
+  const name = `supervisor-${own}-${hash.digest('hex').slice(0, 16)}`;
   const path = cachePath(name);
   if (fs.existsSync(path)) return path;
   if (isPacked) {
@@ -38,8 +43,12 @@ function find(): string {
     fs.renameSync(`${path}.${process.pid}`, path);
     return path;
   }
-  if (!process.env.CC && findProgram('cc', '/') === undefined)
-    throw new Error('it must be compiled once, and no C compiler is on the PATH as cc');
+  const lack = `this package of Ordeal has no supervisor for ${own}`;
+  if (!process.env.CC && findProgram('cc', '/') === undefined) {
+    const why = isCheckout ? '' : `${lack}, so `;
+    throw new Error(`${why}it must be compiled once, and no C compiler is on the PATH as cc`);
+  }
+  if (!isCheckout) fs.writeSync(2, `ordeal: ${lack}, so it is compiled now, once\n`);
   const { status, stderr } = spawnSync('/bin/sh', [join(sources, 'build.sh'), path]);
   if (status !== 0) throw new Error(`it does not compile: ${String(stderr).trim().slice(-300)}`);
   return path;

@@ -32,6 +32,7 @@ import { Addresses, newNameServer } from './addresses.ts';
 import type { Peer } from './connections.ts';
 import { type IncarnationParts, VirtualIncarnation } from './incarnation.ts';
 import { OutsideCalls } from './outside-calls.ts';
+import { hostCounterWarning, trapsCounter } from './processor.ts';
 import { fill, Sandbox } from './sandbox.ts';
 import { startStepsOf } from './start-steps.ts';
 
@@ -142,6 +143,7 @@ export class VirtualProcesses implements CommandRunner {
     for (const one of this.#running.values()) one.kill();
     if (this.#sandboxes.length > 0) this.toolchain = toolchainOf(this.#sandboxes.splice(0));
     this.hiddenPaths.collect();
+    if (this.toolchain && !trapsCounter()) this.hiddenPaths.limits.push(hostCounterWarning);
     this.#world.pacer = null;
     await this.#ports.close();
     this.#sharedFiles?.close();

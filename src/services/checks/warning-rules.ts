@@ -96,6 +96,7 @@ export const warningRules = {
   'rejected-by-broker': { kind: 'warning', class: 'advice' },
   'unused-dependency': { kind: 'warning', class: 'advice' },
   'host-file-exposed': { kind: 'warning', class: 'advice' },
+  'host-counter': { kind: 'warning', class: 'advice' },
   'temporary-files': { kind: 'warning', class: 'advice' },
   'host-file-hidden': { kind: 'warning', class: 'advice' },
   'directory-not-synced': { kind: 'warning', class: 'advice' },

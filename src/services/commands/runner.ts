@@ -116,9 +116,9 @@ export interface Job extends Pick<OwnMachine, 'mounts' | 'image'> {
   readonly stopsAfterUs?: number;
 }
 
-/** A warning about what the host allowed for the files of a trial. */
+/** A warning about what the host allowed for the files or the clock of a trial. */
 export interface FileLimit {
-  readonly rule: 'host-file-exposed' | 'temporary-files';
+  readonly rule: 'host-file-exposed' | 'temporary-files' | 'host-counter';
   readonly about: string;
   readonly message: string;
 }

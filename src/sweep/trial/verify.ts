@@ -70,7 +70,10 @@ export async function verify(
   );
   const real = realServers.join(', ');
   let message = `${difference.message}${real && ` (the responses of the real server ${real} may be the cause)`}`;
-  if (record.toolchain?.isProcessorFixed === false)
+  if (record.warnings?.some(({ rule }) => rule === 'host-counter'))
+    message +=
+      " (on this host, a real process can read the processor's real time: see ordeal doctor)";
+  if (record.toolchain?.isProcessorFixed === false && record.toolchain.architecture !== 'arm64')
     message +=
       ' (on this host, a real process such as mongod can use the random numbers of the processor: see ordeal doctor)';
   if (difference.event !== null) {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { supervisorPath } from '../../../src/processes/virtual/executable.ts';
 import { messageTypes } from '../../../src/processes/virtual/link.ts';
+import { trapsCounter } from '../../../src/processes/virtual/processor.ts';
 import { VirtualProcesses } from '../../../src/processes/virtual/virtual-processes.ts';
 import { Wiring } from '../../../src/services/commands/wiring.ts';
 import { intercepted } from '../../../src/services/effects/intercept.ts';
@@ -19,6 +20,7 @@ const traces = mkdtempSync(join(tmpdir(), 'ordeal-traces-'));
 afterAll(() => [cwd, traces].map((one) => rmSync(one, { recursive: true })));
 beforeEach(() => void vi.stubEnv('ORDEAL_SUPERVISOR_TRACES', traces));
 
+const isArm = process.arch === 'arm64';
 const native = (file) => readFileSync(new URL(`../../../native/${file}`, import.meta.url), 'utf8');
 
 function compiled(name) {
@@ -91,16 +93,16 @@ describe.runIf(hasSupervisor())('the supervisor', () => {
 
   it("has a class for every system call in the host's headers, and for every number between them", () => {
     const macros = execFileSync('cc', ['-dM', '-E', '-'], { input: '#include <sys/syscall.h>' });
-    const calls = [...String(macros).matchAll(/__NR_(\w+) (\d+)/g)];
+    // Two of arm64's macros are limits, and no calls.
+    const calls = [...String(macros).matchAll(/__NR_(?!syscalls|arch_specific)(\w+) (\d+)/g)];
     const names = new Map(table().map(([number, name]) => [Number(number), name]));
-    expect(calls.length).toBeGreaterThan(340);
+    expect(calls.length).toBeGreaterThan(isArm ? 290 : 340);
     expect(
       calls.filter(([, name, number]) => names.get(Number(number)) !== name).map(([text]) => text),
     ).toEqual([]);
-    // Linux leaves the numbers from 337 to 423 unused.
-    const numbers = [...Array(Math.max(...names.keys())).keys()].filter(
-      (one) => one < 337 || one > 423,
-    );
+    const isUnused = (one) =>
+      (one >= (isArm ? 295 : 337) && one <= 423) || (isArm && one >= 244 && one <= 259);
+    const numbers = [...Array(Math.max(...names.keys())).keys()].filter((one) => !isUnused(one));
     expect(numbers.filter((number) => !names.has(number))).toEqual([]);
   });
 
@@ -120,8 +122,9 @@ describe.runIf(hasSupervisor())('the supervisor', () => {
   });
 
   it('shows a fixed processor', async ({ skip }) => {
-    skip(!readFileSync('/proc/cpuinfo', 'utf8').includes('cpuid_fault'));
-    expect((await supervised([compiled('virtual'), 'processor'])).lines).toEqual(['306c3 0 0']);
+    skip(isArm ? !trapsCounter() : !readFileSync('/proc/cpuinfo', 'utf8').includes('cpuid_fault'));
+    const { lines } = await supervised([compiled('virtual'), 'processor']);
+    expect(lines).toEqual([isArm ? '0 0 1 1000000000' : '306c3 0 0']);
   });
 
   it('takes the order of threads, chance, addresses and time from the seed', async () => {
@@ -148,9 +151,20 @@ describe.runIf(hasSupervisor())('the supervisor', () => {
   });
 
   it('lets no virtual time pass in a long loop whose counter is in memory', async () => {
-    const run = await supervised([compiled('virtual'), 'compute']);
-    // One read of the time counter costs 2,000 ticks.
-    expect(run).toMatchObject({ lines: ['2000'], whyInexact: null });
+    const run = await supervised([
+      compiled('virtual'),
+      isArm ? '100000000' : '600000000',
+      'compute',
+    ]);
+    // One read of the time counter costs a microsecond.
+    expect(run).toMatchObject({ lines: [isArm ? '1000' : '2000'], whyInexact: null });
+  });
+
+  it('lets other threads run while one spins on an atomic swap, in the same way twice', async () => {
+    const command = [compiled('virtual'), 'swap'];
+    const run = await supervised(command);
+    expect(run).toMatchObject({ code: 0, whyInexact: null });
+    expect(await supervised(command)).toEqual(run);
   });
 
   it('says that it has preempted a thread', async () => {

@@ -123,9 +123,9 @@ describe.runIf(hasSupervisor())('the disk of a real process', () => {
 
   it('keeps what O_SYNC and msync cover, and can lose the rest of the file', async () => {
     const of = await outcomesOf(`
-fd = write("mapped", "", 0); os.ftruncate(fd, 8192); write("direct", ""); os.sync()
+fd = write("mapped", "", 0); size = mmap.PAGESIZE; os.ftruncate(fd, 2 * size); write("direct", ""); os.sync()
 write("direct", "a"); write("direct", "B", 1, os.O_DSYNC)
-pages = mmap.mmap(fd, 8192); pages[0:1] = b"a"; pages[4096:4097] = b"B"; pages.flush(4096, 4096)`);
+pages = mmap.mmap(fd, 2 * size); pages[0:1] = b"a"; pages[size:size + 1] = b"B"; pages.flush(size, size)`);
     expect([of('direct'), of('mapped')]).toEqual([
       ['B', 'aB'],
       ['B', 'aB'],

@@ -1,6 +1,7 @@
 /** An image's configuration, as an archive or an engine gives it. */
 
 import * as z from 'zod';
+import { architecture } from '../../virtual/architecture.ts';
 import { ImageError, type ImageSettings } from '../image.ts';
 
 export interface Description {
@@ -12,7 +13,7 @@ export interface Description {
   readonly settings: ImageSettings;
 }
 
-export const ownPlatform = 'linux/amd64';
+export const ownPlatform: string = `linux/${architecture() === 'arm64' ? 'arm64' : 'amd64'}`;
 export const digestSchema = z.string().regex(/^sha256:[0-9a-f]{64}$/);
 export const hashOf = (digest: string): string => digest.slice('sha256:'.length);
 
@@ -59,7 +60,7 @@ export const secondsOf = (time: string | null | undefined): number =>
 export function checkPlatform(name: string, platforms: readonly string[]): void {
   if (platforms.includes(ownPlatform)) return;
   throw new ImageError(
-    `${name} is for ${[...new Set(platforms)].join(' and ')}, and Ordeal runs only ` +
+    `${name} is for ${[...new Set(platforms)].join(' and ')}, and this host runs only ` +
       `${ownPlatform}: pull or build it with --platform ${ownPlatform}`,
   );
 }

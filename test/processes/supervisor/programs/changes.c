@@ -3,6 +3,7 @@
 #include <sys/inotify.h>
 #include <sys/mman.h>
 #include <sys/xattr.h>
+#include <utime.h>
 
 static bool is_later(struct timespec a, struct timespec b) {
   return a.tv_sec > b.tv_sec || (a.tv_sec == b.tv_sec && a.tv_nsec > b.tv_nsec);
@@ -25,6 +26,8 @@ static void compare(const char *path, const char *call, long result) {
 
 #define MOVES(path, name, ...)                                                                     \
   (look(path), compare(path, #name " " #__VA_ARGS__, syscall(SYS_##name, __VA_ARGS__)))
+#define OLDER_MOVES(path, name, ...)                                                               \
+  (look(path), compare(path, #name " " #__VA_ARGS__, OLDER(name, __VA_ARGS__)))
 
 static void content(int fd) {
   struct iovec piece = {"a", 1};
@@ -37,8 +40,8 @@ static void content(int fd) {
   MOVES("f", ftruncate, fd, 1L);
   MOVES("f", truncate, "f", 2L);
   MOVES("f", copy_file_range, fd, &(long){0}, fd, &(long){5}, 1L, 0L);
-  MOVES("f", open, "f", O_CREAT | O_WRONLY, 0600);
-  MOVES("f", creat, "f", 0600);
+  OLDER_MOVES("f", open, "f", O_CREAT | O_WRONLY, 0600);
+  OLDER_MOVES("f", creat, "f", 0600);
   MOVES("f", fallocate, fd, 0, 0L, 9L);
   MOVES("f", fdatasync, fd);
   char *mapped = mmap(NULL, 9, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
@@ -48,11 +51,11 @@ static void content(int fd) {
 }
 
 static void attributes(int fd) {
-  MOVES("f", chmod, "f", 0640);
+  OLDER_MOVES("f", chmod, "f", 0640);
   MOVES("f", fchmod, fd, 0600);
   MOVES("f", fchmodat, AT_FDCWD, "f", 0640);
-  MOVES("f", chown, "f", -1, getgid());
-  MOVES("f", lchown, "f", -1, getgid());
+  OLDER_MOVES("f", chown, "f", -1, getgid());
+  OLDER_MOVES("f", lchown, "f", -1, getgid());
   MOVES("f", fchown, fd, -1, getgid());
   MOVES("f", fchownat, AT_FDCWD, "f", -1, getgid(), 0);
   MOVES("f", setxattr, "f", "user.a", "1", 1L, 0L);
@@ -61,9 +64,9 @@ static void attributes(int fd) {
   MOVES("f", removexattr, "f", "user.a");
   MOVES("f", lremovexattr, "f", "user.b");
   MOVES("f", fremovexattr, fd, "user.c");
-  MOVES("f", utime, "f", NULL);
-  MOVES("f", utimes, "f", NULL);
-  MOVES("f", futimesat, AT_FDCWD, "f", NULL);
+  OLDER_MOVES("f", utime, "f", NULL);
+  OLDER_MOVES("f", utimes, "f", NULL);
+  OLDER_MOVES("f", futimesat, AT_FDCWD, "f", NULL);
   MOVES("f", utimensat, fd, NULL, NULL, 0);
   MOVES("f", utimensat, AT_FDCWD, "f", (struct timespec[]){{1, 0}, {0, UTIME_OMIT}}, 0);
   MOVES("f", faccessat, AT_FDCWD, "f", R_OK);
@@ -74,19 +77,19 @@ static void attributes(int fd) {
 }
 
 static void entries(void) {
-  MOVES(".", mkdir, "a", 0700);
-  MOVES(".", mkdir, "a", 0700);
+  OLDER_MOVES(".", mkdir, "a", 0700);
+  OLDER_MOVES(".", mkdir, "a", 0700);
   MOVES("a", mkdirat, open("a", O_PATH), "b/", 0700);
-  MOVES(".", mknod, "c", S_IFIFO | 0600, 0);
+  OLDER_MOVES(".", mknod, "c", S_IFIFO | 0600, 0);
   MOVES(".", mknodat, AT_FDCWD, "d", S_IFIFO | 0600, 0);
-  MOVES(".", symlink, "f", "e");
+  OLDER_MOVES(".", symlink, "f", "e");
   MOVES(".", symlinkat, "f", AT_FDCWD, "g");
-  MOVES("f", link, "f", "h");
+  OLDER_MOVES("f", link, "f", "h");
   MOVES(".", linkat, AT_FDCWD, "f", AT_FDCWD, "i", 0);
-  MOVES(".", rename, "h", "a/h");
+  OLDER_MOVES(".", rename, "h", "a/h");
   MOVES("a", renameat, AT_FDCWD, "e", AT_FDCWD, "a/e");
-  MOVES("f", unlink, "i");
-  MOVES("a", rmdir, "a/b");
+  OLDER_MOVES("f", unlink, "i");
+  OLDER_MOVES("a", rmdir, "a/b");
   MOVES(".", bind, socket(AF_UNIX, SOCK_STREAM, 0), &(struct sockaddr){AF_UNIX, "k"}, 16L);
   MOVES(".", openat2, AT_FDCWD, "j", (long[]){O_CREAT | O_WRONLY, 0600, 0}, 24L);
   look(".");

@@ -19,6 +19,12 @@
 #include <unistd.h>
 
 #define SHOW(...) show(#__VA_ARGS__, (long)(__VA_ARGS__))
+/* For the older calls, which arm64 lacks. There the C library's function makes a newer call. */
+#ifdef __x86_64__
+#define OLDER(name, ...) syscall(SYS_##name, __VA_ARGS__)
+#else
+#define OLDER(name, ...) name(__VA_ARGS__)
+#endif
 #define MS(count) (&(struct timespec){(count) / 1000, (count) % 1000 * 1000000L})
 /* Runs the statement in a child process after 20 ms. */
 #define LATER(...)                                                                                 \
@@ -36,6 +42,17 @@ static inline long now_ms(void) {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
   return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* The processor's time counter. */
+static inline unsigned long long counter(void) {
+#ifdef __x86_64__
+  return __builtin_ia32_rdtsc();
+#else
+  unsigned long long ticks;
+  __asm__ volatile("mrs %0, cntvct_el0" : "=r"(ticks));
+  return ticks;
+#endif
 }
 
 static inline void ignore(int signal) { (void)signal; }

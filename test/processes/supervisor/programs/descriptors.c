@@ -20,7 +20,7 @@ static void waits(int expected) {
   SHOW(syscall(SYS_epoll_pwait2, epoll, &event, 1, MS(ms), NULL, 8));
   FD_SET(ends[0], &set);
   struct timeval left = {ms / 1000, ms % 1000 * 1000L};
-  SHOW(syscall(SYS_select, ends[0] + 1, &set, NULL, NULL, &left));
+  SHOW(OLDER(select, ends[0] + 1, &set, NULL, NULL, &left));
   SHOW(FD_ISSET(ends[0], &set) + 2 * (left.tv_sec + left.tv_usec > 0));
   SHOW(pselect(ends[0] + 1, &set, NULL, NULL, MS(ms), NULL));
   alarm(0);

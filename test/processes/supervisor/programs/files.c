@@ -12,7 +12,7 @@ static void attributes(void) {
   struct stat a, b;
   struct statx x;
   struct statfs disk;
-  int fd = (int)syscall(SYS_open, "a", O_CREAT | O_RDWR, 0600);
+  int fd = (int)OLDER(open, "a", O_CREAT | O_RDWR, 0600);
   SHOW(write(fd, "abc", 3));
   SHOW(fsync(fd));
   SHOW(syscall(SYS_syncfs, fd));
@@ -21,8 +21,8 @@ static void attributes(void) {
   SHOW(syscall(SYS_fstat, fd, &a) == 0 && labs(a.st_mtime - time(NULL)) < 600);
   SHOW(rename("a", "b") || renameat(AT_FDCWD, "b", AT_FDCWD, "c"));
   SHOW(renameat2(AT_FDCWD, "c", AT_FDCWD, "d", RENAME_NOREPLACE));
-  SHOW(syscall(SYS_stat, "a", &b));
-  SHOW(syscall(SYS_lstat, "d", &b) == 0 && b.st_ino == a.st_ino && b.st_size == 3);
+  SHOW(OLDER(stat, "a", &b));
+  SHOW(OLDER(lstat, "d", &b) == 0 && b.st_ino == a.st_ino && b.st_size == 3);
   SHOW(stat(".", &b) == 0 && b.st_ino != a.st_ino);
   futimens(fd, (struct timespec[]){{5, 0}, {7, 0}});
   SHOW(statx(AT_FDCWD, "d", 0, STATX_ALL, &x) == 0 && x.stx_ino == a.st_ino);
@@ -68,7 +68,7 @@ static void host(void) {
   SHOW(getrusage(RUSAGE_SELF, &(struct rusage){0}));
   SHOW(times(&(struct tms){0}) > 0);
   SHOW(sysinfo(&info) == 0 && info.totalram > info.freeram);
-  SHOW(uname(&names) || strcmp(names.machine, "x86_64") != 0);
+  show(uname(&names) == 0 ? names.machine : "uname", 0);
   SHOW(read(open("/proc/self/exe", O_RDONLY), &a, sizeof a) > 0 && memcmp(&a, "\177ELF", 4) == 0);
 }
 

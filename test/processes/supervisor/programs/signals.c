@@ -37,7 +37,7 @@ int main(void) {
   signal(SIGUSR1, ignore);
   signal(SIGSEGV, ignore);
   sigprocmask(SIG_BLOCK, &set, NULL);
-  SHOW(__builtin_ia32_rdtsc() > 0);
+  SHOW(counter() > 0);
   SHOW(signal(SIGSEGV, SIG_DFL) == ignore);
   SHOW(sigtimedwait(&set, NULL, MS(10)));
   LATER(syscall(SYS_tkill, getppid(), SIGUSR1))

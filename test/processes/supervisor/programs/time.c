@@ -8,7 +8,7 @@ static void clocks(void) {
   SHOW(syscall(SYS_clock_gettime, CLOCK_REALTIME, 1));
   SHOW(syscall(SYS_clock_getres, CLOCK_MONOTONIC, &left));
   SHOW(syscall(SYS_gettimeofday, &day, NULL) == 0 && labs(day.tv_sec - at.tv_sec) < 600);
-  SHOW(labs(syscall(SYS_time, NULL) - time(NULL)) < 600);
+  SHOW(labs(OLDER(time, NULL) - time(NULL)) < 600);
   long start = now_ms();
   SHOW(syscall(SYS_nanosleep, MS(30), NULL) == 0 && now_ms() - start >= 30);
   SHOW(nanosleep(&(struct timespec){0, -1}, NULL));

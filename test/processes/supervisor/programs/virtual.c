@@ -1,6 +1,10 @@
-/* What has no counterpart on the real kernel. The argument selects the case. */
+/* What has no counterpart on the real kernel. The last argument selects the case. */
 #include "check.h"
-#include <cpuid.h>
+#ifdef __x86_64__
+#include "x86-64.h"
+#else
+#include "arm64.h"
+#endif
 #include <sys/random.h>
 #include <sys/sem.h>
 
@@ -26,26 +30,22 @@ int main(int count, char **words) {
     SHOW(syscall(SYS_clone3, NULL, 0));
     return 0;
   }
-  if (strcmp(name, "processor") == 0) {
-    unsigned model, b, c, d;
-    __cpuid(1, model, b, c, d);
-    return dprintf(1, "%x %d %d\n", model, !!(c & bit_RDRND), !!__builtin_cpu_supports("avx512f")) <
-           0;
-  }
+  if (strcmp(name, "processor") == 0) return show_processor() < 0;
   if (strcmp(name, "compute") == 0) {
-    /* The counter is only in memory, so every turn has the same registers. */
-    static long left = 600000000;
-    unsigned long long before = __builtin_ia32_rdtsc();
-    __asm__ volatile("1: decq %0; jnz 1b" : "+m"(left));
-    return dprintf(1, "%llu\n", __builtin_ia32_rdtsc() - before) < 0;
+    static long left;
+    left = atol(words[1]);
+    unsigned long long before = counter();
+    count_down(&left);
+    return dprintf(1, "%llu\n", counter() - before) < 0;
   }
   if (strcmp(name, "block") == 0)
     semop(semget(IPC_PRIVATE, 1, 0600), &(struct sembuf){0, -1, 0}, 1);
   pthread_create(&(pthread_t){0}, NULL, race, "a");
   if (strcmp(name, "count") == 0)
     while (!flag) value++;
+  if (strcmp(name, "swap") == 0) swap_until_set(&flag);
   race("b");
   getrandom(&value, sizeof value, value < 0);
   sleep(3600);
-  dprintf(1, " %ld %p %llu\n%ld\n", value, &value, __builtin_ia32_rdtsc(), time(NULL));
+  dprintf(1, " %ld %p %llu\n%ld\n", value, &value, counter(), time(NULL));
 }

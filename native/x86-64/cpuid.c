@@ -2,7 +2,7 @@
  * The processor that CPUID shows: one core of a Haswell, which is x86-64-v3. Libraries choose their
  * code by it. It lacks the instructions whose results cannot be repeated, such as RDRAND.
  */
-#include "supervisor.h"
+#include "machine.h"
 #include <cpuid.h>
 
 #define LAST_LEAF 0xd
