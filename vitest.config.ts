@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
@@ -43,7 +43,7 @@ const built: Plugin = {
   resolveId(specifier, importer = '') {
     const named = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
     const path = named.startsWith('.') ? resolve(importer, '..', named) : named;
-    const place = relative(import.meta.dirname, path);
+    const place = relative(import.meta.dirname, path).replaceAll(sep, '/');
     // Pages are made for browsers.
     const isBuilt = /^(src\/(?!report\/browser\/)|scenarios\/).*\.ts$/.test(place);
     return isBuilt ? resolve(import.meta.dirname, 'dist', place.replace(/ts$/, 'js')) : null;

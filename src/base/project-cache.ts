@@ -1,5 +1,7 @@
 /** Caches of what a worker derives from the project's files. `--watch` empties them after an edit. */
 
+import { isInstalled } from './paths.ts';
+
 const clearers: (() => void)[] = [];
 
 export function projectCache<T>(): Map<string, T> {
@@ -12,7 +14,7 @@ export function projectCache<T>(): Map<string, T> {
 export function fileCache<T>(): Map<string, T> {
   const cache = new Map<string, T>();
   clearers.push(() => {
-    for (const key of cache.keys()) if (!key.includes('/node_modules/')) cache.delete(key);
+    for (const key of cache.keys()) if (!isInstalled(key)) cache.delete(key);
   });
   return cache;
 }

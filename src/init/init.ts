@@ -4,7 +4,7 @@
  */
 
 import { existsSync, readFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join, relative, resolve } from '../base/paths.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { signsOf } from '../dependencies/registry.ts';
 import { packageAround } from '../node-runtime/loader/resolve.ts';

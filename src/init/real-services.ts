@@ -1,7 +1,7 @@
 /** Decides which real processes `init` starts. It starts none without the user's consent. */
 
-import { relative } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import { relative } from '../base/paths.ts';
 import { commandsIn } from '../formats/shell.ts';
 import { checkCommands } from '../processes/launch.ts';
 import { isolation } from '../processes/network/availability.ts';

@@ -4,7 +4,7 @@
  * call. Code that is prepared for a missing addon gets an error instead, and takes its fallback.
  */
 import { Buffer } from 'node:buffer';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join } from '../base/paths.ts';
 import { isInsideTry } from './loader/optional-load.ts';
 import { readText } from './loader/package-files.ts';
 import { addonAdvice, addonMessage } from './loader/refused.ts';

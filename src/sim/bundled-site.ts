@@ -3,10 +3,10 @@
  * those marks is much cheaper than decoding the chunk's source map.
  */
 import fs from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, nativePath, portablePath } from '../base/paths.ts';
 
 const { readFileSync } = fs;
-const dist = new URL('../..', import.meta.url).pathname;
+const dist = portablePath(new URL('../..', import.meta.url).href.replace(/^file:\/\//, ''));
 const mark = /^\/\/ ((?:src|node_modules)\/\S+)$/;
 /** By chunk: the module of each line. */
 const modules = new Map<string, readonly string[]>();
@@ -21,7 +21,7 @@ export function unbundled(site: string): string {
 
 function modulesOf(chunk: string): string[] {
   let module = chunk;
-  const lines = readFileSync(fileURLToPath(`file://${chunk}`), 'utf8').split('\n');
+  const lines = readFileSync(nativePath(fileURLToPath(`file://${chunk}`)), 'utf8').split('\n');
   return lines.map((line) => {
     const path = mark.exec(line)?.[1];
     if (path !== undefined) module = dist + path;

@@ -12,6 +12,7 @@
  * docs/limits.md. `--verify` finds what came through.
  */
 
+import { isInstalled, portablePath } from '../base/paths.ts';
 import { type AmbientApi, findAmbientApis, syncNamedImports } from './ambient.ts';
 import { unbundled } from './bundled-site.ts';
 import { inSimulation, latestPumped } from './pump.ts';
@@ -48,7 +49,6 @@ const runtime = /^(node|bun|ext|deno|internal|native):|^\[native/;
 const compiler = '/@ts-morph/common/dist/typescript.js:';
 /** The step before a sealed call. It cannot be sealed: the runtime's own output is a socket. */
 const beforeSeal = /node:.*(Socket|Server|Resolver|ClientRequest|ChildProcess)/;
-const library = /\/node_modules\//;
 /**
  * Wings whose task it is to touch the outside, and the files of others that do: the pump, and what
  * reads the code of packages.
@@ -205,7 +205,7 @@ function checkSeal(call: string, phase: GuardedPhase | undefined): void {
 
 function isFree(site: string | null): boolean {
   if (site === null || runtime.test(site) || site.includes(compiler)) return true;
-  if (!inSimulation() && library.test(site)) return true;
+  if (!inSimulation() && isInstalled(site)) return true;
   return facesOutside(site);
 }
 
@@ -233,7 +233,7 @@ function nearestCaller(format: StackFormat, skipped?: RegExp): string | null {
 }
 
 function pathOf(url: string): string {
-  return url.replace(/^file:\/\//, '');
+  return portablePath(url.replace(/^file:\/\//, ''));
 }
 
 /** Sets a property in whatever way the runtime allows; returns how to set it back. */

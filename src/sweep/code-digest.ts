@@ -8,8 +8,15 @@
 
 import { createHash, type Hash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, resolve as resolvePath, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import {
+  dirname,
+  fileURLToPath,
+  isInstalled,
+  join,
+  nativePath,
+  portablePath,
+  resolve as resolvePath,
+} from '../base/paths.ts';
 import { projectCache } from '../base/project-cache.ts';
 import { isFile, readText, realPath } from '../node-runtime/loader/package-files.ts';
 import { packageAround, resolve } from '../node-runtime/loader/resolve.ts';
@@ -38,7 +45,7 @@ export function scenarioDigest(file: string, scenario: AnyScenario): string {
   if (known !== undefined) return known;
   const walk = new Walk();
   for (const value of Object.values(scenario)) walk.hash.update(portable(value));
-  if (dirname(file) !== stockFolder) walk.file(file);
+  if (dirname(file) !== portablePath(stockFolder)) walk.file(file);
   const { machines = {}, load = [] } = isKafka(scenario) ? scenario : {};
   const entries = Object.values(machines).flatMap(({ envFiles = [], modules = {}, ...one }) => [
     one.entry,
@@ -69,7 +76,7 @@ function portable(value: unknown): string {
   }
 }
 
-const ownFolders = ['src', join('dist', 'src')].map((name) => join(packageRoot, name) + sep);
+const ownFolders = ['src', 'dist/src'].map((name) => join(packageRoot, name, '/'));
 
 class Walk {
   readonly hash: Hash = createHash('sha256');
@@ -90,13 +97,15 @@ class Walk {
     if (ownFolders.some((folder) => path.startsWith(folder)) || !this.#isNew(path)) return;
     covered.set(path, true);
     const directory = packageAround(path)?.directory;
-    if (path.includes(`${sep}node_modules${sep}`)) {
+    if (isInstalled(path)) {
       this.hash.update(readText(path));
       if (directory !== undefined) this.#package(directory);
     } else if (sourceName.test(path)) this.#source(path, directory ?? dirname(path));
     else {
-      const { size } = statSync(path);
-      this.hash.update(`\0${size}\0`).update(size > mostDataBytes ? '' : readFileSync(path));
+      const { size } = statSync(nativePath(path));
+      this.hash
+        .update(`\0${size}\0`)
+        .update(size > mostDataBytes ? '' : readFileSync(nativePath(path)));
     }
   }
 
@@ -117,7 +126,7 @@ class Walk {
 
   /** The installed version of a package, and of everything that it depends on. */
   #package(folder: string): void {
-    const directory = realpathSync(folder);
+    const directory = portablePath(realpathSync(nativePath(folder)));
     if (!this.#isNew(directory)) return;
     const { name, version, dependencies } = JSON.parse(readText(join(directory, 'package.json')));
     this.hash.update(`\0${name}@${version}`);
@@ -154,6 +163,6 @@ function resolved(specifier: string, from: string): string {
 
 function installed(name: string, from: string): string | null {
   const directory = join(from, 'node_modules', name);
-  if (existsSync(join(directory, 'package.json'))) return directory;
+  if (existsSync(nativePath(join(directory, 'package.json')))) return directory;
   return dirname(from) === from ? null : installed(name, dirname(from));
 }

@@ -1,6 +1,7 @@
 /** Where the credentials of a scenario's services come from: the scenario and the files they read. */
 
 import { basename } from 'node:path';
+import { isInstalled } from '../base/paths.ts';
 import { fileCache } from '../base/project-cache.ts';
 import { filesRead, readText } from '../node-runtime/loader/package-files.ts';
 import { assignmentsIn } from '../node-runtime/process/env-files.ts';
@@ -32,7 +33,7 @@ export function redactFor(scenario: AnyScenario): Redact {
     // A service reads a file before it can use what the file holds.
     if (filesRead().size > seen)
       for (const [path, { length }] of [...filesRead()].slice(seen))
-        if (length <= mostFileBytes && !path.includes('/node_modules/'))
+        if (length <= mostFileBytes && !isInstalled(path))
           for (const secret of secretsIn(path)) redactor.learn(secret);
     seen = filesRead().size;
     return redactor.data(value);

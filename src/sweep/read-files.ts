@@ -2,9 +2,10 @@
  * The project files that trials have read and that no scenario's digest covers: migrations, and any
  * path that a program computes. Two parts of a sweep must agree on each file that both have read.
  */
+
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { isInstalled, join, relative } from '../base/paths.ts';
 import { filesRead, foldersListed, isFile } from '../node-runtime/loader/package-files.ts';
 import { isCovered, scenarioDigest } from './code-digest.ts';
 import { isOwnCode } from './self.ts';
@@ -26,9 +27,8 @@ function digestOf(content: Uint8Array | readonly string[]): string {
 /** Of all trials of this process so far. */
 export function readsOf(file: string, scenario: AnyScenario): Reads {
   scenarioDigest(file, scenario);
-  const isProjects = (path: string): boolean =>
-    !path.includes(`${sep}node_modules`) && !isOwnCode(path);
-  const nameOf = (path: string): string => relative(process.cwd(), path).replaceAll(sep, '/');
+  const isProjects = (path: string): boolean => !isInstalled(`${path}/`) && !isOwnCode(path);
+  const nameOf = (path: string): string => relative(process.cwd(), path);
   const files = [...filesRead()].filter(([path]) => isProjects(path) && !isCovered(path));
   // Results and blobs are written to the root of a package.
   const folders = [...foldersListed()].filter(

@@ -2,9 +2,11 @@
  * Where this command lies and how it is called: it runs the sources, or what was built of them,
  * which lies one folder deeper.
  */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, extname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { nativePath } from '../base/paths.ts';
 
 const isBuilt = extname(fileURLToPath(import.meta.url)) === '.js';
 
@@ -15,7 +17,7 @@ export const packageRoot = fileURLToPath(new URL(isBuilt ? '../../..' : '../..',
 export const isCheckout = existsSync(join(packageRoot, 'src'));
 
 export const isOwnCode = (path: string): boolean =>
-  ['src', 'dist', 'bin'].some((name) => path.startsWith(join(packageRoot, name) + sep));
+  ['src', 'dist', 'bin'].some((name) => nativePath(path).startsWith(join(packageRoot, name) + sep));
 
 /** Stock scenarios: a package has them built only. */
 export const stockFolder = join(packageRoot, isCheckout ? 'scenarios' : 'dist/scenarios');

@@ -1,6 +1,10 @@
 /** Reads the SQL that an `init` option names. */
 import { Inflate } from 'pako';
-import { isDirectory, readDataFile } from '../../node-runtime/loader/package-files.ts';
+import {
+  absolutePath,
+  isDirectory,
+  readDataFile,
+} from '../../node-runtime/loader/package-files.ts';
 import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
 import { migrationFiles } from './migrations.ts';
 
@@ -15,7 +19,7 @@ export function textsOf(
     if (!/^\S+\.sql(\.gz)?$/.test(given)) return [[null, asBytes ? bytesOf(given) : given]];
     throw new Error(`a string is SQL text: write new URL('${given}', import.meta.url)`);
   }
-  const path = decodeURIComponent(given.pathname).replace(/\/$/, '');
+  const path = absolutePath(given).replace(/\/$/, '');
   if (!isDirectory(path)) return [[path.slice(path.lastIndexOf('/') + 1), readSql(given, asBytes)]];
   const files = migrationFiles(path);
   if (files.length === 0) throw new Error(`${path} has no .sql file`);

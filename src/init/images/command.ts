@@ -1,7 +1,7 @@
 /** `ordeal init --images`: drafts a scenario from a Compose file. It pulls, builds and runs nothing. */
 
 import { existsSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join, relative, resolve } from '../../base/paths.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { ImageError, type ImageSettings } from '../../processes/images/image.ts';
 import { settingsOfImage } from '../../processes/images/store/open-image.ts';

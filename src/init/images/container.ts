@@ -1,6 +1,6 @@
 /** A Compose service, together with what its image or its Dockerfile says. */
 
-import { resolve } from 'node:path';
+import { resolve } from '../../base/paths.ts';
 import { readDockerfile } from '../../formats/dockerfile.ts';
 import { type Env, interpolate } from '../../formats/shell.ts';
 import type { ImageSettings } from '../../processes/images/image.ts';

@@ -1,6 +1,6 @@
 /** The fields of the machine that runs a container. */
 
-import { relative } from 'node:path';
+import { relative } from '../../base/paths.ts';
 import { withoutPlaceholders } from '../../services/commands/fields.ts';
 import { machineSchema } from '../../services/machines/schema.ts';
 import type { Fields } from '../read/repository.ts';

@@ -1,7 +1,7 @@
 /** What `init --images` prints about its draft. */
 
-import { relative } from 'node:path';
 import { groupBy } from '../../base/collections.ts';
+import { relative } from '../../base/paths.ts';
 import { printable } from '../../report/printable.ts';
 import { type Drafting, ofKind } from './drafting.ts';
 import { databaseOf } from './kinds.ts';

@@ -1,7 +1,7 @@
 /** The topics that a container creates, by its variables, its command and its mounted scripts. */
 
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join } from '../../base/paths.ts';
 import { commandsIn, type Env, interpolate, quoted } from '../../formats/shell.ts';
 import { topicNameProblem } from '../../kafka/controller/topics/topic-names.ts';
 import { attempt } from '../read/repository.ts';

@@ -1,6 +1,6 @@
 /** Turns the records of `--sample` into a load of any length. */
 
-import { basename } from 'node:path';
+import { basename } from '../../base/paths.ts';
 import type { Draft } from '../draft.ts';
 import type { CapturedRecord, Content } from '../samples/captures.ts';
 import { filled, joinedText, leavesOf, markNumber, quoted, Slot, written } from '../template.ts';

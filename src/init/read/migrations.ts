@@ -1,5 +1,5 @@
 /** Finds what creates a project's tables: SQL files, or a program that runs before the services. */
-import { basename, dirname } from 'node:path';
+import { basename, dirname, isInstalled } from '../../base/paths.ts';
 import { anyOf } from '../../base/patterns.ts';
 import { quoted } from '../../formats/shell.ts';
 import { signs as table } from '../signs.ts';
@@ -162,7 +162,7 @@ function sqlIn(repository: Repository, folder: string): string[] {
 
 /** Whether the program applies the SQL at `path` itself, so that loading it would do so twice. */
 function applies(repository: Repository, { code, entry, cwd }: Program, path: string): boolean {
-  if (entry.includes('/node_modules/')) return isInside(path, cwd);
+  if (isInstalled(entry)) return isInside(path, cwd);
   const isNamed = ["'", '"', '`', '/'].some((end) => code.text.includes(basename(path) + end));
   // A Java service may get its migrations from another module.
   const module = /^.*\/src\/main(?=\/)/.exec(path)?.[0];
@@ -198,9 +198,7 @@ export function setupFor(repository: Repository, service: Program): Program | un
     .map((name) => quoted(['npm', 'run', name]))
     .concat(usual ?? [])
     .flatMap((command) => launchesOf(repository, folder, command))
-    .find(
-      ({ isSetup, entry }) => isSetup && (usual !== undefined || !entry.includes('/node_modules/')),
-    );
+    .find(({ isSetup, entry }) => isSetup && (usual !== undefined || !isInstalled(entry)));
   return (
     launch && {
       ...service,

@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { dirname, join } from '../../base/paths.ts';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { asRealProcess } from '../steps.ts';
 import type { Container } from './containers/container.ts';

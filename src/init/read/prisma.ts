@@ -1,5 +1,5 @@
 /** A Prisma client names no driver and no tables in the service's code. Its schema has both. */
-import { dirname, join } from 'node:path';
+import { dirname, join } from '../../base/paths.ts';
 import { isDirectory, isFile } from '../../node-runtime/loader/package-files.ts';
 import { signs } from '../signs.ts';
 import type { Program } from './programs/programs.ts';

@@ -1,6 +1,6 @@
 /** Reads how a repository runs from its files. It runs none of the repository's code. */
 
-import { basename, resolve } from 'node:path';
+import { basename, resolve } from '../../base/paths.ts';
 import { isFile, realPath } from '../../node-runtime/loader/package-files.ts';
 import { isSecretName } from '../../services/secret-names.ts';
 import { signs } from '../signs.ts';

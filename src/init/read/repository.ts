@@ -1,9 +1,9 @@
 /** Bounded access to the files of a project. A file that cannot be parsed becomes an obstacle. */
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
 import { parseDocument, visit } from 'yaml';
+import { basename, dirname, join, relative } from '../../base/paths.ts';
 import { anyOf } from '../../base/patterns.ts';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';

@@ -1,6 +1,6 @@
 /** Drafts a real server for each container that listens and that Ordeal does not know. */
 
-import { basename } from 'node:path';
+import { basename } from '../../base/paths.ts';
 import { commandsIn } from '../../formats/shell.ts';
 import { findProgram } from '../../processes/launch.ts';
 import type { Container } from './containers/container.ts';

@@ -1,7 +1,7 @@
 /** Runs the text of a scenario once without faults, and removes the checks that saw no writes. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join } from '../../base/paths.ts';
 import type { HandledSummary } from '../../kafka-services/handled/check.ts';
 import { violationInWords } from '../../report/text/words.ts';
 import type { Workers } from '../../sweep/workers/workers.ts';

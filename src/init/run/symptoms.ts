@@ -1,6 +1,6 @@
 /** Recognises a service that runs, but lacks a variable. */
 
-import { basename, relative } from 'node:path';
+import { basename, relative } from '../../base/paths.ts';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { unreachedBy } from '../../services/checks/works.ts';
 import type { DraftService } from '../draft.ts';

@@ -1,6 +1,6 @@
 /** Reads the files of `--sample`: records, requests and responses as users capture them. */
 
-import { resolve } from 'node:path';
+import { resolve } from '../../base/paths.ts';
 import { textOfExport } from '../../kafka-services/load/exports.ts';
 import {
   isOneValue,

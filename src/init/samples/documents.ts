@@ -1,5 +1,5 @@
 /** Requests and shapes in files that are not code. */
-import { basename } from 'node:path';
+import { basename } from '../../base/paths.ts';
 import { commandsIn } from '../../formats/shell.ts';
 import { isSecretName } from '../../services/secret-names.ts';
 import {

@@ -1,6 +1,6 @@
 /** Reads the files of `--schema`, and decodes the samples of their topics. */
 
-import { resolve } from 'node:path';
+import { resolve } from '../../base/paths.ts';
 import { codecOfFile } from '../../dependencies/registry.ts';
 import type { PlainCodec } from '../../services/load/record-codec.ts';
 import { UsageError } from '../../sweep/exit.ts';

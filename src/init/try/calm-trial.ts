@@ -1,5 +1,6 @@
 /** Runs a scenario without faults, with source lines and the output of its machines. */
 
+import { portablePath } from '../../base/paths.ts';
 import { withImages } from '../../processes/images/with-images.ts';
 import { realServers } from '../../processes/lock-step/servers.ts';
 import { SimRandom } from '../../sim/random.ts';
@@ -53,7 +54,7 @@ export function calmTrial(given: Scenario, watch: Watch): Promise<CalmTrial> {
     callSites: true,
     brokerChecks: false,
     servers: realServers,
-    sourceRoot: process.cwd(),
+    sourceRoot: portablePath(process.cwd()),
   };
   return hasProcesses(scenario)
     ? runWithProcesses(scenario, options, run)

@@ -1,7 +1,7 @@
 /** The worker's side of `ordeal try`: sends one input without faults, and describes what it caused. */
 
-import { relative } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
+import { relative } from '../../base/paths.ts';
 import { withStories } from '../../explain/explained-trial.ts';
 import { targetOf } from '../../kafka-services/load/load.ts';
 import { violationInWords } from '../../report/text/words.ts';

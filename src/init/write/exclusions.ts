@@ -1,7 +1,7 @@
 /** Keeps what Ordeal writes out of the project's build, linter, formatter and repository. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import { applyEdits, modify, parse } from 'jsonc-parser';
+import { join, resolve } from '../../base/paths.ts';
 import { attempt, type Fields, fields, isIgnored, list, string } from '../read/repository.ts';
 import type { Files } from './project-files.ts';
 

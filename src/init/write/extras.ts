@@ -1,8 +1,8 @@
 /** What `init` offers beside the scenario. */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import { join } from '../../base/paths.ts';
 import { isElsewhere } from '../../sweep/self.ts';
 import type { Draft } from '../draft.ts';
 import { linterComments } from './exclusions.ts';

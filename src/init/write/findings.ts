@@ -1,7 +1,7 @@
 /** What `init` prints about a project. */
 
-import { relative } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
+import { relative } from '../../base/paths.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { firstFew } from '../../report/format.ts';
 import { printableLines } from '../../report/printable.ts';

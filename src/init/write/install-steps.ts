@@ -1,7 +1,7 @@
 /** The steps of the generated workflow that install a project in a fresh checkout. */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
 import { parse } from 'jsonc-parser';
+import { dirname, join, relative, resolve } from '../../base/paths.ts';
 
 interface Installer {
   /** The action that provides the command. */

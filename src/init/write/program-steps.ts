@@ -1,6 +1,6 @@
 /** The steps of the generated workflow that provide real servers and build real processes. */
 
-import { join, relative } from 'node:path';
+import { join, relative } from '../../base/paths.ts';
 import { signsOf } from '../../dependencies/registry.ts';
 import { type Draft, isLeftOut } from '../draft.ts';
 import { setUpJava, toolchainSteps } from './toolchain-steps.ts';

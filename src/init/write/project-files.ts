@@ -1,7 +1,7 @@
 /** Writes files into a project. It never overwrites one, but it adds a section to AGENTS.md. */
 
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from '../../base/paths.ts';
 import { firstFileIn, foldersAbove } from '../../node-runtime/runtimes/markers.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { isElsewhere, packageRoot } from '../../sweep/self.ts';

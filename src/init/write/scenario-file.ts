@@ -1,8 +1,8 @@
 /** The scenario that `init` writes. A signature shows whether the user has edited it since. */
 
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { hashOfText } from '../../base/digest.ts';
+import { join } from '../../base/paths.ts';
 import { type Draft, usableName } from '../draft.ts';
 import { linterComments } from './exclusions.ts';
 import { writeFiles } from './project-files.ts';

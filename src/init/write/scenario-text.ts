@@ -1,6 +1,6 @@
 /** The source of the scenario that `init` has drafted. */
 
-import { relative, resolve } from 'node:path';
+import { relative, resolve } from '../../base/paths.ts';
 import { signsOf } from '../../dependencies/registry.ts';
 import { packageAround } from '../../node-runtime/loader/resolve.ts';
 import {

@@ -1,7 +1,8 @@
 /** The steps of the generated workflow that set up the toolchain of a real process. */
 
 import { readFileSync, realpathSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { posix } from 'node:path';
+import { join } from '../../base/paths.ts';
 import { findProgram } from '../../processes/launch.ts';
 import { attempt } from '../read/repository.ts';
 

@@ -3,6 +3,7 @@
  * programs that use them stand in `scenarios/clients/`.
  */
 
+import { fileURLToPath } from '../../base/paths.ts';
 import { microsToMs } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Program } from '../../host/host.ts';
@@ -21,7 +22,7 @@ export function checkClient({ workload: { client } }: Pick<ClusterScenario, 'wor
   if (client === undefined) return;
   const name = foreignClients[client];
   try {
-    resolve(name, decodeURIComponent(new URL(`${client}.mjs`, folder).pathname), 'import');
+    resolve(name, fileURLToPath(new URL(`${client}.mjs`, folder)), 'import');
   } catch {
     throw new InvalidInputError(
       `workload.client: the package ${name} is not installed: npm install --save-dev ${name}`,

@@ -1,6 +1,5 @@
 /** The global `Bun` and the module `bun`, built on the simulated Node modules. */
-import { basename, dirname } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { basename, dirname, fileURLToPath, pathToFileURL } from '../../base/paths.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import { defineLazily } from '../process/globals.ts';
 import { fetchGlobals } from '../runtimes/fetch-classes.ts';

@@ -1,7 +1,6 @@
 /** `Bun.file` and `Bun.write`, on the simulated node:fs. */
 import type * as Fs from 'node:fs';
-import { dirname, extname } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, extname, fileURLToPath } from '../../base/paths.ts';
 import { viewOf } from '../modules/arguments.ts';
 import type { ModuleContext } from '../modules/context.ts';
 

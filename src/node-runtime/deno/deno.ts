@@ -1,5 +1,5 @@
 /** The global `Deno`, built on the simulated Node modules. */
-import { pathToFileURL } from 'node:url';
+import { pathToFileURL } from '../../base/paths.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import { defineLazily } from '../process/globals.ts';
 import { fetchGlobals } from '../runtimes/fetch-classes.ts';

@@ -1,6 +1,6 @@
 /** Deno's file functions, on the simulated node:fs. */
 import type * as Fs from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath } from '../../base/paths.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import type { DenoErrors } from './errors.ts';
 import { FsFile, fileInfo } from './fs-file.ts';

@@ -1,8 +1,7 @@
 /** Deno's specifiers: import maps, `npm:` and `jsr:`. Packages come from node_modules. */
 
-import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { type ParseError, parse } from 'jsonc-parser';
+import { dirname, isInstalled, join, pathToFileURL } from '../../base/paths.ts';
 import { projectCache } from '../../base/project-cache.ts';
 import { isDirectory, isFile, namesIn, readText } from '../loader/package-files.ts';
 import { type Resolved, resolve, type Way } from '../loader/resolve.ts';
@@ -22,7 +21,7 @@ const isPath = (specifier: string): boolean => /^(\.{0,2}\/|file:)/.test(specifi
 const packageSpecifier = /^(npm|jsr):\/?((?:@[^/]+\/)?[^/@]+)(?:@([^/]+))?(\/.*)?$/;
 
 export function resolveForDeno(specifier: string, from: string, way: Way): Resolved {
-  const target = from.includes('/node_modules/') ? specifier : mapped(specifier, from);
+  const target = isInstalled(from) ? specifier : mapped(specifier, from);
   const [, registry, name = '', range = '*', inside = ''] = packageSpecifier.exec(target) ?? [];
   if (registry !== undefined) {
     const names = registry === 'npm' ? [name] : [`@jsr/${name.slice(1).replace('/', '__')}`, name];

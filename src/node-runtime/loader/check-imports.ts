@@ -4,8 +4,8 @@
  * entry file: what it requires may be optional.
  */
 
-import { dirname, relative } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
+import { dirname, relative } from '../../base/paths.ts';
 import { projectCache } from '../../base/project-cache.ts';
 import { detectRuntime, resolvers } from '../runtimes/detect.ts';
 import type { RuntimeName } from '../runtimes/markers.ts';

@@ -2,8 +2,14 @@
  * CommonJS of one process, as the class `Module`. `require` goes through `Module.prototype.require`,
  * `_load`, `_resolveFilename`, `_extensions` and `_compile`, which instrumentation replaces.
  */
-import { dirname, extname, isAbsolute, join, resolve as resolvePath } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import {
+  dirname,
+  extname,
+  fileURLToPath,
+  isAbsolute,
+  join,
+  resolve as resolvePath,
+} from '../../base/paths.ts';
 import type { AddonLoader } from '../addons.ts';
 import { checkType, invalidValue } from '../modules/arguments.ts';
 import { isUserFile } from '../source/sites.ts';

@@ -5,8 +5,7 @@
  * come from `builtin`, which gives the simulated ones.
  */
 
-import { dirname } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { dirname, pathToFileURL } from '../../base/paths.ts';
 import type { AddonLoader } from '../addons.ts';
 import { codedError } from '../modules/coded-error.ts';
 import type { CodeCounts } from '../source/counters.ts';

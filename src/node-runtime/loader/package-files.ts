@@ -1,18 +1,19 @@
 /**
  * The files of packages, read from the real disk: code is not part of the simulated world, just as
  * the code of the cluster is not. Apart from `disk-cache.ts`, only this file touches the outside.
+ * It takes native and portable paths (base/paths.ts), and returns portable ones.
  * It only reads. What was read is kept, so that all trials of a sweep see the same code.
  */
 
 import fs, { type Stats } from 'node:fs';
+import { nativePath, portablePath } from '../../base/paths.ts';
 import { fileCache } from '../../base/project-cache.ts';
 
 // Taken once: the guard lets this file pass, but captures a stack for each call to find that out.
 const { readdirSync, readFileSync, realpathSync, statSync } = fs;
 
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { getOrCreate } from '../../base/collections.ts';
+import { fileURLToPath, resolve } from '../../base/paths.ts';
 
 type Kind = 'file' | 'directory' | 'nothing';
 
@@ -30,7 +31,7 @@ export const foldersListed = (): ReadonlyMap<string, readonly string[]> => listi
 
 /** The bytes of a file; whoever gets them does not change them. */
 export function readBytes(path: string): Uint8Array {
-  return getOrCreate(contents, path, () => readFileSync(path));
+  return getOrCreate(contents, portablePath(path), () => readFileSync(nativePath(path)));
 }
 
 /** Takes a file URL, or a path from the real working directory. */
@@ -52,18 +53,18 @@ export function readText(path: string): string {
 }
 
 /** For a large file of Ordeal's own that is read once: its bytes are not kept. */
-export const readOnce = (path: string): string => readFileSync(path, 'utf8');
+export const readOnce = (path: string): string => readFileSync(nativePath(path), 'utf8');
 
 /** The files and folders in a directory, by name, without links. The listing is not kept. */
 export function entriesOnce(
   directory: string,
 ): { name: string; isFolder: boolean; size: number }[] {
   try {
-    return readdirSync(directory, { withFileTypes: true })
+    return readdirSync(nativePath(directory), { withFileTypes: true })
       .filter((one) => one.isDirectory() || one.isFile())
       .sort((a, b) => (a.name < b.name ? -1 : 1))
       .map((one) => {
-        const size = one.isFile() ? statSync(resolve(directory, one.name)).size : 0;
+        const size = one.isFile() ? statSync(nativePath(resolve(directory, one.name))).size : 0;
         return { name: one.name, isFolder: one.isDirectory(), size };
       });
   } catch {
@@ -72,18 +73,20 @@ export function entriesOnce(
 }
 
 export function namesIn(directory: string): readonly string[] {
-  return getOrCreate(listings, directory, () => readdirSync(directory).sort());
+  return getOrCreate(listings, portablePath(directory), () =>
+    readdirSync(nativePath(directory)).sort(),
+  );
 }
 
 /** The path without symbolic links, by which a module is known. */
 export function realPath(path: string): string {
-  return getOrCreate(realPaths, path, () => realpathSync(path));
+  return getOrCreate(realPaths, path, () => portablePath(realpathSync(nativePath(path))));
 }
 
 /** A path that leads through a file, or may not be read, names nothing. */
 function statOf(path: string): Stats | undefined {
   try {
-    return statSync(path, { throwIfNoEntry: false });
+    return statSync(nativePath(path), { throwIfNoEntry: false });
   } catch {
     return undefined;
   }

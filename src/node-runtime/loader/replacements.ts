@@ -1,5 +1,5 @@
 /** The `modules` option: a package, wherever it is imported, is another package or a file. */
-import { basename } from 'node:path';
+import { basename } from '../../base/paths.ts';
 import { isBuiltin } from './builtin-names.ts';
 import { absolutePath, isFile, realPath } from './package-files.ts';
 import { isUnresolved, packageName, type Resolved, type resolve, type Way } from './resolve.ts';

@@ -4,10 +4,17 @@
  * files also resolve as the compiler does: by tsconfig paths, without extensions, `.js` for `.ts`.
  */
 
-import { dirname, extname, join, resolve as resolvePath } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { exports as exportsOf, imports as importsOf } from 'resolve.exports';
 import { getOrCreate } from '../../base/collections.ts';
+import {
+  dirname,
+  extname,
+  fileURLToPath,
+  join,
+  pathToFileURL,
+  portablePath,
+  resolve as resolvePath,
+} from '../../base/paths.ts';
 import { projectCache } from '../../base/project-cache.ts';
 import { isUserFile } from '../source/sites.ts';
 import { isCompiled } from '../typescript/compiled-files.ts';
@@ -51,7 +58,8 @@ const unresolved = new WeakSet<object>();
 const resolutions = projectCache<Resolved | null>();
 
 /** Throws an error with Node's code when there is no such module. */
-export function resolve(specifier: string, from: string, way: Way): Resolved {
+export function resolve(given: string, from: string, way: Way): Resolved {
+  const specifier = portablePath(given);
   const isTyped = isCompiled(from);
   const key = `${way}\n${isTyped ? from : dirname(from)}\n${specifier}`;
   const resolved = getOrCreate(resolutions, key, () =>

@@ -4,8 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, join } from '../../base/paths.ts';
 import { isUserFile } from '../source/sites.ts';
 import type { Source } from '../source/source.ts';
 import { cacheFile, readCached, writeCached } from './disk-cache.ts';

@@ -1,5 +1,5 @@
 /** Code that a fresh checkout lacks until a build or a generator has run. */
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative } from '../../base/paths.ts';
 import { optionsFor } from '../typescript/tsconfig.ts';
 import { isFile, readText } from './package-files.ts';
 

@@ -1,4 +1,5 @@
 /** Modules of the runtime that compute only, each as a copy for its process. */
+import { fileURLToPath, isAbsolute, pathToFileURL, portablePath } from '../../base/paths.ts';
 import { parseEnv } from '../process/env-files.ts';
 import type { Realm } from '../process/realm.ts';
 import { codedError, type MakeModule, type ModuleContext } from './context.ts';
@@ -22,7 +23,11 @@ export const passFunction =
 export const makePath: MakeModule = ({ process }) => {
   const posix = copyOf('path/posix') as Record<string, AnyFunction>;
   const { resolve, relative } = posix as { resolve: AnyFunction; relative: AnyFunction };
-  const absolute = (...parts: unknown[]): unknown => resolve(process.cwd(), ...parts);
+  const absolute = (...parts: unknown[]): unknown =>
+    resolve(
+      process.cwd(),
+      ...parts.map((one) => (typeof one === 'string' ? portablePath(one) : one)),
+    );
   const path: Record<string, unknown> = {
     ...posix,
     resolve: absolute,
@@ -34,13 +39,15 @@ export const makePath: MakeModule = ({ process }) => {
 };
 
 export const makeUrl: MakeModule = ({ module }) => {
-  const url = copyOf('url') as Record<string, AnyFunction>;
-  const { pathToFileURL } = url as { pathToFileURL: AnyFunction };
   const { resolve } = module('path') as { resolve: AnyFunction };
   // The runtime would resolve a relative path against the real working directory.
   const absolute = (path: unknown): unknown =>
-    typeof path === 'string' && !path.startsWith('/') ? `${resolve()}/${path}` : path;
-  return { ...url, pathToFileURL: (path: unknown) => pathToFileURL(absolute(path)) };
+    typeof path === 'string' && !isAbsolute(path) ? `${resolve()}/${path}` : path;
+  return {
+    ...copyOf('url'),
+    fileURLToPath,
+    pathToFileURL: (path: unknown) => pathToFileURL(absolute(path) as string),
+  };
 };
 
 const { types } = runtimeModule('util') as unknown as typeof import('node:util');

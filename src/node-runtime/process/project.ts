@@ -1,6 +1,5 @@
 /** The directories of a program: the project whose files it sees, and where it starts. */
-import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, fileURLToPath, join, resolve } from '../../base/paths.ts';
 import { isDirectory, isFile, readText, realPath } from '../loader/package-files.ts';
 import { packageAround } from '../loader/resolve.ts';
 

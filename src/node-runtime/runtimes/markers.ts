@@ -1,5 +1,5 @@
 /** The files that show which runtimes a project is installed, tested or run with. */
-import { dirname, join } from 'node:path';
+import { dirname, isInstalled, join } from '../../base/paths.ts';
 import { isFile } from '../loader/package-files.ts';
 
 export const runtimeNames = ['node', 'deno', 'bun'] as const;
@@ -23,7 +23,7 @@ export const firstFileIn = (folder: string, names: readonly string[]): string | 
 
 /** The runtimes that have a marker in the nearest folder that has any. */
 export function markedRuntimes(file: string): RuntimeName[] {
-  if (file.includes('/node_modules/')) return [];
+  if (isInstalled(file)) return [];
   for (const folder of foldersAbove(file)) {
     const found = runtimeNames.filter((name) => firstFileIn(folder, markers[name]));
     if (found.length > 0) return found;

@@ -1,5 +1,5 @@
 /** What Deno and Bun add to the simulated Node. A service sees only its own runtime. */
-import { dirname } from 'node:path';
+import { dirname } from '../../base/paths.ts';
 import { bun } from '../bun/bun.ts';
 import { deno } from '../deno/deno.ts';
 import type { Crash } from '../probe/probe.ts';

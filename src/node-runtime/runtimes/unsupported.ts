@@ -1,5 +1,5 @@
 /** Members of `Deno` and `Bun` that the simulated machine does not have. */
-import { extname } from 'node:path';
+import { extname, isInstalled } from '../../base/paths.ts';
 import { RefusedError, refusedImport } from '../loader/refused.ts';
 import type { Resolved } from '../loader/resolve.ts';
 
@@ -40,7 +40,7 @@ export function refusedMembers(owner: string, groups: MemberGroups): Record<stri
 
 /** Deno and Bun can import text and other assets, which the loader would run as JavaScript. */
 export function codeOnly(found: Resolved): Resolved {
-  if (found.is !== 'file' || found.path.includes('/node_modules/')) return found;
+  if (found.is !== 'file' || isInstalled(found.path)) return found;
   const extension = extname(found.path);
   if (/^(\.([cm]?[jt]sx?|json|node))?$/.test(extension)) return found;
   throw refusedImport(`importing a ${extension} file`, 'read the file with node:fs');

@@ -1,6 +1,7 @@
 /** Positions in the user's source files. User code is every file outside `node_modules`. */
 
 import { getOrCreate } from '../../base/collections.ts';
+import { isInstalled } from '../../base/paths.ts';
 import { fileCache } from '../../base/project-cache.ts';
 import { isFile, readText } from '../loader/package-files.ts';
 import type { SourceSite } from '../probe/probe.ts';
@@ -10,7 +11,7 @@ const embedded = fileCache<string>();
 const lines = fileCache<readonly string[]>();
 const sites = fileCache<SourceSite>();
 
-export const isUserFile = (path: string): boolean => !path.includes('/node_modules/');
+export const isUserFile = (path: string): boolean => !isInstalled(path);
 
 /** Keeps the text that a source map carries; the compiled code was made from that version. */
 export function rememberSource(file: string, text: string): void {

@@ -1,7 +1,5 @@
 /** The JavaScript of a file, and the source maps that lead back to what the user wrote. */
 
-import { dirname, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import remapping from '@jridgewell/remapping';
 import {
   AnyMap,
@@ -13,6 +11,7 @@ import {
 } from '@jridgewell/trace-mapping';
 import type MagicString from 'magic-string';
 import { getOrCreate } from '../../base/collections.ts';
+import { dirname, fileURLToPath, resolve } from '../../base/paths.ts';
 import { fileCache } from '../../base/project-cache.ts';
 import { isFile, readText } from '../loader/package-files.ts';
 import { type Format, formatOf, packageAround } from '../loader/resolve.ts';

@@ -1,6 +1,6 @@
 /** The native addon of bcrypt, computed by bcryptjs. The package's own JavaScript runs on top. */
 import { Buffer } from 'node:buffer';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath } from '../../base/paths.ts';
 import { readText } from '../loader/package-files.ts';
 import { RefusedError } from '../loader/refused.ts';
 import { resolve } from '../loader/resolve.ts';

@@ -1,6 +1,6 @@
 /** Which of the user's files go through a compiler before they run. */
 
-import { join } from 'node:path';
+import { isInstalled, join } from '../../base/paths.ts';
 import { projectCache } from '../../base/project-cache.ts';
 import { isFile, readText } from '../loader/package-files.ts';
 import { foldersAbove } from '../runtimes/markers.ts';
@@ -11,7 +11,7 @@ const known = projectCache<boolean>();
 
 /** TypeScript, and JavaScript with `import` or `export` that Babel would turn into CommonJS. */
 export function isCompiled(path: string): boolean {
-  if (!path.endsWith('.js') || path.includes('/node_modules/')) return isTypeScript(path);
+  if (!path.endsWith('.js') || isInstalled(path)) return isTypeScript(path);
   if (!known.has(path)) known.set(path, isForBabel(path));
   return known.get(path)!;
 }

@@ -1,7 +1,7 @@
 /** The compiler options of a TypeScript file: those of the nearest tsconfig.json above it. */
 
-import { dirname, join, resolve } from 'node:path';
 import type { ts } from '@ts-morph/common';
+import { dirname, isInstalled, join, nativePath, portablePath, resolve } from '../../base/paths.ts';
 import { projectCache } from '../../base/project-cache.ts';
 import { isFile, readText } from '../loader/package-files.ts';
 import { denoConfigsAbove, markedRuntimes } from '../runtimes/markers.ts';
@@ -20,7 +20,7 @@ const fatalCodes = new Set([5083, 6053, 18000]);
 
 /** Null when there is no tsconfig.json. Throws when it cannot be read. */
 export function optionsFor(file: string): ts.CompilerOptions | null {
-  const path = file.includes('/node_modules/') ? null : configOf(file);
+  const path = isInstalled(file) ? null : configOf(file);
   if (path === null) return null;
   const { options, references } = configAt(path);
   const owner = references.find((reference) => filesOf(reference).has(file));
@@ -88,7 +88,13 @@ function configAt(path: string): Config {
 function filesOf(path: string): ReadonlySet<string> {
   let files = includedFiles.get(path);
   if (files === undefined) {
-    files = new Set(parse(path, system().readDirectory).fileNames);
+    files = new Set(
+      parse(path, (folder, ...filters) =>
+        system()
+          .readDirectory(nativePath(folder), ...filters)
+          .map(portablePath),
+      ).fileNames,
+    );
     includedFiles.set(path, files);
   }
   return files;
@@ -99,7 +105,12 @@ const system = (): ts.System => (compiler() as unknown as { sys: ts.System }).sy
 function parse(path: string, readDirectory: ts.ParseConfigHost['readDirectory']) {
   const { parseConfigFileTextToJson, parseJsonConfigFileContent } = compiler();
   const { config, error } = parseConfigFileTextToJson(path, readText(path));
-  const host = { ...system(), readDirectory };
+  const host = {
+    ...system(),
+    readDirectory,
+    fileExists: (file: string) => system().fileExists(nativePath(file)),
+    readFile: (file: string) => system().readFile(nativePath(file)),
+  };
   const parsed = parseJsonConfigFileContent(config ?? {}, host, dirname(path), undefined, path);
   const fatal = error ?? parsed.errors.find(({ code }) => fatalCodes.has(code));
   if (fatal !== undefined) throw new Error(`${path} cannot be used: ${messageOf(fatal)}`);

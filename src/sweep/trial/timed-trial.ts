@@ -1,5 +1,6 @@
 /** Runs one trial under the guard, measures its wall time and redacts its credentials. */
 
+import { portablePath } from '../../base/paths.ts';
 import { installGuard, sealProcess, throwIfEscaped } from '../../sim/guard.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { runRecord } from '../../trial/run/result.ts';
@@ -28,7 +29,7 @@ export async function timedTrial(
 ): Promise<TimedTrial> {
   if (isKafka(scenario) && Object.keys(scenario.machines).length > 0) freeLargeTrials();
   const startedMs = performance.now();
-  const sourceRoot = process.cwd();
+  const sourceRoot = portablePath(process.cwd());
   const run = (): Promise<AnyOutcome> =>
     runAnyTrial(scenario, seed, { sourceRoot, memory: memoryGauge, ...options }, locates);
   // Beside real processes, the scenario's own functions use real drivers.

@@ -1,7 +1,7 @@
 /** Finds and reads the files of a Compose project. Each function throws a UsageError. */
 
 import { readFileSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative } from '../../../base/paths.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
 import { decodeText, isMisencoded } from '../../../node-runtime/loader/text-encoding.ts';
 import { printable } from '../../../report/printable.ts';

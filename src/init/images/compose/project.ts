@@ -1,6 +1,7 @@
 /** Merges the files of a Compose project as Compose does, and keeps every key. */
 
-import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
+import { delimiter } from 'node:path';
+import { basename, dirname, join, relative, resolve } from '../../../base/paths.ts';
 import type { Env } from '../../../formats/shell.ts';
 import { type Fields, fields, isFields, list, string } from '../../read/repository.ts';
 import type { Notes } from '../notes.ts';

@@ -1,6 +1,6 @@
 /** Reads the parts of single Compose files, with their variables filled in. */
 
-import { relative, resolve } from 'node:path';
+import { relative, resolve } from '../../../base/paths.ts';
 import { type ComposeFile, parseCompose } from '../../../formats/compose.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
 import { type Fields, fields, isFields, string } from '../../read/repository.ts';

@@ -3,8 +3,9 @@
  * paths, and as a map where Compose merges by name. Keys that it does not know stay as they are.
  */
 
-import { posix, resolve } from 'node:path';
+import { posix } from 'node:path';
 import * as z from 'zod';
+import { resolve } from '../../../base/paths.ts';
 import { variablesIn } from '../../../formats/compose.ts';
 import { unquote } from '../../../formats/shell.ts';
 import { isFields } from '../../read/repository.ts';

@@ -1,5 +1,5 @@
 /** Finds the compose files of a project, and merges them into one definition for each service. */
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from '../../../base/paths.ts';
 import { parseCompose, variablesIn } from '../../../formats/compose.ts';
 import { type Env, interpolate } from '../../../formats/shell.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';

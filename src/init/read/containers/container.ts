@@ -1,5 +1,5 @@
 /** A compose service together with its Dockerfile. */
-import { resolve } from 'node:path';
+import { resolve } from '../../../base/paths.ts';
 import { type Image, readDockerfile } from '../../../formats/dockerfile.ts';
 import { type Env, quoted } from '../../../formats/shell.ts';
 import {

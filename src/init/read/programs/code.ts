@@ -1,6 +1,6 @@
 /** The source files that an entry reaches, and the packages that they use. */
 import { statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join } from '../../../base/paths.ts';
 import { mapped, packageOf, resolveForDeno } from '../../../node-runtime/deno/resolve.ts';
 import { isDirectory } from '../../../node-runtime/loader/package-files.ts';
 import { foldersAbove } from '../../../node-runtime/runtimes/markers.ts';

@@ -1,5 +1,5 @@
 /** Follows a shell command through scripts and wrappers to the programs that it starts. */
-import { basename, join, relative, resolve } from 'node:path';
+import { basename, join, relative, resolve } from '../../../base/paths.ts';
 import { anyOf } from '../../../base/patterns.ts';
 import { commandsIn, type Env, interpolate, quoted } from '../../../formats/shell.ts';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';

@@ -1,5 +1,5 @@
 /** Finds source files: behind a built file, a NestJS project or an Nx project. */
-import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve } from '../../../base/paths.ts';
 import { isFile, realPath } from '../../../node-runtime/loader/package-files.ts';
 import { foldersAbove } from '../../../node-runtime/runtimes/markers.ts';
 import { optionsFor } from '../../../node-runtime/typescript/tsconfig.ts';

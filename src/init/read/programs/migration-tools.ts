@@ -1,5 +1,5 @@
 /** The command-line tools whose migrations are programs. */
-import { basename, join, relative } from 'node:path';
+import { basename, join, relative } from '../../../base/paths.ts';
 import { quoted } from '../../../formats/shell.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
 import { foldersAbove } from '../../../node-runtime/runtimes/markers.ts';

@@ -1,6 +1,6 @@
 /** The programs of a package, judged without a compose file. */
 
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join } from '../../../base/paths.ts';
 import { anyOf } from '../../../base/patterns.ts';
 import { readDockerfile } from '../../../formats/dockerfile.ts';
 import { quoted } from '../../../formats/shell.ts';

@@ -1,4 +1,4 @@
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from '../../../base/paths.ts';
 import { readDockerfile } from '../../../formats/dockerfile.ts';
 import type { Env } from '../../../formats/shell.ts';
 import { isUserFile } from '../../../node-runtime/source/sites.ts';

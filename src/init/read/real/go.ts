@@ -1,7 +1,8 @@
 /** The main packages of Go modules. Each runs from a binary whose build information names it. */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join, posix, relative } from 'node:path';
+import { posix } from 'node:path';
+import { basename, dirname, join, relative } from '../../../base/paths.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 import { commandsIn } from '../../../formats/shell.ts';
 import { attempt, isInside, type Repository, unique } from '../repository.ts';

@@ -1,7 +1,7 @@
 /** Maven and Gradle modules with a main class. Each runs from its jar. */
 
 import { readdirSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from '../../../base/paths.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
 import { attempt, isInside, type Repository, unique } from '../repository.ts';
 import type { Language, RealLaunch } from './language.ts';

@@ -1,6 +1,7 @@
 /** Relates a container to the folders and programs of the repository. */
 
-import { basename, dirname, join, posix, relative } from 'node:path';
+import { posix } from 'node:path';
+import { basename, dirname, join, relative } from '../../../base/paths.ts';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
 import type { Container } from '../containers/container.ts';
 import { keywordsOf } from '../programs/programs.ts';

@@ -1,6 +1,6 @@
 /** Finds the Java, Python and Go programs of a repository, which run as real processes. */
 
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join } from '../../../base/paths.ts';
 import { commandsIn, type Env, interpolate } from '../../../formats/shell.ts';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
 import { signs } from '../../signs.ts';

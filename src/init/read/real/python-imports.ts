@@ -1,6 +1,6 @@
 /** Follows the imports of a Python program by the names of its modules. */
 
-import { basename, dirname } from 'node:path';
+import { basename, dirname } from '../../../base/paths.ts';
 import type { Repository } from '../repository.ts';
 
 const importStatement = /^[ \t]*(?:from [\w.]+ )?import[ \t]*(?:\([^)]*\)|.*)/gm;

@@ -1,6 +1,6 @@
 /** Python programs. Each runs with the nearest virtual environment, or else from the PATH. */
 
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from '../../../base/paths.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
 import { findProgram } from '../../../processes/launch.ts';

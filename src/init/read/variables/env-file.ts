@@ -1,6 +1,6 @@
 /** Files of variables, each read as its tool reads it. The real environment is never read. */
 
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join } from '../../../base/paths.ts';
 import { type Env, interpolate } from '../../../formats/shell.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
 import { assignmentsIn } from '../../../node-runtime/process/env-files.ts';

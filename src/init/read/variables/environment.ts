@@ -1,5 +1,5 @@
 /** The variables that a project's files give a program. */
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join } from '../../../base/paths.ts';
 import { type Env, interpolate } from '../../../formats/shell.ts';
 import type { Program } from '../programs/programs.ts';
 import { isInside, type Repository, unique } from '../repository.ts';

@@ -3,8 +3,8 @@
  * the project and of loaded packages show through it (project-files.ts).
  */
 
-import { dirname, posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { posix } from 'node:path';
+import { dirname, fileURLToPath } from '../../../base/paths.ts';
 import { type Disk, DiskError, type DiskFile, type Inode } from '../../../host/disk.ts';
 import { isFile, readBytes } from '../../loader/package-files.ts';
 import { checkInteger, invalidType, invalidValue } from '../arguments.ts';

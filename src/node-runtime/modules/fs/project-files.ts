@@ -6,7 +6,9 @@
  * digest, depends on where the project is checked out. The folders above it, up to the repository's
  * root, are stored there too: `../data` and `data` are one place for what a process writes.
  */
+
 import { posix } from 'node:path';
+import { portablePath } from '../../../base/paths.ts';
 import type { Disk } from '../../../host/disk.ts';
 import { isDirectory, isFile, namesIn, readBytes } from '../../loader/package-files.ts';
 import { isWithin, repositoryOf } from '../../process/project.ts';
@@ -30,7 +32,9 @@ export class ProjectFiles {
   }
 
   /** A relative path that leaves the project stops at the root of the simulated disk. */
-  resolve(cwd: string, path: string): string {
+  resolve(cwd: string, given: string): string {
+    // A scenario can pass a path of the host in a variable or an argument.
+    const path = portablePath(given);
     const absolute = posix.resolve(cwd, path);
     const leaves = !path.startsWith('/') && this.owns(cwd) && !this.owns(absolute);
     if (!leaves || this.has(absolute)) return absolute;

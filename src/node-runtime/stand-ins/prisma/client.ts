@@ -2,7 +2,7 @@
  * Prisma 5.11 to 6 queries through a native engine. Its package also ships that engine as
  * WebAssembly, which leaves the connections to a driver adapter. Here a generated client gets both.
  */
-import { dirname, join } from 'node:path';
+import { dirname, join } from '../../../base/paths.ts';
 import { isFile } from '../../loader/package-files.ts';
 import { RefusedError } from '../../loader/refused.ts';
 import { packageAround } from '../../loader/resolve.ts';
