@@ -58,6 +58,7 @@ const free = [
   'src/sim/ambient.ts',
   'src/sim/bundled-site.ts',
   'src/base/zstd-codec.ts',
+  'src/base/paths.ts',
   // It runs while a scenario loads, and gives its script no clock or chance.
   'src/dependencies/mongodb/shell/script.ts',
 ];
@@ -99,6 +100,17 @@ describe('tidiness', () => {
           .map((target) => `${file} imports ${target}`),
       ),
     ).toEqual([]);
+  });
+
+  it('code that reads a project gets its paths from base/paths.ts', () => {
+    const hostRules = /import \{(?! (delimiter|posix) \}).* from 'node:(path|url)'/;
+    const readers = sources.filter((file) => /^src\/(node-runtime|init)\//.test(file));
+    expect(readers.filter((file) => hostRules.test(read(file))).sort()).toEqual([
+      'src/init/run/session.ts',
+      'src/node-runtime/loader/disk-cache.ts',
+    ]);
+    const byHand = /includes\('\/node_modules\/'\)|decodeURIComponent\(.*\.pathname\)/;
+    expect(sources.filter((file) => byHand.test(read(file)))).toEqual(['src/base/paths.ts']);
   });
 
   it('the client never imports the broker side', () => {

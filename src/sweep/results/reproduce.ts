@@ -1,5 +1,9 @@
+import { sep } from 'node:path';
 import { shellWord } from '../../base/shell-word.ts';
 import { commandWords, runtime } from '../self.ts';
+
+/** Windows accepts forward slashes, which need no quotes in any of its shells. */
+const pastedWord = (word: string): string => shellWord(word.replaceAll(sep, '/'));
 
 /**
  * The command that runs a seed again, with its plan if that was kept; `scenario` and
@@ -18,7 +22,7 @@ export function reproduceCommand(
   if (bug !== null) words.push('--bug', bug);
   if (kafka !== undefined) words.push('--kafka', kafka);
   if (outputDirectory !== null) words.push('--output-dir', outputDirectory);
-  return words.map(shellWord).join(' ');
+  return words.map(pastedWord).join(' ');
 }
 
 /** Adds the flag without which the failure of a diagnostic is only a suspicion. */
@@ -34,11 +38,11 @@ export const withFlagsOf = (
 /** What goes on with a sweep that was cut off. */
 export function resumeCommand(outputDirectory: string | null): string {
   const where = outputDirectory === null ? [] : ['--output-dir', outputDirectory];
-  return [...commandWords[runtime], 'run', '--resume', ...where].map(shellWord).join(' ');
+  return [...commandWords[runtime], 'run', '--resume', ...where].map(pastedWord).join(' ');
 }
 
 /** Writes the pages of the last sweep, or the page of the trial whose folder is given. */
 export function reportCommand(outputDirectory: string | null): string {
   const where = outputDirectory === null ? [] : [outputDirectory];
-  return [...commandWords[runtime], 'report', ...where].map(shellWord).join(' ');
+  return [...commandWords[runtime], 'report', ...where].map(pastedWord).join(' ');
 }
