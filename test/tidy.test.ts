@@ -107,6 +107,7 @@ describe('tidiness', () => {
     const readers = sources.filter((file) => /^src\/(node-runtime|init)\//.test(file));
     expect(readers.filter((file) => hostRules.test(read(file))).sort()).toEqual([
       'src/init/run/session.ts',
+      'src/node-runtime/loader/code-cache.ts',
       'src/node-runtime/loader/disk-cache.ts',
     ]);
     const byHand = /includes\('\/node_modules\/'\)|decodeURIComponent\(.*\.pathname\)/;

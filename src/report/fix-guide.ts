@@ -1,8 +1,8 @@
 /** The section of docs/guides/fix-bugs.md for each known cause. The package includes that file. */
 
 import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { relative } from '../base/paths.ts';
 import type { ViolationReport } from '../trial/run/result.ts';
 
 /** By heading: a property, and perhaps its cause and how the record was given up. */

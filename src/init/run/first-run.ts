@@ -1,7 +1,7 @@
 /** Runs the text of a scenario once without faults, and removes the checks that saw no writes. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from '../../base/paths.ts';
+import { join, nativePath } from '../../base/paths.ts';
 import type { HandledSummary } from '../../kafka-services/handled/check.ts';
 import { violationInWords } from '../../report/text/words.ts';
 import type { Workers } from '../../sweep/workers/workers.ts';
@@ -25,7 +25,7 @@ export async function runWithoutFaults(
   const seconds = draft.loads.map(({ perSecond }) => Math.ceil(inputsPerLoad / perSecond));
   const chaosMs = 1000 * Math.min(60, Math.max(seconds.length > 0 ? 5 : 30, ...seconds));
   try {
-    folder = mkdtempSync(join(draft.project.root, '.ordeal-'));
+    folder = mkdtempSync(nativePath(join(draft.project.root, '.ordeal-')));
     const file = join(folder, `${name}.ts`);
     writeFileSync(file, scenarioText(name, draft, chaosMs));
     const { record, handled = [] } = await workers.request('trial', {

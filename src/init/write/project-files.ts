@@ -1,7 +1,7 @@
 /** Writes files into a project. It never overwrites one, but it adds a section to AGENTS.md. */
 
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from '../../base/paths.ts';
+import { dirname, join, nativePath, relative, resolve } from '../../base/paths.ts';
 import { firstFileIn, foldersAbove } from '../../node-runtime/runtimes/markers.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { isElsewhere, packageRoot } from '../../sweep/self.ts';
@@ -16,7 +16,7 @@ export type Files = Map<string, string | Uint8Array>;
 export type StepsOf = (prefix: string) => string[];
 
 export const template = (path: string): string =>
-  readFileSync(join(packageRoot, 'templates', path), 'utf8');
+  readFileSync(nativePath(join(packageRoot, 'templates', path)), 'utf8');
 
 export function repositoryOf(project: string): string {
   const above = foldersAbove(resolve(project, 'package.json')).find((one) =>
@@ -68,8 +68,8 @@ export function workflowFiles(
   const path = relative(project, join(root, `.github/workflows/${name}.yml`)).replaceAll('\\', '/');
   const files: Files = new Map([[path, text]]);
   const tarball = outsidePackage(project)?.path ?? '';
-  if (statSync(tarball, { throwIfNoEntry: false })?.isFile())
-    files.set(keptTarball, readFileSync(tarball));
+  if (statSync(nativePath(tarball), { throwIfNoEntry: false })?.isFile())
+    files.set(keptTarball, readFileSync(nativePath(tarball)));
   return files;
 }
 

@@ -1,8 +1,8 @@
 /** Keeps V8's bytecode of a large CommonJS file between runs, which Node 20 does not do itself. */
 import { createRequire } from 'node:module';
+import { basename, dirname } from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
-import { basename, dirname } from '../../base/paths.ts';
 import { cacheFile, readCached, writeCached } from './disk-cache.ts';
 import { readOnce } from './package-files.ts';
 
