@@ -35,7 +35,7 @@ int step_instruction(Thread *t);
 extern const char caller_start[] HIDDEN, caller_end[] HIDDEN;
 
 /* processor.c */
-/* Makes reads of the time counter stop, here and after execve. Returns false on an error. */
+/* Call it before execve. It makes reads of the time counter stop. Returns false on an error. */
 bool trap_counter(void);
 /* Call it after execve, with the address of a SYSCALL. It turns off what cannot be repeated. */
 void limit_processor(Thread *t, u64 site);

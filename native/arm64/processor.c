@@ -6,8 +6,7 @@
 #include <sys/auxv.h>
 #include <sys/prctl.h>
 
-/* Those of a Neoverse N1, which Apple's processors have too. Libraries choose their code by them.
- */
+/* The features of a Neoverse N1, which Apple's processors have too. */
 #define FEATURES                                                                                   \
   (HWCAP_FP | HWCAP_ASIMD | HWCAP_AES | HWCAP_PMULL | HWCAP_SHA1 | HWCAP_SHA2 | HWCAP_CRC32 |      \
    HWCAP_ATOMICS | HWCAP_FPHP | HWCAP_ASIMDHP | HWCAP_ASIMDRDM | HWCAP_LRCPC | HWCAP_ASIMDDP)
@@ -23,12 +22,13 @@
 #define READ_COUNTER_IN_ORDER 0xd53be0c0
 #define ZERO_REGISTER 31
 
-/* Before Linux 6.12, a program reads the host's counter. src/processes/virtual warns of that. */
-bool trap_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0 || errno == EINVAL; }
+/* Here execve removes the trap, so `limit_processor` sets it. */
+bool trap_counter(void) { return true; }
 
-/* The keys are random, so signed pointers would differ in each run, and be invalid in a snapshot.
- */
 void limit_processor(Thread *t, u64 site) {
+  /* This fails before Linux 6.12, and src/processes/virtual warns of that. */
+  inject(t, site, (Request){SYS_prctl, {PR_SET_TSC, PR_TSC_SIGSEGV}});
+  /* Random keys would make signed pointers differ in each run, and be invalid in a snapshot. */
   if (!(getauxval(AT_HWCAP) & HWCAP_PACA)) return;
   long result = inject(t, site, (Request){SYS_prctl, {SET_ENABLED_KEYS, ADDRESS_KEYS, 0}});
   errno = (int)-result;

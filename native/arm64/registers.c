@@ -1,7 +1,7 @@
 /*
  * The registers and instructions of a stopped thread on arm64. At the entry and the exit of a call,
- * the kernel shows a flag in place of x7, and ignores a new value. At the filter's stop it does
- * not.
+ * the kernel shows a flag in place of x7, and ignores a new value. At the filter's stop, x7 is the
+ * program's own.
  */
 #include "../supervisor.h"
 #include <sys/uio.h>

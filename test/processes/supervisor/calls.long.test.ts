@@ -127,7 +127,8 @@ describe.runIf(hasSupervisor())('the supervisor', () => {
     expect(lines).toEqual([isArm ? '0 0 1 1000000000' : '306c3 0 0']);
   });
 
-  it('takes the order of threads, chance, addresses and time from the seed', async () => {
+  it('takes the order of threads, chance, addresses and time from the seed', async ({ skip }) => {
+    skip(!trapsCounter());
     const command = [compiled('virtual')];
     const { lines } = await supervised(command, '1');
     expect((await supervised(command, '1')).lines).toEqual(lines);
@@ -150,7 +151,8 @@ describe.runIf(hasSupervisor())('the supervisor', () => {
     expect(lines[1] - wallEpochMs / 1000).toBe(seconds);
   });
 
-  it('lets no virtual time pass in a long loop whose counter is in memory', async () => {
+  it('lets no virtual time pass in a long loop whose counter is in memory', async ({ skip }) => {
+    skip(!trapsCounter());
     const run = await supervised([
       compiled('virtual'),
       isArm ? '100000000' : '600000000',

@@ -11,7 +11,7 @@ for name in ("cleaner", "network"):
         say({name: max(outcome(lambda: time.sleep(0.01)) for _ in range(200))})
         break`;
 
-it.runIf(hasSupervisor)('stalls only the named threads, in the same way twice', async () => {
+it.runIf(hasSupervisor())('stalls only the named threads, in the same way twice', async () => {
   const script = [fault('stall-threads', 0, 3_000, { thread: 'clean', oneIn: 20, stallMs: 400 })];
   const [first, second] = [await python(() => code, script), await python(() => code, script)];
   const { cleaner, network } = Object.assign(...first.said);

@@ -17,6 +17,7 @@ static void attributes(void) {
   SHOW(fsync(fd));
   SHOW(syscall(SYS_syncfs, fd));
   SHOW(syscall(SYS_sync));
+  SHOW(pread(fd, NULL, 0, 0));
   SHOW(syscall(SYS_preadv, fd, NULL, 0, 0, 0));
   SHOW(syscall(SYS_fstat, fd, &a) == 0 && labs(a.st_mtime - time(NULL)) < 600);
   SHOW(rename("a", "b") || renameat(AT_FDCWD, "b", AT_FDCWD, "c"));
