@@ -45,6 +45,7 @@ function buildInCopy() {
 async function build() {
   const require = createRequire(import.meta.url);
   remove('dist');
+  buildSupervisors();
   const typescript = dirname(require.resolve('typescript/package.json'));
   // It only writes declarations: `npm run types` checks. Each thread would infer the same types again.
   run(join(typescript, 'bin/tsc'), '-p', 'tsconfig.build.json', '--noCheck', '--singleThreaded');
@@ -54,7 +55,6 @@ async function build() {
   const redisServer = 'src/dependencies/redis/server.mjs';
   cpSync(join(root, redisServer), join(root, 'dist', redisServer));
   copyPrivatePackages(root);
-  buildSupervisors();
   run('dist/src/sweep/results/pages/build.js');
 }
 

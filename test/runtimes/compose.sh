@@ -39,7 +39,7 @@ copy=$work/a-colleague/ordeal
 mkdir -p "$copy/node_modules"
 cp -r "$checkout"/{bin,dist,native,package.json} "$(node -p process.execPath)" "$copy"
 # The command does not keep this program up to date, so the copy compiles its own.
-rm -f "$copy/dist/supervisor"
+rm -f "$copy"/dist/supervisor*
 draft "$work/a-colleague/shop" >/dev/null
 use_archives
 chown -R 65534:65534 "$work/a-colleague"

@@ -15,7 +15,7 @@ node bin/ordeal.js --version >/dev/null
 cp "$(node -p process.execPath)" "$work/node/node"
 cp -r bin dist native examples package.json "$copy"
 # The command does not keep this program up to date, so the copy compiles its own.
-rm -f "$copy/dist/supervisor"
+rm -f "$copy"/dist/supervisor*
 arguments=("examples/real-processes/$name/$name-billing.ts") first=() moved=()
 case $name in
   python)

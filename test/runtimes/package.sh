@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the package into empty projects and uses it as a user does on Node, Deno and Bun.
-# Run `bash test/runtimes/package.sh` with these, pnpm, Yarn and Python on the path. It tests the last
-# commit, which npm builds from its git URL. It then runs the other scripts of this folder on the package.
+# Run `bash test/runtimes/package.sh` with these, pnpm, Yarn, Python and both C compilers on the path.
+# It tests the last commit, which npm builds from its git URL. It then runs the other scripts of this folder on the package.
 # Each argument is a folder with another `node`, which also runs scenario files and the README's example.
 # The first of them runs the scripts that do not depend on the version of Node, so give the fastest.
 set -eu
@@ -16,11 +16,13 @@ fail() {
 
 cd "$project"
 url="git+file://$root#$(git -C "$root" rev-parse HEAD)"
-package=$(npm pack --silent --prefer-offline "$url" | tail -n 1)
+package=$(ORDEAL_RELEASE=1 npm pack --silent --prefer-offline "$url" | tail -n 1)
 names=$(tar -tzf "$project/$package")
 wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs|dist/node_modules)/' <<<"$names")" || true)
 [ -z "$wrong" ] || fail "the package holds sources or tests: $wrong"
-grep -qx package/dist/supervisor <<<"$names" || fail "the package lacks the supervisor"
+for name in supervisor supervisor-arm64; do
+  grep -qx package/dist/$name <<<"$names" || fail "the package lacks dist/$name"
+done
 
 echo '{}' >package.json
 npm install --prefer-offline --no-audit --no-fund --loglevel=error "./$package"
@@ -94,8 +96,23 @@ git clone --quiet "$root" "$project.clone"
 mkdir "$project.clone/node_modules"
 cp -al "$root"/node_modules/* "$project.clone/node_modules" 2>/dev/null ||
   cp -a "$root"/node_modules/* "$project.clone/node_modules"
-packed=$(cd "$project.clone" && npm pack --dry-run --json --silent)
+# CC=false stands for a host without a compiler for its own architecture.
+packed=$(cd "$project.clone" && CC=false npm pack --json --foreground-scripts 2>&1)
 grep -q dist/cluster-process.js <<<"$packed" || fail "npm pack does not build the package"
+grep -q 'The package has no supervisor for .* compiled on first use' <<<"$packed" || fail "$packed"
+(
+  cd "$(mktemp -d "$project.lacking-XXXX")"
+  echo '{}' >package.json
+  npm install --prefer-offline --no-audit --no-fund --loglevel=error "$project.clone"/ordeal-*.tgz
+  for notices in 1 0; do
+    npx ordeal doctor >output.txt 2>&1 || true
+    grep -q '^✓ virtual-clock' output.txt &&
+      [ "$(grep -c 'has no supervisor for .*, so it is compiled now' output.txt)" = $notices ] ||
+      fail "$(cat output.txt)"
+  done
+)
+said=$(cd "$project.clone" && ! CC=false ORDEAL_RELEASE=1 node bin/build-package.js 2>&1) &&
+  grep -q 'A release must have both programs' <<<"$said" || fail "a release may lack a supervisor"
 
 # Every other entry, with types; and the page on writing has a program that runs trials from code.
 cat >entries.mts <<END
