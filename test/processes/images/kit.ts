@@ -6,6 +6,7 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Header, Pax } from 'tar';
+import { ownPlatform } from '../../../src/processes/images/store/configuration.ts';
 import { findProgram } from '../../../src/processes/launch.ts';
 
 /** A path that ends in `/` is a folder. An entry is written as it is, however wrong. */
@@ -29,7 +30,7 @@ export interface ImageDraft {
   layers: Entry[][];
   /** In Docker's terms: `Entrypoint`, `Cmd`, `Env`, `User`, `Healthcheck` and so on. */
   config?: Record<string, unknown>;
-  /** By default `linux/amd64`. */
+  /** By default the host's. */
   platform?: string;
   /** With its tag. */
   name?: string;
@@ -68,7 +69,7 @@ export function entriesOf(images: ImageDraft[], format: Format) {
     return { mediaType: `application/vnd.oci.image.${type}`, digest, size: content.length };
   };
   const [ids, manifests, saved]: [string[], unknown[], unknown[]] = [[], [], []];
-  for (const { layers, config = {}, platform = 'linux/amd64', name } of images) {
+  for (const { layers, config = {}, platform = ownPlatform, name } of images) {
     const [tars, [os, architecture]] = [layers.map(tarOf), platform.split('/')];
     const rootfs = { type: 'layers', diff_ids: tars.map((one) => `sha256:${hashOf(one)}`) };
     const created = new Date(createdTime * 1000);
