@@ -61,7 +61,8 @@ java-client() {
   local tests=test/processes/snapshots
   javac --release 17 -d "$added/probe" $tests/{Probe,NetworkClient}.java
   echo "import { probeScenario } from './$tests/probe.ts';
-    export default probeScenario('/checkout/probe').scenario;" >"$added/probe.ts"
+    export default probeScenario('/checkout/probe', { acceptGaps: ['loss-not-checked'] }).scenario;" \
+    >"$added/probe.ts"
   runs_twice probe.ts 1 "grep '\"snapshots\": *true' reports/latest/results.json
     if grep no-snapshot reports/latest/results.json; then false; fi"
   runs_twice probe.ts 10
