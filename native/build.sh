@@ -16,7 +16,8 @@ work=$(mktemp -d "$output.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 cd "$work"
 ${CC:-cc} -D_GNU_SOURCE -O2 -fPIC -shared -nostdlib -s -fno-stack-protector \
-  -fno-asynchronous-unwind-tables -T "$native/vdso/vdso.ld" -Wl,--version-script="$own/vdso.map" \
+  -fno-asynchronous-unwind-tables -T "$native/vdso/vdso.ld" \
+  -Xlinker --version-script="$own/vdso.map" \
   -Wl,--hash-style=both,--build-id=none,-soname,linux-vdso.so.1 -o vdso.so "$native/vdso/vdso.c"
 ${CC:-cc} -O2 -fPIC -shared -nostdlib -s -fno-stack-protector -fvisibility=hidden -Wall -Wextra \
   -Wl,--build-id=none,-z,noexecstack -o agent.so "$native/agent/agent.c"

@@ -28,7 +28,7 @@ export function isolation(): Promise<Isolation> {
 }
 
 async function probe(): Promise<Isolation> {
-  if (process.platform !== 'linux') return unavailable('only Linux has them');
+  if (process.platform !== 'linux') return unavailable('only Linux has namespaces');
   const workspace = new Workspace();
   const privileges: Privilege[] = process.getuid!() === 0 ? ['root', 'user'] : ['user'];
   let failure = '';

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
+import { machine } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { findTool } from '../../../src/processes/launch.ts';
@@ -157,7 +158,7 @@ describe.runIf(canRunImages())('a machine from an image', () => {
       program,
       source,
     ]);
-    const loader = '/lib/ld-musl-x86_64.so.1';
+    const loader = `/lib/ld-musl-${machine()}.so.1`;
     const files =
       compiler === 'cc'
         ? programEntries(program)

@@ -123,7 +123,8 @@ describe.runIf(hasSupervisor())('the disk of a real process', () => {
 
   it('keeps what O_SYNC and msync cover, and can lose the rest of the file', async () => {
     const of = await outcomesOf(`
-fd = write("mapped", "", 0); size = mmap.PAGESIZE; os.ftruncate(fd, 2 * size); write("direct", ""); os.sync()
+fd = write("mapped", "", 0); size = mmap.PAGESIZE
+os.ftruncate(fd, 2 * size); write("direct", ""); os.sync()
 write("direct", "a"); write("direct", "B", 1, os.O_DSYNC)
 pages = mmap.mmap(fd, 2 * size); pages[0:1] = b"a"; pages[size:size + 1] = b"B"; pages.flush(size, size)`);
     expect([of('direct'), of('mapped')]).toEqual([

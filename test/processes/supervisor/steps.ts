@@ -51,6 +51,6 @@ export async function python(codeFor, script, DATA = '{{scratch}}', more = {}, f
   const command = ['sh', '-c', 'mkdir -p "$DATA"; sync; exec /usr/bin/python3 -S steps.py'];
   const store = { command, cwd: import.meta.dirname, env: { DATA }, ...more };
   const result = await run({ driver: { program }, store }, script, fields);
-  expect(result.verdict, result.reason).toBe('pass');
+  expect(result.verdict, result.reason || JSON.stringify(result.violations)).toBe('pass');
   return { said, result };
 }
