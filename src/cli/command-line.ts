@@ -24,6 +24,7 @@ import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TraceFlags } from './commands/trace.ts';
 import type { TriageFlags } from './commands/triage.ts';
 import type { WorkerFlags } from './commands/worker.ts';
+import { addContainerFlag, RanInContainer } from './container/flag.ts';
 import { addFirstSteps } from './first-steps.ts';
 import { arrangeHelp } from './help.ts';
 import { collect, type Done, single } from './options.ts';
@@ -52,6 +53,7 @@ export function program(done: Done): Command {
   addCluster(ordeal, done);
   addControl(ordeal, done);
   addWorker(ordeal, done);
+  addContainerFlag(ordeal);
   arrangeHelp(ordeal);
   return ordeal;
 }
@@ -510,6 +512,7 @@ export async function commandLine(words: readonly string[]): Promise<number> {
     }).parseAsync(words, { from: 'user' });
     return code;
   } catch (error) {
+    if (error instanceof RanInContainer) return error.exitCode;
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode.ok : exitCode.usage;
     if (error instanceof UsageError || error instanceof NewerFormatError) {
       process.stderr.write(`ordeal: ${error.message}\n`);

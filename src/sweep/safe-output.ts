@@ -2,6 +2,7 @@
  * The last filter before standard output and standard error. Text of a service can end up in any
  * message, so every string is escaped here, whichever command writes it.
  */
+import { withHostPaths } from '../processes/container/host.ts';
 import { printableLines } from '../report/printable.ts';
 
 /** Progress lines start with this on a terminal. */
@@ -12,9 +13,9 @@ export function escapeOutput(stream: Pick<NodeJS.WriteStream, 'write' | 'isTTY'>
   stream.write = (chunk: unknown, ...rest: unknown[]): boolean => {
     if (typeof chunk !== 'string') return write(chunk, ...rest);
     const kept = stream.isTTY && chunk.startsWith(clearLine) ? clearLine : '';
-    return write(kept + printableLines(chunk.slice(kept.length)), ...rest);
+    return write(kept + printableLines(withHostPaths(chunk.slice(kept.length))), ...rest);
   };
 }
 
 /** Marks text that contains control sequences or CI commands on purpose. Bytes are not filtered. */
-export const verbatim = (text: string): Uint8Array => Buffer.from(text);
+export const verbatim = (text: string): Uint8Array => Buffer.from(withHostPaths(text));

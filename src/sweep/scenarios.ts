@@ -3,6 +3,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import { ownPath } from '../processes/container/host.ts';
 import { installGuard } from '../sim/guard.ts';
 import { UsageError } from './exit.ts';
 import { placeCommands } from './real-time.ts';
@@ -83,7 +84,7 @@ async function moduleOf(file: string): Promise<{ readonly default?: unknown }> {
 export function scenarioFile(nameOrPath: string): string {
   const stock = join(stockFolder, `${nameOrPath}${stockExtension}`);
   if (/^[a-z0-9-]+$/.test(nameOrPath) && existsSync(stock)) return stock;
-  const path = resolve(nameOrPath);
+  const path = resolve(ownPath(nameOrPath));
   if (extname(path) !== '' && existsSync(path)) return path;
   if (nameOrPath !== '' && statSync(path, { throwIfNoEntry: false })?.isDirectory())
     throw new UsageError(

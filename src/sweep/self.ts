@@ -7,6 +7,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, extname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { nativePath } from '../base/paths.ts';
+import { containerHost } from '../processes/container/host.ts';
 
 const isBuilt = extname(fileURLToPath(import.meta.url)) === '.js';
 
@@ -60,7 +61,7 @@ function wordsFromElsewhere(): string[] {
 
 /** The words that a user of this runtime types to start the command. */
 export const commandWords: Readonly<Record<Runtime, readonly string[]>> = {
-  node: isElsewhere ? wordsFromElsewhere() : ['npx', 'ordeal'],
+  node: containerHost?.command ?? (isElsewhere ? wordsFromElsewhere() : ['npx', 'ordeal']),
   deno: isCheckout ? ['deno', 'task', 'ordeal'] : ['deno', 'x', 'ordeal'],
   bun: ['bun', 'run', 'ordeal'],
 };

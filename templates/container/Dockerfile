@@ -4,9 +4,11 @@ ARG BASE=docker.io/library/node:24-bookworm-slim
 FROM $BASE
 
 # git names the commit of a result. iproute2 and util-linux isolate processes in real time, and
-# share files. umoci unpacks the archives of images.
+# share files. umoci unpacks the archives of images. gcc compiles the supervisor if the package
+# lacks it.
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends ca-certificates git iproute2 umoci util-linux \
+  && apt-get install -y --no-install-recommends \
+    ca-certificates gcc git iproute2 libc6-dev umoci util-linux \
   && rm -rf /var/lib/apt/lists/*
 
 # The container's own files cannot hold the layers of a trial's overlays.

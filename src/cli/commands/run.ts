@@ -24,6 +24,7 @@ import { resumeJournal, selectionFlagsOf, stillValid } from '../../sweep/run/res
 import { runAndReport } from '../../sweep/run/run-and-report.ts';
 import { type RunFlags, settingsOf } from '../../sweep/run/settings.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
+import { outputsOf } from '../../sweep/watch/edits.ts';
 import { type Round, watching } from '../../sweep/watch/watch.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
@@ -34,9 +35,7 @@ import { Workers } from '../../sweep/workers/workers.ts';
 export async function run(names: readonly string[], flags: RunFlags): Promise<number> {
   checkBuiltIn(names, flags);
   if (flags.watch !== true) return runOnce(names, flags, { startedMs: 0 });
-  const files = (flags.reporter ?? []).flatMap((one) => /=(.*)/.exec(one)?.[1] ?? []);
-  const outputs = [flags.outputDir ?? 'reports', ...files];
-  return watching({ outputs, workers: workersOf(flags.workers) }, (round) =>
+  return watching({ outputs: outputsOf(flags), workers: workersOf(flags.workers) }, (round) =>
     runOnce(names, flags, round),
   );
 }

@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
+import { containerHost } from '../container/host.ts';
 import { layerFolder, noOverlay } from '../layer-folder.ts';
 
 export interface HostLimits {
@@ -10,6 +11,8 @@ export interface HostLimits {
   readonly kernel: string;
   /** Set in a container. One of an unknown engine counts as Docker's. */
   readonly engine: 'docker' | 'podman' | null;
+  /** Whether `--in-container` has started the container, which then has the flags. */
+  readonly isOwn: boolean;
   /** Whether a seccomp filter or an AppArmor profile applies, or parts of /proc are hidden. */
   readonly isConfined: boolean;
   readonly holdsLayers: boolean;
@@ -26,6 +29,7 @@ export function hostLimits(): HostLimits {
     platform: `${process.platform} ${process.arch}`,
     kernel: release(),
     engine: isPodman ? 'podman' : isContainer ? 'docker' : null,
+    isOwn: containerHost !== undefined,
     isConfined:
       hidesProc ||
       /^Seccomp:\s*2/m.test(textOf('/proc/self/status')) ||

@@ -1,6 +1,7 @@
 /** The remedy for a failed probe. `ordeal doctor` and the messages of runs all take it from here. */
 
 import { relative } from 'node:path';
+import { inOwnImage, useContainer } from '../container/host.ts';
 import { packageFile } from '../package-paths.ts';
 import { isRoot } from '../user.ts';
 import { lacking } from '../user-namespace.ts';
@@ -9,14 +10,19 @@ import { type HostLimits, hostLimits } from './host-limits.ts';
 export const seccompProfile = (): string => packageFile('templates/container/seccomp.json');
 
 /** docs/guides/containers.md has the same flags, and test/runtimes/container.sh applies them. */
+export function containerWords(engine: 'docker' | 'podman', profile: string): string[] {
+  const own = engine === 'docker' ? ['systempaths=unconfined'] : ['unmask=ALL', 'label=disable'];
+  const options = [`seccomp=${profile}`, 'apparmor=unconfined', ...own];
+  return [...options.flatMap((option) => ['--security-opt', option]), '-v', '/tmp'];
+}
+
+/** The same for a shell. */
 export function containerFlags(engine: 'docker' | 'podman'): string {
   // The engine reads the profile outside the container, where only a relative path is the same.
   const near = relative('.', seccompProfile());
   const path = near.startsWith('..') ? seccompProfile() : near;
   const quoted = /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
-  const own = engine === 'docker' ? ['systempaths=unconfined'] : ['unmask=ALL', 'label=disable'];
-  const options = [`seccomp=${quoted}`, 'apparmor=unconfined', ...own];
-  return `${options.map((option) => `--security-opt ${option}`).join(' ')} -v /tmp`;
+  return containerWords(engine, quoted).join(' ');
 }
 
 /** Each setting with the values that forbid user namespaces, and a value that allows them. */
@@ -36,21 +42,21 @@ export const withCause = (failure: string): string =>
 
 /** `failure` is the error of the probe. The result is a clause that begins with a verb. */
 export function remedyFor(failure: string, host: HostLimits = hostLimits()): string {
-  if (host.platform.startsWith('win32')) return 'run Ordeal in WSL';
-  if (!host.platform.startsWith('linux') || failure.includes('x86-64'))
-    return 'use a Linux host with an x86-64 processor';
+  if (host.platform.startsWith('win32')) return `${useContainer}, or run Ordeal in WSL`;
+  if (!host.platform.startsWith('linux')) return useContainer;
+  if (failure.includes('x86-64')) return 'use a host with an x86-64 or arm64 processor';
   const missing = /\b(\w+) is missing/.exec(failure)?.[1];
   if (missing || failure.includes('util-linux')) {
-    const install = `install ${packages[missing ?? ''] ?? 'util-linux 2.35 or later'}`;
+    const install = installing(packages[missing ?? ''] ?? 'util-linux 2.35 or later', host);
     // Without `unshare`, no probe has shown that the container allows namespaces.
-    return missing === 'unshare' && host.engine && host.isConfined
+    return missing === 'unshare' && host.engine && host.isConfined && !host.isOwn
       ? `${install}, and ${withFlags(host.engine)}`
       : install;
   }
   if (/does not compile.*(Permission denied|Read-only)/s.test(failure))
     return 'make node_modules/.cache writable';
-  if (/C compiler|does not compile/.test(failure)) return 'install gcc and libc6-dev';
-  if (failure.includes('mkfifo')) return 'install coreutils';
+  if (/C compiler|does not compile/.test(failure)) return installing('gcc and libc6-dev', host);
+  if (failure.includes('mkfifo')) return installing('coreutils', host);
   if (failure.includes('cannot be executed'))
     return 'unset ORDEAL_SUPERVISOR, or install Ordeal on a disk that can run programs';
   const [major = 0, minor = 0] = host.kernel.split('.').map((part) => Number.parseInt(part, 10));
@@ -59,23 +65,30 @@ export function remedyFor(failure: string, host: HostLimits = hostLimits()): str
   return remedyForDenial(failure, host);
 }
 
-function remedyForFiles(failure: string, { engine, holdsLayers }: HostLimits): string {
+/** The default image of `--in-container` has every program that Ordeal uses. */
+function installing(programs: string, { engine, isOwn }: HostLimits): string {
+  if (isOwn) return `install ${programs} ${inOwnImage}`;
+  return engine ? `install ${programs}` : `install ${programs}, or ${useContainer}`;
+}
+
+function remedyForFiles(failure: string, { engine, isOwn, holdsLayers }: HostLimits): string {
   if (holdsLayers && failure.includes('mount'))
     return 'keep the project and HOME on a local disk, such as one with ext4 or XFS';
+  if (isOwn) return "keep the engine's volumes on a local disk, such as one with ext4 or XFS";
   return engine
     ? 'start the container with `-v /tmp`, and leave TMPDIR unset'
     : 'set TMPDIR to a folder on a local disk, such as one with ext4 or XFS';
 }
 
 function remedyForDenial(failure: string, host: HostLimits): string {
-  const { engine, isConfined, setting } = host;
+  const { engine, isOwn, isConfined, setting } = host;
   const settings = (failure.includes('ptrace') ? [ptraceSetting] : namespaceSettings)
     .filter(([name, forbids]) => forbids.test(setting(name)))
     .map(([name, , allows]) => `${name}=${allows}`);
   const steps = [
     engine && failure.includes('lacks SETFCAP')
       ? 'start the container with `--user 1000` or `--cap-add SETFCAP`'
-      : engine && isConfined && withFlags(engine),
+      : engine && isConfined && !isOwn && withFlags(engine),
     settings.length > 0 &&
       `run \`sudo sysctl -w ${settings.join(' ')}\`${engine ? " on the container's host" : ''}`,
   ];

@@ -1,5 +1,6 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withHostPaths } from '../../processes/container/host.ts';
 import { makeFolder } from './make-folder.ts';
 import { isPlainName } from './plain-name.ts';
 import { problemOf } from './problem.ts';
@@ -18,7 +19,8 @@ export function writeAside(
   if (wrong !== undefined) return `${JSON.stringify(wrong)} is not a file name`;
   try {
     makeFolder(folder);
-    for (const [name, content] of Object.entries(files)) writeFileSync(aside(name), content);
+    for (const [name, content] of Object.entries(files))
+      writeFileSync(aside(name), typeof content === 'string' ? withHostPaths(content) : content);
     for (const name of Object.keys(files)) renameSync(aside(name), join(folder, name));
     return null;
   } catch (error) {

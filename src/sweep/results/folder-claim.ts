@@ -1,5 +1,6 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { containerHost } from '../../processes/container/host.ts';
 import { UsageError } from '../exit.ts';
 import { makeFolder } from '../files/make-folder.ts';
 
@@ -31,14 +32,20 @@ export function claimFolder(folder: string): FolderClaim {
   }
 }
 
+/** A container cannot see the processes of its host, so the host does this before it starts one. */
+export function removeStaleClaim(folder: string): void {
+  const file = join(folder, '.running');
+  if (existsSync(file) && !isRunning(file)) rmSync(file, { force: true });
+}
+
 function claim(folder: string, file: string): void {
   for (let attempt = 0; attempt < 3; attempt++) {
     try {
-      writeFileSync(file, `${process.pid}\n`, { flag: 'wx' });
+      writeFileSync(file, `${(containerHost ?? process).pid}\n`, { flag: 'wx' });
       return;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-      if (isRunning(file)) break;
+      if (containerHost || isRunning(file)) break;
       rmSync(file, { force: true });
     }
   }

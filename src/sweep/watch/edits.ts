@@ -2,10 +2,21 @@
 
 import { type FSWatcher, fstatSync, lstatSync, readdirSync, watch } from 'node:fs';
 import { basename, join } from 'node:path';
+import { containerHost, exchangeFolder } from '../../processes/container/host.ts';
+import { receiveMessages } from '../../processes/container/messages.ts';
 
 /** Installed or generated files, and the temporary files of editors. */
 const ignored =
   /^(node_modules|dist|__pycache__|\.(?!env\b).*|4913|sed(?![a-z]+$)\w{6})$|~$|\.tmp\b/;
+
+/** The paths that a command with these flags writes. */
+export const outputsOf = (flags: {
+  readonly outputDir?: string;
+  readonly reporter?: readonly string[];
+}): string[] => [
+  flags.outputDir ?? 'reports',
+  ...(flags.reporter ?? []).flatMap((one) => /=(.*)/.exec(one)?.[1] ?? []),
+];
 
 /**
  * Returns a function that stops it. It watches folders, because an editor may replace a file, and
@@ -16,6 +27,9 @@ export function watchEdits(
   outputs: readonly string[],
   onEdit: (path: string) => void,
 ): () => void {
+  // File events may not cross a shared folder, so the host watches.
+  if (containerHost)
+    return receiveMessages(`${exchangeFolder}/edits`, (text) => onEdit(JSON.parse(text)));
   const watchers = new Map<string, FSWatcher>();
   const counts = (path: string): boolean =>
     !ignored.test(basename(path)) && !outputs.includes(path);

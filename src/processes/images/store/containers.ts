@@ -10,13 +10,14 @@ import { tar } from './tar-file.ts';
 import { type Outcome, type RunOptions, run } from './tools.ts';
 
 const patiently = { timeoutMs: 300_000 };
+/** The container never starts. These flags keep the engine from preparing anything for it. */
+export const exportFlags =
+  '--pull never --network none --no-healthcheck --workdir / --entrypoint /none';
 
 export function exportImage(engine: string, id: string, draft: string, root: string): void {
   const [name, path] = [`ordeal-export-${randomUUID()}`, join(draft, 'export.tar')];
   removeLater(draft, engine, name);
-  // The container never starts. These flags keep the engine from preparing anything for it.
-  const flags = '--pull never --network none --no-healthcheck --workdir / --entrypoint /none';
-  demand(engine, ['create', '--name', name, ...flags.split(' '), id]);
+  demand(engine, ['create', '--name', name, ...exportFlags.split(' '), id]);
   const output = fs.openSync(path, 'w');
   try {
     demand(engine, ['export', name], { output });

@@ -34,7 +34,9 @@ const inspection = z.object({
   Healthcheck: healthCheckSchema,
 });
 
-const engines = (): string[] => ['docker', 'podman'].flatMap((one) => findProgram(one, '/') ?? []);
+const suffix = process.platform === 'win32' ? '.exe' : '';
+const engines = (): string[] =>
+  ['docker', 'podman'].flatMap((one) => findProgram(one + suffix, '/') ?? []);
 
 /** Undefined if no engine has the image. */
 export function findImage(name: string): EngineImage | undefined {

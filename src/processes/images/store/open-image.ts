@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { projectCache } from '../../../base/project-cache.ts';
+import { useContainer } from '../../container/host.ts';
 import { findProgram } from '../../launch.ts';
 import { type Image, ImageError, type ImageSettings } from '../image.ts';
 import { type ArchivedImage, readArchive } from './archive.ts';
@@ -25,7 +26,7 @@ const idsOfNames = projectCache<string>();
  */
 export function openImage(reference: string | URL, cwd: string): Image {
   return explained(reference, () => {
-    if (process.platform !== 'linux') throw new ImageError('images need Linux: run Ordeal there');
+    if (process.platform !== 'linux') throw new ImageError(`images need Linux: ${useContainer}`);
     const path = pathOf(reference, cwd);
     return path === undefined ? openName(String(reference)) : openArchive(path);
   });

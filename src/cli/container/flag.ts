@@ -1,0 +1,39 @@
+/** Declares `--in-container`, and runs the command in a container if it is given. */
+
+import { type Command, CommanderError, Option } from 'commander';
+import { containerHost } from '../../processes/container/host.ts';
+import { UsageError } from '../../sweep/exit.ts';
+
+const flag = '--in-container';
+/** The other commands run no trial, or serve a port that the host could not reach. */
+const commands = 'init try run replay doctor explore hunt worker report shrink explain audit bugs';
+
+/** Takes the place of the command's own action, which has run in the container. */
+export class RanInContainer extends CommanderError {
+  constructor(code: number) {
+    super(code, 'ordeal.inContainer', '');
+  }
+}
+
+export function addContainerFlag(ordeal: Command): void {
+  const option = (): Option =>
+    new Option(flag, 'run in a Linux container, through Docker or Podman (ordeal docs containers)');
+  // The program reads the flag wherever it stands. A command declares it for its help.
+  ordeal.addOption(option().hideHelp());
+  for (const command of ordeal.commands)
+    if (commands.split(' ').includes(command.name())) command.addOption(option());
+
+  ordeal.hook('preAction', async (_, command) => {
+    if (!ordeal.opts().inContainer || containerHost) return;
+    if (!command.options.some(({ long }) => long === flag))
+      throw new UsageError(
+        `${flag}: ordeal ${command.name()} runs only on the host: omit the flag`,
+      );
+    if (command.opts().debug)
+      throw new UsageError(`--debug: no debugger can reach the container: omit ${flag}`);
+    const { runInContainer } = await import('./run.ts');
+    const { rawArgs } = ordeal as Command & { rawArgs: string[] };
+    const words = rawArgs.toSpliced(rawArgs.indexOf(flag), 1);
+    throw new RanInContainer(await runInContainer(command, words));
+  });
+}

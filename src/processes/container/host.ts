@@ -1,0 +1,42 @@
+/** What a command in the container of `--in-container` knows about the host that started it. */
+
+export interface ContainerHost {
+  /** The id of the command's process on the host. */
+  readonly pid: number;
+  readonly isWindows: boolean;
+  /** The words that start Ordeal there, with the flag. */
+  readonly command: readonly string[];
+}
+
+export const hostVariable = 'ORDEAL_CONTAINER_HOST';
+/** A folder of the host, for messages in both directions. Trials do not see /run. */
+export const exchangeFolder = '/run/ordeal';
+
+/** Parts of remedies. */
+export const useContainer = 'add `--in-container` to the command (ordeal docs containers)';
+export const inOwnImage = 'in the image that ORDEAL_CONTAINER_IMAGE names';
+
+const text = process.env[hostVariable];
+/** Undefined outside such a container. */
+export const containerHost: ContainerHost | undefined = text ? JSON.parse(text) : undefined;
+
+/** A POSIX path is the same in the container. `C:\shop` is `/ordeal-drive/C/shop`. */
+export const pathInContainer = (path: string, isWindows: boolean): string =>
+  isWindows
+    ? path
+        .replaceAll('\\', '/')
+        .replace(/^([a-z]):\//i, (_, drive: string) => `/ordeal-drive/${drive.toUpperCase()}/`)
+    : path;
+
+/** Windows accepts forward slashes, which need no escape in JSON or in a command. */
+export const withWindowsPaths = (text: string): string =>
+  text.replace(/(file:\/\/)?\/ordeal-drive\/([A-Z])\//g, (_, scheme, drive) =>
+    scheme ? `file:///${drive}:/` : `${drive}:/`,
+  );
+
+export const withHostPaths = (text: string): string =>
+  containerHost?.isWindows ? withWindowsPaths(text) : text;
+
+/** Reverses that for a path that was read from a result. */
+export const ownPath = (path: string): string =>
+  pathInContainer(path, containerHost?.isWindows === true);
