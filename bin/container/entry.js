@@ -16,6 +16,8 @@ if (process.versions.node.localeCompare('20.19', 'en', { numeric: true }) < 0)
 // The user has created that folder, so this is the user's id under any engine: 0 if it is rootless.
 const { uid, gid } = fs.statSync(exchange);
 for (const folder of job.volumes) fs.chownSync(folder, uid, gid);
+// Ordeal can replace only an existing file for a trial, and a missing one would change the digest.
+fs.appendFileSync('/etc/nsswitch.conf', '');
 fs.mkdirSync('/usr/local/bin', { recursive: true });
 for (const name of job.engines) {
   const script = `#!/bin/sh\nexec '${process.execPath}' ${exchange}/engine.mjs ${name} "$@"\n`;

@@ -7,9 +7,9 @@ import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { CommandMachine } from '../services/commands/runner.ts';
 import { type Launch, launchOf } from '../services/commands/wiring.ts';
 import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
-import { containerHost, inOwnImage, useContainer } from './container/host.ts';
+import { foreignProgramProblem } from './container/foreign-program.ts';
+import { containerHost, useContainer } from './container/host.ts';
 import { isWithin, upFrom } from './files/root.ts';
-import { foreignSystemOf } from './foreign-program.ts';
 import { loopback } from './ports.ts';
 import { isRoot, otherUserOf, userProblem } from './user.ts';
 
@@ -98,28 +98,19 @@ function* problemsOf(settings: OwnMachine, cwd: string): Iterable<string> {
       const place = program.includes('/') ? `an executable file in ${cwd}` : 'on the PATH';
       const remedy = program.includes(' ')
         ? 'list each argument separately'
-        : containerHost && !program.includes('/')
-          ? `install it ${inOwnImage}, or give the machine an image`
+        : containerHost
+          ? 'provide it in the container, or give the machine an `image` (ordeal docs containers)'
           : 'install or build it';
       const searched = program.includes('/') ? '' : `. It was looked for in ${PATH}`;
       yield `${field}: "${program}" is not ${place}: ${remedy}${searched}`;
     }
-    const system = foreignSystemOf(found!);
-    if (system !== undefined) yield `${field}: ${found} ${builtFor(system)}`;
+    const foreign = containerHost && found && foreignProgramProblem(found);
+    if (foreign) yield `${field}: ${found} ${foreign}`;
     const main = args[args.indexOf('-jar') + 1] ?? '';
     const isScript = /^[\w./][\w./-]*\.(jar|py|[cm]?[jt]s)$/.test(main);
     if (isScript && !isMounted(main) && !statSync(resolve(cwd, main), { throwIfNoEntry: false }))
       yield `${field}: ${resolve(cwd, main)} does not exist: build it, or set cwd`;
   }
-}
-
-function builtFor(system: string): string {
-  const own = `${process.platform === 'darwin' ? 'macOS' : 'Linux'} on ${process.arch === 'x64' ? 'x86-64' : process.arch}`;
-  const remedy =
-    process.platform === 'darwin'
-      ? `build it for macOS, or ${useContainer} and give the machine an \`image\``
-      : 'build it for that, or give the machine an `image` instead (ordeal docs images)';
-  return `is a program for ${system}, and would run on ${own}: ${remedy}`;
 }
 
 export const mapTexts = ({ words, env }: Launch, change: (text: string) => string): Launch => ({

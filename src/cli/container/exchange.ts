@@ -1,7 +1,7 @@
 /** Fills the folder from which the container reads its job. No command line shows a variable. */
 
 import * as fs from 'node:fs';
-import { homedir } from 'node:os';
+import { cpus, homedir } from 'node:os';
 import { join, parse } from 'node:path';
 import {
   type ContainerHost,
@@ -38,7 +38,9 @@ export function writeJob(
     copy(env.NODE_EXTRA_CA_CERTS, 'certificates');
   }
   const command = [...commandWords[runtime], '--in-container'];
-  const host: ContainerHost = { pid: process.pid, isWindows, command };
+  // Node itself may be emulated, by Rosetta.
+  const arch = cpus()[0]?.model.includes('Apple') ? 'arm64' : process.arch;
+  const host: ContainerHost = { pid: process.pid, isWindows, arch, command };
   const job = {
     words: [inside(entryFile), ...words],
     env: {

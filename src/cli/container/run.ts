@@ -31,6 +31,8 @@ import { relayEngines } from './relay.ts';
 /** `given` is the command line without the flag. Throws a UsageError. */
 export async function runInContainer(command: Command, given: readonly string[]): Promise<number> {
   stopSpares();
+  // Many Apple laptops set it to linux/amd64, and an emulated container has no ptrace.
+  delete process.env.DOCKER_DEFAULT_PLATFORM;
   const [flags, paths, cwd] = [command.opts(), pathsIn(command), process.cwd()];
   const isWindows = process.platform === 'win32';
   const installs = needsOwnPackages() ? installations(cwd, resolve(packageRoot)) : [];

@@ -4,6 +4,8 @@ export interface ContainerHost {
   /** The id of the command's process on the host. */
   readonly pid: number;
   readonly isWindows: boolean;
+  /** Its processor, as in `process.arch`. */
+  readonly arch: string;
   /** The words that start Ordeal there, with the flag. */
   readonly command: readonly string[];
 }
@@ -12,9 +14,8 @@ export const hostVariable = 'ORDEAL_CONTAINER_HOST';
 /** A folder of the host, for messages in both directions. Trials do not see /run. */
 export const exchangeFolder = '/run/ordeal';
 
-/** Parts of remedies. */
+/** A remedy. */
 export const useContainer = 'add `--in-container` to the command (ordeal docs containers)';
-export const inOwnImage = 'in the image that ORDEAL_CONTAINER_IMAGE names';
 
 const text = process.env[hostVariable];
 /** Undefined outside such a container. */

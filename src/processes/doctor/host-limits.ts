@@ -13,6 +13,8 @@ export interface HostLimits {
   readonly engine: 'docker' | 'podman' | null;
   /** Whether `--in-container` has started the container, which then has the flags. */
   readonly isOwn: boolean;
+  /** Whether that container's image is for another processor than the host's. */
+  readonly isEmulated: boolean;
   /** Whether a seccomp filter or an AppArmor profile applies, or parts of /proc are hidden. */
   readonly isConfined: boolean;
   readonly holdsLayers: boolean;
@@ -30,6 +32,7 @@ export function hostLimits(): HostLimits {
     kernel: release(),
     engine: isPodman ? 'podman' : isContainer ? 'docker' : null,
     isOwn: containerHost !== undefined,
+    isEmulated: containerHost !== undefined && containerHost.arch !== process.arch,
     isConfined:
       hidesProc ||
       /^Seccomp:\s*2/m.test(textOf('/proc/self/status')) ||

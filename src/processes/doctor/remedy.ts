@@ -1,7 +1,7 @@
 /** The remedy for a failed probe. `ordeal doctor` and the messages of runs all take it from here. */
 
 import { relative } from 'node:path';
-import { inOwnImage, useContainer } from '../container/host.ts';
+import { useContainer } from '../container/host.ts';
 import { packageFile } from '../package-paths.ts';
 import { isRoot } from '../user.ts';
 import { lacking } from '../user-namespace.ts';
@@ -44,7 +44,9 @@ export const withCause = (failure: string): string =>
 export function remedyFor(failure: string, host: HostLimits = hostLimits()): string {
   if (host.platform.startsWith('win32')) return `${useContainer}, or run Ordeal in WSL`;
   if (!host.platform.startsWith('linux')) return useContainer;
-  if (failure.includes('x86-64')) return 'use a host with an x86-64 or arm64 processor';
+  if (host.isEmulated)
+    return "set ORDEAL_CONTAINER_IMAGE to an image for the host's processor, because an emulated container has no ptrace";
+  if (failure.includes('needs Linux')) return 'use a host with an x86-64 or arm64 processor';
   const missing = /\b(\w+) is missing/.exec(failure)?.[1];
   if (missing || failure.includes('util-linux')) {
     const install = installing(packages[missing ?? ''] ?? 'util-linux 2.35 or later', host);
@@ -67,7 +69,7 @@ export function remedyFor(failure: string, host: HostLimits = hostLimits()): str
 
 /** The default image of `--in-container` has every program that Ordeal uses. */
 function installing(programs: string, { engine, isOwn }: HostLimits): string {
-  if (isOwn) return `install ${programs} ${inOwnImage}`;
+  if (isOwn) return `install ${programs} in the image that ORDEAL_CONTAINER_IMAGE names`;
   return engine ? `install ${programs}` : `install ${programs}, or ${useContainer}`;
 }
 
