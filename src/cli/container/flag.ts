@@ -5,8 +5,10 @@ import { containerHost } from '../../processes/container/host.ts';
 import { UsageError } from '../../sweep/exit.ts';
 
 const flag = '--in-container';
-/** The other commands run no trial, or serve a port that the host could not reach. */
-const commands = 'init try run replay doctor explore hunt worker report shrink explain audit bugs';
+/** They serve or call a port of the host's loopback, which is not the container's. */
+const hostCommands = ['play', 'serve', 'control'];
+/** They run no trial, so their help omits the flag. A printed command may still have it. */
+const plainCommands = ['docs', 'list', 'trace', 'triage', 'help'];
 
 /** Takes the place of the command's own action, which has run in the container. */
 export class RanInContainer extends CommanderError {
@@ -21,11 +23,11 @@ export function addContainerFlag(ordeal: Command): void {
   // The program reads the flag wherever it stands. A command declares it for its help.
   ordeal.addOption(option().hideHelp());
   for (const command of ordeal.commands)
-    if (commands.split(' ').includes(command.name())) command.addOption(option());
+    if (![...hostCommands, ...plainCommands].includes(command.name())) command.addOption(option());
 
   ordeal.hook('preAction', async (_, command) => {
     if (!ordeal.opts().inContainer || containerHost) return;
-    if (!command.options.some(({ long }) => long === flag))
+    if (hostCommands.includes(command.name()))
       throw new UsageError(
         `${flag}: ordeal ${command.name()} runs only on the host: omit the flag`,
       );
