@@ -42,7 +42,8 @@ install -d -m 1777 image/root/tmp
 printf 'FROM scratch\nCOPY root /\n' >image/Dockerfile
 cd app
 echo '{ "private": true, "type": "module" }' >package.json
-sed "s/go-billing/from-image/; s#command: .*#image: 'localhost/go-billing',#" go/go-billing.ts >go/from-image.ts
+sed "s/go-billing/from-image/; s#command: .*#image: 'localhost/go-billing',#" \
+  go/go-billing.ts >go/from-image.ts
 
 ordeal=(node "$checkout/bin/ordeal.js")
 once=(--seed 1 --workers 1 --no-shrink --complete)

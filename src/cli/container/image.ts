@@ -16,7 +16,8 @@ export function containerImage(engine: string): string {
   const file = given ? resolve(given) : packageFile('templates/container/Dockerfile');
   if (!isPlainFile(file))
     throw new UsageError(
-      `ORDEAL_CONTAINER_IMAGE: ${file} is not a file: give the name of an image, or a path such as ./Dockerfile`,
+      `ORDEAL_CONTAINER_IMAGE: ${file} is not a file: ` +
+        'give the name of an image, or a path such as ./Dockerfile',
     );
   const name = `localhost/ordeal:${shortHash(given ? file : readFileSync(file, 'utf8'))}`;
   const exists = inspect(engine, name) !== undefined;
@@ -27,7 +28,8 @@ export function containerImage(engine: string): string {
   const { ok, problem } = run(engine, args, exists ? {} : { output: 2, errors: 2 });
   if (ok) return name;
   throw new UsageError(
-    `--in-container: ${basename(engine)} could not build ${file} (${problem}): correct that, or set ORDEAL_CONTAINER_IMAGE to an image with Node`,
+    `--in-container: ${basename(engine)} could not build ${file} (${problem}): ` +
+      'correct that, or set ORDEAL_CONTAINER_IMAGE to an image with Node',
   );
 }
 

@@ -30,7 +30,9 @@ export function installations(cwd: string, ordeal: string): Installation[] {
   const [project, own] = [rootOf(cwd), rootOf(ordeal)];
   if (own === undefined)
     throw new UsageError(
-      `--in-container: Linux's packages are installed from a lock file, and no folder above ${ordeal} has one of ${Object.keys(managers).join(', ')}: add Ordeal to the project, as with \`npm install --save-dev ordeal\``,
+      `--in-container: Linux's packages are installed from a lock file, and no folder above ` +
+        `${ordeal} has one of ${Object.keys(managers).join(', ')}: ` +
+        'add Ordeal to the project, as with `npm install --save-dev ordeal`',
     );
   return [...new Set([own, project ?? own])].map((folder) => {
     const lockFile = lockFileIn(folder)!;

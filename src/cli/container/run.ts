@@ -110,9 +110,10 @@ function exitCodeOf(
     process.stderr.write(`ordeal: the container ended before the command did, with code ${code}\n`);
     return exitCode.internal;
   }
-  throw new UsageError(
+  const problem =
     code === 125 || code === 126
-      ? `--in-container: ${engine} could not start a container of ${image}: correct what it reports above`
-      : `--in-container: node did not start in ${image} (${engine} ended with code ${code}): set ORDEAL_CONTAINER_IMAGE to an image that has Node 20.19 or later on its PATH`,
-  );
+      ? `${engine} could not start a container of ${image}: correct what it reports above`
+      : `node did not start in ${image} (${engine} ended with code ${code}): ` +
+        "set ORDEAL_CONTAINER_IMAGE to an image for the host's processor, with Node on its PATH";
+  throw new UsageError(`--in-container: ${problem}`);
 }

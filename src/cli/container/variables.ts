@@ -8,7 +8,8 @@ import { isInside } from './folders.ts';
 /** They describe the host's account, locale, folders and toolchains. The image has its own. */
 const ofHost = [
   /^(PATH|HOME|USER|LOGNAME|HOSTNAME|SHELL|(OLD)?PWD|TMPDIR|TE?MP|LANG|LC_\w+|XDG_\w+|_)$/i,
-  /^((DY)?LD_\w+|CC|JAVA_HOME|VIRTUAL_ENV|(CONDA|PYENV)_\w+|PYTHONHOME|GO(ROOT|PATH)|NODE(_PATH)?)$/,
+  /^((DY)?LD_\w+|CC|JAVA_HOME|GO(ROOT|PATH)|NODE(_PATH)?)$/,
+  /^(VIRTUAL_ENV|(CONDA|PYENV)_\w+|PYTHONHOME)$/,
   // npm sets them for the command that it starts. Its settings for registries stay.
   /^(INIT_CWD|npm_(?!config_.*(registry|proxy|_auth|strict.ssl)).*)$/i,
 ];

@@ -45,7 +45,7 @@ export function remedyFor(failure: string, host: HostLimits = hostLimits()): str
   if (host.platform.startsWith('win32')) return `${useContainer}, or run Ordeal in WSL`;
   if (!host.platform.startsWith('linux')) return useContainer;
   if (host.isEmulated)
-    return "set ORDEAL_CONTAINER_IMAGE to an image for the host's processor, because an emulated container has no ptrace";
+    return "use an image for the host's processor, because an emulated container has no ptrace";
   if (failure.includes('needs Linux')) return 'use a host with an x86-64 or arm64 processor';
   const missing = /\b(\w+) is missing/.exec(failure)?.[1];
   if (missing || failure.includes('util-linux')) {
