@@ -18,6 +18,7 @@ const ubuntu = { settings: { 'kernel.apparmor_restrict_unprivileged_userns': '1'
 const flags = (engine) =>
   `start the container with \`${containerFlags(engine)}\` (ordeal docs containers)`;
 const sysctl = 'run `sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0`';
+const useFlag = 'add `--in-container` to the command (ordeal docs containers)';
 const overlay = 'overlay mount of /app: Invalid argument';
 
 describe('the remedy', () => {
@@ -30,7 +31,10 @@ describe('the remedy', () => {
     [denied, { engine: 'docker', ...ubuntu }, `${sysctl} on the container's host`],
     ['ip is missing', docker, 'install iproute2'],
     ['unshare is missing', docker, `install util-linux 2.35 or later, and ${flags('docker')}`],
-    ['only Linux has them', { platform: 'win32 x64' }, 'run Ordeal in WSL'],
+    ['only Linux has them', { platform: 'win32 x64' }, `${useFlag}, or run Ordeal in WSL`],
+    ['it needs Linux on x86-64 or arm64', { platform: 'darwin arm64' }, useFlag],
+    ['ip is missing', {}, `install iproute2, or ${useFlag}`],
+    [denied, { ...docker, ...ubuntu, isOwn: true }, `${sysctl} on the container's host`],
   ])('for "%s" on %o is exact', (failure, limits, remedy) => {
     expect(remedyFor(failure, host(limits))).toBe(remedy);
   });
@@ -45,7 +49,10 @@ describe('the remedy', () => {
     [overlay, docker, 'keep the project and HOME on a local disk'],
     [overlay, { kernel: '5.4.0' }, 'Linux 5.11'],
     ['/dev/shm cannot run programs', docker, 'with `-v /tmp`'],
-    ['it needs Linux on x86-64', { ...docker, platform: 'linux arm64' }, 'x86-64 processor'],
+    ['it needs Linux on x86-64 or arm64', { platform: 'linux s390x' }, 'or arm64 processor'],
+    ['ptrace: Function not implemented', { ...docker, isEmulated: true }, 'emulated container'],
+    ['it has no supervisor for x86-64, and no C compiler', {}, 'install gcc'],
+    ['no C compiler', { ...docker, isOwn: true }, 'image that ORDEAL_CONTAINER_IMAGE names'],
     ['it must be compiled once, and no C compiler is on the PATH as cc', {}, 'install gcc'],
   ])('for "%s" on %o names "%s"', (failure, limits, part) => {
     expect(remedyFor(failure, host(limits))).toContain(part);
