@@ -45,6 +45,8 @@ const scaled: readonly (readonly [RegExp, string])[] = [
   // `test/runtimes/apache-kafka.sh` has the jars.
   [/^hunt --kafka/, 'hunt scenarios/orders.ts --kafka'],
   [/ --kafka \S+/, ''],
+  // `test/runtimes/container-flag.sh` has an engine and an image.
+  [/ --in-container/, ''],
   [/coordinator-failover|(?<=^run )upgrade/, 'scenarios/orders.ts'],
   [/^init$/, 'init --example'],
   [/^init --images$/, 'init images --images'],
