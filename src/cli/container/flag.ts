@@ -25,17 +25,19 @@ export function addContainerFlag(ordeal: Command): void {
   for (const command of ordeal.commands)
     if (![...hostCommands, ...plainCommands].includes(command.name())) command.addOption(option());
 
-  ordeal.hook('preAction', async (_, command) => {
-    if (!ordeal.opts().inContainer || containerHost) return;
-    if (hostCommands.includes(command.name()))
-      throw new UsageError(
-        `${flag}: ordeal ${command.name()} runs only on the host: omit the flag`,
-      );
-    if (command.opts().debug)
-      throw new UsageError(`--debug: no debugger can reach the container: omit ${flag}`);
-    const { runInContainer } = await import('./run.ts');
-    const { rawArgs } = ordeal as Command & { rawArgs: string[] };
-    const words = rawArgs.toSpliced(rawArgs.indexOf(flag), 1);
-    throw new RanInContainer(await runInContainer(command, words));
-  });
+  // Without the flag, the hook returns no promise, so the action starts at once.
+  ordeal.hook('preAction', (_, command) =>
+    ordeal.opts().inContainer && !containerHost ? replaceAction(ordeal, command) : undefined,
+  );
+}
+
+async function replaceAction(ordeal: Command, command: Command): Promise<never> {
+  if (hostCommands.includes(command.name()))
+    throw new UsageError(`${flag}: ordeal ${command.name()} runs only on the host: omit the flag`);
+  if (command.opts().debug)
+    throw new UsageError(`--debug: no debugger can reach the container: omit ${flag}`);
+  const { runInContainer } = await import('./run.ts');
+  const { rawArgs } = ordeal as Command & { rawArgs: string[] };
+  const words = rawArgs.toSpliced(rawArgs.indexOf(flag), 1);
+  throw new RanInContainer(await runInContainer(command, words));
 }
