@@ -31,7 +31,7 @@ describe('the remedy', () => {
     [denied, { engine: 'docker', ...ubuntu }, `${sysctl} on the container's host`],
     ['ip is missing', docker, 'install iproute2'],
     ['unshare is missing', docker, `install util-linux 2.35 or later, and ${flags('docker')}`],
-    ['only Linux has them', { platform: 'win32 x64' }, `${useFlag}, or run Ordeal in WSL`],
+    ['only Linux has namespaces', { platform: 'win32 x64' }, `${useFlag}, or run Ordeal in WSL`],
     ['it needs Linux on x86-64 or arm64', { platform: 'darwin arm64' }, useFlag],
     ['ip is missing', {}, `install iproute2, or ${useFlag}`],
     [denied, { ...docker, ...ubuntu, isOwn: true }, `${sysctl} on the container's host`],

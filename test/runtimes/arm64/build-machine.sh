@@ -30,6 +30,7 @@ tar -xzf node.tgz -C root/usr/local --strip-components 1 package/bin/node
 # What the packages' own scripts would do.
 for name in passwd group; do cp root/usr/share/base-passwd/$name.master root/etc/$name; done
 echo '127.0.0.1 localhost' >root/etc/hosts
+printf 'passwd: files\ngroup: files\nhosts: files dns\n' >root/etc/nsswitch.conf
 ln -s gcc root/usr/bin/cc
 
 # Arguments: the name of a folder to create, and a kernel's file.
