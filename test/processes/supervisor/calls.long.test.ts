@@ -162,7 +162,10 @@ describe.runIf(hasSupervisor())('the supervisor', () => {
     expect(run).toMatchObject({ lines: [isArm ? '1000' : '2000'], whyInexact: null });
   });
 
-  it('lets other threads run while one spins on an atomic swap, in the same way twice', async () => {
+  it('lets other threads run while one spins on an atomic swap, in the same way twice', async ({
+    skip,
+  }) => {
+    skip(!trapsCounter());
     const command = [compiled('virtual'), 'swap'];
     const run = await supervised(command);
     expect(run).toMatchObject({ code: 0, whyInexact: null });

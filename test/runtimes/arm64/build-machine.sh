@@ -42,7 +42,7 @@ add_kernel() {
   cp "$here/init" initramfs
   # `init` loads them in this order. A kernel has some of them built in.
   for name in virtio{,_ring,_pci_legacy_dev,_pci_modern_dev,_pci,_blk} crc16 crc32c_generic mbcache \
-    jbd2 ext4 overlay; do
+    jbd2 ext4 overlay veth; do
     for file in $(find "${2%/boot/*}" -path "*/modules/${2#*vmlinuz-}/*/$name.ko*"); do
       xz -dcf "$file" >initramfs/$name.ko
       echo $name >>initramfs/modules
