@@ -73,5 +73,11 @@ const paths: Paths =
 export const { basename, dirname, extname, isAbsolute, join, relative, resolve } = paths;
 export const { portablePath, nativePath, fileURLToPath, pathToFileURL } = paths;
 
+/** The path of any URL. Under jsdom, `new URL('./db/', import.meta.url)` is no file URL. */
+export const pathOfUrl = (given: URL): string =>
+  path.sep === '\\' && given.protocol === 'file:'
+    ? fileURLToPath(given)
+    : decodeURIComponent(given.pathname);
+
 /** Whether a file belongs to an installed package. */
 export const isInstalled = (file: string): boolean => portablePath(file).includes('/node_modules/');

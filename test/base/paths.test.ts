@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { windowsPaths } from '../../src/base/paths.ts';
+import { pathOfUrl, windowsPaths } from '../../src/base/paths.ts';
 
 describe('paths on Windows', () => {
   const paths = windowsPaths(() => 'C:\\My App');
@@ -51,4 +51,12 @@ describe('paths on Windows', () => {
   it('gives a service the URL that it would get on Linux', () => {
     expect(paths.pathToFileURL('C:\\My App\\db\\').href).toBe('file:///My%20App/db/');
   });
+});
+
+it.runIf(process.platform !== 'win32').each([
+  ['http://localhost:3000/my%20app/db/', '/my app/db/'],
+  ['file://host/app/db/', '/app/db/'],
+  ['file:///app%2Fdb/', '/app/db/'],
+])('takes the folder of migrations %s as %s', (url, path) => {
+  expect(pathOfUrl(new URL(url))).toBe(path);
 });

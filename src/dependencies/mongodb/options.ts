@@ -1,7 +1,8 @@
 /** The options of `mongodb()`. */
 import seedrandom from 'seedrandom';
 import * as z from 'zod';
-import { absolutePath, readText } from '../../node-runtime/loader/package-files.ts';
+import { pathOfUrl } from '../../base/paths.ts';
+import { readText } from '../../node-runtime/loader/package-files.ts';
 import { aFunction } from '../../services/flow/flow.ts';
 import type { NamedInvariant } from '../sql/invariant.ts';
 import { inField } from '../sql/script-files.ts';
@@ -41,7 +42,7 @@ export type MongoSettings = z.output<typeof schema> & { readonly steps: InitStep
 export function settingsOf(options: MongodbOptions, startMs?: number): MongoSettings {
   const random = seedrandom('mongosh');
   return readOptions('mongodb', schema, options, (given, field) => {
-    const path = typeof given === 'string' ? null : absolutePath(given);
+    const path = typeof given === 'string' ? null : pathOfUrl(given);
     const name = path === null ? field : `${field} (${path.replace(/.*\//, '')})`;
     return inField(name, () =>
       commandsOf(path === null ? String(given) : readText(path), name, random, startMs),

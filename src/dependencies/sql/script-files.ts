@@ -1,10 +1,7 @@
 /** Reads the SQL that an `init` option names. */
 import { Inflate } from 'pako';
-import {
-  absolutePath,
-  isDirectory,
-  readDataFile,
-} from '../../node-runtime/loader/package-files.ts';
+import { pathOfUrl } from '../../base/paths.ts';
+import { isDirectory, readDataFile } from '../../node-runtime/loader/package-files.ts';
 import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
 import { migrationFiles } from './migrations.ts';
 
@@ -19,7 +16,7 @@ export function textsOf(
     if (!/^\S+\.sql(\.gz)?$/.test(given)) return [[null, asBytes ? bytesOf(given) : given]];
     throw new Error(`a string is SQL text: write new URL('${given}', import.meta.url)`);
   }
-  const path = absolutePath(given).replace(/\/$/, '');
+  const path = pathOfUrl(given).replace(/\/$/, '');
   if (!isDirectory(path)) return [[path.slice(path.lastIndexOf('/') + 1), readSql(given, asBytes)]];
   const files = migrationFiles(path);
   if (files.length === 0) throw new Error(`${path} has no .sql file`);

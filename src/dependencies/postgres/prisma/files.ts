@@ -1,10 +1,6 @@
 /** Reads an `init` that names a Prisma schema. */
-import {
-  absolutePath,
-  isDirectory,
-  namesIn,
-  readDataFile,
-} from '../../../node-runtime/loader/package-files.ts';
+import { pathOfUrl } from '../../../base/paths.ts';
+import { isDirectory, namesIn, readDataFile } from '../../../node-runtime/loader/package-files.ts';
 import { decodeText } from '../../../node-runtime/loader/text-encoding.ts';
 import { parseSchema } from './parse.ts';
 import { sqlOfSchema, within } from './schema-sql.ts';
@@ -17,7 +13,7 @@ export function prismaTexts(given: string | URL): [file: string, sql: string][] 
     if (!/^\S+\.prisma$/.test(given)) return undefined;
     throw new Error(`a string is SQL text: write new URL('${given}', import.meta.url)`);
   }
-  const path = absolutePath(given).replace(/\/$/, '');
+  const path = pathOfUrl(given).replace(/\/$/, '');
   // A folder with SQL is one of migrations.
   const names = isDirectory(path) ? namesIn(path) : [path];
   if (names.some((name) => /^migrations$|\.sql(\.gz)?$/.test(name))) return undefined;
