@@ -66,7 +66,7 @@ describe.runIf(hasSupervisor())('a failure from another architecture', () => {
   });
   afterAll(() => folder.remove());
 
-  it('is the failure if its plan fails here', async () => {
+  it('recurs with its saved plan', async () => {
     breaksAfter(0);
     const { code, stdout } = await replay('--plan', stored);
     expect(stdout).toContain('The digests of real processes differ between architectures.');
@@ -100,6 +100,16 @@ describe.runIf(hasSupervisor())('a failure from another architecture', () => {
       verdict: 'inconclusive',
       recorded: { matches: false },
     });
+    expect((await replay('--plan', `${trial}/replay/plan.json`)).code).toBe(2);
+    expect((await folder.ordeal('shrink', `${trial}/replay`)).code).toBe(2);
+  });
+
+  it('is shrunk to a plan of this architecture, which passes after a fix', async () => {
+    breaksAfter(0);
+    const plan = planIn(await folder.ordeal('shrink', trial));
+    expect((await replay('--plan', plan)).stdout).not.toContain(other);
+    breaksAfter(1_000);
+    expect((await replay('--plan', plan)).code).toBe(0);
   });
 
   it.each(['shrink', 'explain'])('is inconclusive for %s if its plan passes', async (command) => {

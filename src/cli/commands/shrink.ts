@@ -70,7 +70,9 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
       if (kept !== null) process.stdout.write(failureNotRepeated(asked));
       return exitCode.ok;
     }
-    const folder = kept === null ? runFolder(flags.outputDir ?? 'reports', name, seed, bug) : asked;
+    const trial = kept === null ? runFolder(flags.outputDir ?? 'reports', name, seed, bug) : asked;
+    // Beside the result of another architecture, the new plan would count as that one's.
+    const folder = foreignFailure(join(trial, planName)) ? join(trial, 'shrunk') : trial;
     const smallest = join(folder, smallestName);
     const regression = regressionFile(shrunk, bringsCode ? file : null);
     const problem = writeAside(folder, {

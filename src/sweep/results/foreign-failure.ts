@@ -11,7 +11,7 @@ import {
   type Toolchain,
 } from '../../services/commands/toolchain.ts';
 import { notesIn, storedPlanName } from '../triage/store.ts';
-import { resultName } from './output.ts';
+import { planName, resultName } from './output.ts';
 import { reproduceCommand } from './reproduce.ts';
 import { readResult } from './result-file.ts';
 
@@ -45,6 +45,9 @@ function failureBeside(
         .filter((note) => note.is === 'seen')
         .findLast((note) => note.plan === name);
     const { verdict, violations, toolchain } = readResult(join(folder, resultName)).record;
+    // A replay in which the failure did not recur keeps a copy of that failure's plan.
+    if (verdict === 'inconclusive' && name === planName && basename(folder) === 'replay')
+      return failureBeside(join(dirname(folder), name));
     return verdict === 'fail' ? { toolchain, property: violations[0]?.property } : undefined;
   } catch {
     // A plan needs no such file, and the commands that read it report a damaged one.
