@@ -18,7 +18,7 @@ export const isInside = (path: string, folder: string): boolean =>
 export function sharedFolders(paths: readonly string[]): string[] {
   const named = paths.map((path) => resolve(path)).filter((path) => !path.startsWith('/dev/'));
   const places = [process.cwd(), ...named.map((path) => upFrom(path).find(isFolder) ?? sep)];
-  const projects = places.flatMap(projectAround);
+  const projects = [...places, ...places.map((one) => realpathSync(one))].flatMap(projectAround);
   const acorn = createRequire(import.meta.url).resolve('acorn/package.json');
   // A global installation has its packages inside.
   const packages = isInside(acorn, packageRoot) ? [] : upFrom(acorn).filter(isPackages).slice(-1);

@@ -12,7 +12,8 @@ import { UsageError } from '../../sweep/exit.ts';
 /** Returns its name. */
 export function containerImage(engine: string): string {
   const given = process.env.ORDEAL_CONTAINER_IMAGE;
-  if (given && /^[a-z0-9][\w.:/@-]*$/.test(given) && !isAbsolute(given)) return given;
+  const isName = given && /^[a-z0-9][\w.:/@-]*$/.test(given) && !isAbsolute(given);
+  if (isName && !isPlainFile(given)) return given;
   const file = given ? resolve(given) : packageFile('templates/container/Dockerfile');
   if (!isPlainFile(file))
     throw new UsageError(

@@ -37,10 +37,12 @@ export async function runInContainer(command: Command, given: readonly string[])
   const isWindows = process.platform === 'win32';
   const installs = needsOwnPackages() ? installations(cwd, resolve(packageRoot)) : [];
   const summary = [process.env.GITHUB_STEP_SUMMARY ?? ''].filter((one) => fs.existsSync(one));
-  const shared = [...sharedFolders(paths), ...installs.map(({ folder }) => folder), ...summary];
+  const folders = sharedFolders([...paths, ...outputsOf(flags)]);
+  const shared = [...folders, ...installs.map(({ folder }) => folder), ...summary];
   const engines = enginesOfHost();
   const engine = engines[0]!;
   const isTerminal = [process.stdin, process.stdout, process.stderr].every((one) => one.isTTY);
+  const readsInput = flags.step || flags.sample === '-' || paths.includes('/dev/stdin');
   const container: Container = {
     // Podman may be installed under Docker's name.
     kind: /podman/i.test(run(engine, ['--version']).output) ? 'podman' : 'docker',
@@ -48,9 +50,9 @@ export async function runInContainer(command: Command, given: readonly string[])
     image: containerImage(engine),
     isWindows,
     user: `${process.getuid?.()} ${homedir()}`,
-    input: isTerminal ? 'terminal' : flags.step || flags.sample === '-' ? 'stream' : 'none',
+    input: isTerminal ? 'terminal' : readsInput ? 'stream' : 'none',
     cwd,
-    // Each engine on macOS shares the home folder, and not each the temporary one.
+    // It is in the home folder, because some engines on macOS do not share the temporary one.
     exchange: fs.mkdtempSync(join(userCacheFolder() ?? tmpdir(), 'container-')),
     shared: outermost(shared),
     replaced: installs.flatMap(({ targets }) => targets),

@@ -1,4 +1,4 @@
-/** The container's side of `--in-container`. Only the variable makes this process that side. */
+/** The container's side of `--in-container`. Setting ORDEAL_CONTAINER_HOST simulates it. */
 
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';

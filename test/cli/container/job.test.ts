@@ -1,3 +1,4 @@
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { sharedFolders } from '../../../src/cli/container/folders.ts';
@@ -9,6 +10,12 @@ describe('the folders that a container sees', () => {
   it('include the whole repository around a path', () => {
     const top = folderWith({ '.git/HEAD': '', 'app/package.json': '{}' });
     expect(sharedFolders([join(top, 'app/new/reports')])).toContain(top);
+  });
+
+  it('include the target of a link that leaves the project', () => {
+    const [top, elsewhere] = [folderWith({ 'package.json': '{}' }), folderWith({})];
+    symlinkSync(elsewhere, join(top, 'reports'));
+    expect(sharedFolders([join(top, 'reports')])).toContain(elsewhere);
   });
 
   it("never hide the image's own files", () => {
