@@ -19,7 +19,7 @@
 typedef uint64_t u64;
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
-/* Of this kernel. */
+/* The page size of the running kernel. */
 #define PAGE_BYTES ((u64)getpagesize())
 #define LEAST(a, b) ((a) < (b) ? (a) : (b))
 
@@ -37,7 +37,7 @@ static inline void *resize(void *memory, size_t size) {
 /* A variable that is part of an image: see snapshot/snapshot.h. It must hold no pointer. */
 #define KEPT __attribute__((section("kept")))
 
-/* For a symbol that assembly defines. Otherwise arm64 would look it up in a table, wrongly. */
+/* For a label of assembly code. Otherwise arm64 gets a wrong address for it from the GOT. */
 #define HIDDEN __attribute__((visibility("hidden")))
 
 static inline char *copy_text(const char *text) {

@@ -45,7 +45,7 @@ static _Noreturn void become_program(char **words, char **variables, int output,
   set_limit(RLIMIT_NOFILE, 1 << 16, true);
   set_limit(RLIMIT_STACK, 8 << 20, false);
   environ = variables;
-  /* In this order: an allocator may read the host's clock, and so the counter, at random. */
+  /* The counter is trapped last, because earlier steps allocate memory, which may read it. */
   if (drop_capabilities() && become_user() && install_filter() && trap_counter())
     execvp(words[0], words);
   perror(words[0]);

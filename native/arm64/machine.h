@@ -30,7 +30,7 @@ typedef struct user_fpsimd_struct FloatRegisters;
 /* Every call of arm64 exists on x86-64 too. */
 #define OWN_CALLS
 
-/* Handlers name these calls of x86-64. No call has these numbers, so the table refuses them. */
+/* Unused numbers for calls that only x86-64 has, so that the handlers that name them compile. */
 /* clang-format off */
 enum {
   SYS_access = 340, SYS_chmod, SYS_chown, SYS_creat, SYS_epoll_wait, SYS_futimesat, SYS_lchown,

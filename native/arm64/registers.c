@@ -8,7 +8,7 @@
 
 #define INSTRUCTION_BYTES 4
 #define BRANCH_TYPE (3UL << 10)
-/* As a base it means the stack pointer, and otherwise zero. */
+/* Register 31 is the stack pointer in an address, and zero elsewhere. */
 #define NO_REGISTER 31
 
 /* Returns how many bytes the set has. */

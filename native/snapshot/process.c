@@ -114,7 +114,7 @@ static void restore_thread(Thread *t, SavedThread *saved) {
     if (ptrace(PTRACE_SETREGSET, t->tid, register_sets[i], &set)) fail("set the registers");
   }
   return_to_call(t);
-  /* Only this stop lets arm64 set all registers. */
+  /* arm64 ignores x7 at the entry and the exit of a call, so it is set at the filter's stop. */
   set_registers(t, &t->regs);
   ptrace(PTRACE_SETSIGMASK, t->tid, sizeof saved->mask, &saved->mask);
   /* Its handler runs again, and borrows the new descriptors. */

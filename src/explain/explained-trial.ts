@@ -62,7 +62,7 @@ export async function runLocated(
   const lacksLines = hasCode && result.violations.some(isOfService) && survey === undefined;
   const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
   if (options.isRealTime) return outcome;
-  // The plan that this search finds is explained by its replay.
+  // No explanation is needed yet: the plan that was found is replayed next.
   if (options.failedOn && result.regression) return outcome;
   options.onVerdict?.(outcome);
   const tested = (told: TrialResult): Promise<TrialResult> =>

@@ -1,4 +1,7 @@
-/** Messages between a container and its host, as files. Only those cross every shared folder. */
+/**
+ * Messages between a container and its host. They are files, because sockets and file events do not
+ * cross the shared folders of every engine.
+ */
 
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';

@@ -46,7 +46,8 @@ export function remedyFor(failure: string, host: HostLimits = hostLimits()): str
   if (!host.platform.startsWith('linux')) return useContainer;
   if (host.isEmulated)
     return "use an image for the host's processor, because an emulated container has no ptrace";
-  if (failure.includes('needs Linux')) return 'use a host with an x86-64 or arm64 processor';
+  if (failure.includes('needs Linux on')) return 'use a host with an x86-64 or arm64 processor';
+  if (failure.includes('needs Linux 5.13')) return 'use Linux 5.13 or later';
   const missing = /\b(\w+) is missing/.exec(failure)?.[1];
   if (missing || failure.includes('util-linux')) {
     const install = installing(packages[missing ?? ''] ?? 'util-linux 2.35 or later', host);

@@ -18,7 +18,7 @@ export interface ForeignReplay {
   readonly message: string;
 }
 
-/** `replay` has the saved plan and a trace. `run` gives an inconclusive response for an error. */
+/** `replay` is the traced request for the saved plan. `run` turns an error into a response. */
 export async function replayForeign(
   failure: ForeignFailure,
   replay: TrialRequest,

@@ -50,6 +50,7 @@ describe('the remedy', () => {
     [overlay, { kernel: '5.4.0' }, 'Linux 5.11'],
     ['/dev/shm cannot run programs', docker, 'with `-v /tmp`'],
     ['it needs Linux on x86-64 or arm64', { platform: 'linux s390x' }, 'or arm64 processor'],
+    ['turn off pointer authentication, which needs Linux 5.13', {}, 'use Linux 5.13'],
     ['ptrace: Function not implemented', { ...docker, isEmulated: true }, 'emulated container'],
     ['it has no supervisor for x86-64, and no C compiler', {}, 'install gcc'],
     ['no C compiler', { ...docker, isOwn: true }, 'image that ORDEAL_CONTAINER_IMAGE names'],

@@ -37,6 +37,14 @@ old-kernel() { KERNEL=6.1 boot "$vitest $calls test/processes/supervisor/counter
 
 images() { KERNEL=16k boot "$vitest test/processes/images/machines"; }
 
+# Without real processes, a trial has the digest of x86-64.
+simulated() {
+  local command="$ordeal run examples/billing/billing.ts --seed 1 $once --reporter json" digest
+  digest=$($command | grep '"digest"')
+  boot "$vitest test/golden; $command | grep digest"
+  printed "$digest"
+}
+
 go-example() {
   local folder=examples/real-processes/go
   local flags=(-C $folder -trimpath -buildvcs=false)
@@ -70,7 +78,7 @@ java-client() {
   printed 'Tests  1 passed'
 }
 
-all=(supervisor large-pages old-kernel images go-example python-example java-client)
+all=(supervisor large-pages old-kernel images simulated go-example python-example java-client)
 [ $# -gt 0 ] || set -- "${all[@]}"
 for part; do
   [[ " quick ${all[*]} " = *" $part "* ]] ||
