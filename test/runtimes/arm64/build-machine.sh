@@ -56,7 +56,7 @@ if [ "$2" = whole ]; then
   add_kernel 4k root/boot/vmlinuz-*-arm64
   unpack bookworm older linux-image-arm64
   add_kernel 6.1 older/boot/vmlinuz-*
-  ln -s /usr/lib/jvm/java-21-openjdk-arm64/bin/{java,javac} root/usr/bin
+  ln -s /usr/lib/jvm/java-21-openjdk-arm64/bin/{jar,java,javac} root/usr/bin
   python3 -m pip install --quiet --target root/packages --no-compile --only-binary :all: \
     --platform manylinux_2_28_aarch64 --python-version 3.13 \
     -r "$checkout/examples/real-processes/python/requirements.txt"

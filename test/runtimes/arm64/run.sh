@@ -37,6 +37,11 @@ old-kernel() { KERNEL=6.1 boot "$vitest $calls test/processes/supervisor/counter
 
 images() { KERNEL=16k boot "$vitest test/processes/images/machines"; }
 
+stacks() {
+  KERNEL=16k boot "$vitest test/processes/lines -t 'in (Python with asyncio|Node)|with -g,'"
+  printed 'Tests  3 passed'
+}
+
 # Without real processes, a trial has the digest of x86-64.
 simulated() {
   local command="$ordeal run examples/billing/billing.ts --seed 1 $once --reporter json" digest
@@ -78,7 +83,8 @@ java-client() {
   printed 'Tests  1 passed'
 }
 
-all=(supervisor large-pages old-kernel images simulated go-example python-example java-client)
+all=(supervisor large-pages old-kernel images stacks simulated
+  go-example python-example java-client)
 [ $# -gt 0 ] || set -- "${all[@]}"
 for part; do
   [[ " quick ${all[*]} " = *" $part "* ]] ||
