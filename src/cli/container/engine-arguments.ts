@@ -23,6 +23,12 @@ export interface Container {
 /** A volume with the caches. */
 export const home = '/ordeal-home';
 
+const inputFlags: Readonly<Record<Container['input'], readonly string[]>> = {
+  terminal: ['--interactive', '--tty'],
+  stream: ['--interactive'],
+  none: [],
+};
+
 export function engineArguments(container: Container): string[] {
   const { kind, name, image, isWindows, user, input, cwd, exchange, shared, replaced } = container;
   const inside = (path: string): string => pathInContainer(path, isWindows);
@@ -32,7 +38,7 @@ export function engineArguments(container: Container): string[] {
   );
   return [
     ...['run', '--rm', '--init', '--name', name, ...flags],
-    ...{ terminal: ['--interactive', '--tty'], stream: ['--interactive'], none: [] }[input],
+    ...inputFlags[input],
     ...mount('bind', exchange, exchangeFolder),
     ...shared.flatMap((path) => mount('bind', path, inside(path))),
     ...mount('volume', `ordeal-home-${shortHash(user)}`, home),

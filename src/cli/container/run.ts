@@ -106,7 +106,9 @@ function exitCodeOf(
   { code, wasInterrupted }: Ending,
 ): number {
   const ended = join(exchange, 'exit-code');
-  if (fs.existsSync(ended)) return Number(fs.readFileSync(ended, 'utf8'));
+  // A full disk or a kill can leave the file empty.
+  const written = fs.existsSync(ended) ? fs.readFileSync(ended, 'utf8') : '';
+  if (/^\d+$/.test(written)) return Number(written);
   if (wasInterrupted || code === exitCode.interrupted) return exitCode.interrupted;
   if (!fs.existsSync(join(exchange, 'job.json'))) {
     process.stderr.write(`ordeal: the container ended before the command did, with code ${code}\n`);

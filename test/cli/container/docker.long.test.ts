@@ -67,6 +67,7 @@ describe('--in-container with Docker', () => {
     [{ RUN: 'exit 125' }, 64, 'docker could not start a container'],
     [{ RUN: 'exit 1' }, 64, 'node did not start'],
     [{ RUN: 'rm job.json; exit 137' }, 70, 'the container ended before the command did'],
+    [{ RUN: 'rm job.json; : >exit-code; exit 1' }, 70, 'ended before the command did'],
   ])('with %o exits with %i, and says "%s"', (variables, code, text) => {
     const { status, stderr } = ordeal('run --in-container', variables);
     expect(stderr).toContain(text);
