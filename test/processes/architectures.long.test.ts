@@ -104,6 +104,13 @@ describe.runIf(hasSupervisor())('a failure from another architecture', () => {
     expect((await folder.ordeal('shrink', `${trial}/replay`)).code).toBe(2);
   });
 
+  it('stays inconclusive with the plan that a replay kept in another folder', async () => {
+    breaksAfter(1_000);
+    expect((await replay('--plan', stored, '--output-dir', 'elsewhere')).code).toBe(2);
+    const kept = ['--plan', 'elsewhere/window/1/replay/plan.json', '--output-dir', 'elsewhere'];
+    expect((await replay(...kept)).code).toBe(2);
+  });
+
   it('is shrunk to a plan of this architecture, which passes after a fix', async () => {
     breaksAfter(0);
     const plan = planIn(await folder.ordeal('shrink', trial));

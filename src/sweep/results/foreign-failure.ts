@@ -3,7 +3,9 @@
  * and so does every digest. Only its plan carries over, and a plan that passes shows nothing.
  */
 
+import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import * as z from 'zod';
 import { architecture } from '../../processes/virtual/architecture.ts';
 import {
   type Architecture,
@@ -11,7 +13,7 @@ import {
   type Toolchain,
 } from '../../services/commands/toolchain.ts';
 import { notesIn, storedPlanName } from '../triage/store.ts';
-import { planName, resultName } from './output.ts';
+import { resultName } from './output.ts';
 import { reproduceCommand } from './reproduce.ts';
 import { readResult } from './result-file.ts';
 
@@ -30,25 +32,29 @@ export function otherArchitecture(toolchain: Toolchain | undefined): Architectur
 
 /** Null unless the result or the notes of the store beside a plan file describe such a failure. */
 export function foreignFailure(plan: string): ForeignFailure | null {
-  const { toolchain, property } = failureBeside(plan) ?? {};
-  const other = otherArchitecture(toolchain);
-  return other && property !== undefined ? { plan, architecture: other, property } : null;
+  const origin = originBeside(plan);
+  return origin && origin.architecture !== architecture() ? { plan, ...origin } : null;
 }
 
-function failureBeside(
-  plan: string,
-): { toolchain?: Toolchain | undefined; property?: string | undefined } | undefined {
+/** The field `failedOn` of a replay's `result.json`, if the failure did not recur. */
+const originSchema = z.object({ architecture: z.enum(['x86-64', 'arm64']), property: z.string() });
+type Origin = z.output<typeof originSchema>;
+
+const originOf = (toolchain: Toolchain | undefined, property?: string): Origin | undefined =>
+  toolchain && property ? { architecture: architectureOf(toolchain), property } : undefined;
+
+function originBeside(plan: string): Origin | undefined {
   const [folder, name] = [dirname(plan), basename(plan)];
   try {
-    if (storedPlanName.test(name))
-      return notesIn(folder, () => {})
-        .filter((note) => note.is === 'seen')
-        .findLast((note) => note.plan === name);
-    const { verdict, violations, toolchain } = readResult(join(folder, resultName)).record;
-    // A replay in which the failure did not recur keeps a copy of that failure's plan.
-    if (verdict === 'inconclusive' && name === planName && basename(folder) === 'replay')
-      return failureBeside(join(dirname(folder), name));
-    return verdict === 'fail' ? { toolchain, property: violations[0]?.property } : undefined;
+    if (storedPlanName.test(name)) {
+      const notes = notesIn(folder, () => {}).filter((note) => note.is === 'seen');
+      const note = notes.findLast((one) => one.plan === name);
+      return originOf(note?.toolchain, note?.property);
+    }
+    const path = join(folder, resultName);
+    const { verdict, violations, toolchain } = readResult(path).record;
+    if (verdict === 'fail') return originOf(toolchain, violations[0]?.property);
+    return originSchema.safeParse(JSON.parse(readFileSync(path, 'utf8')).failedOn).data;
   } catch {
     // A plan needs no such file, and the commands that read it report a damaged one.
     return undefined;
