@@ -2,7 +2,7 @@
  * What src/processes/stacks needs to make a program print its stacks. All of it disturbs the
  * program, so it is used only at the end of a replay.
  */
-#include "supervisor.h"
+#include "files/files.h"
 #include <sys/mman.h>
 
 /* A function may keep data below its stack pointer. */
@@ -20,11 +20,10 @@ Thread *thread_of_process(pid_t pid) {
 void report_mappings(void) {
   for (const Thread *t = threads; t; t = t->next) {
     if (t != thread_of_process(t->process->pid)) continue;
-    char path[64], line[PATH_MAX];
-    snprintf(path, sizeof path, "/proc/%d/maps", t->tid);
-    FILE *file = fopen(path, "re");
+    char line[MAPS_LINE];
+    FILE *file = open_maps(t->tid);
     if (!file) continue;
-    while (fgets(line, sizeof line, file)) emit(M_MAPPING, t->process->pid, 0, line, strlen(line));
+    while (next_mapping(file, line)) emit(M_MAPPING, t->process->pid, 0, line, strlen(line));
     fclose(file);
   }
 }

@@ -22,6 +22,13 @@ void name_of(int own, char name[PATH_MAX]);
 void name_entry(const Thread *t, const Path *path, char name[PATH_MAX]);
 void replace_path(Request *request, int at, const char *path);
 
+/* maps.c */
+#define MAPS_LINE (PATH_MAX + 128)
+#define DELETED " (deleted)"
+FILE *open_maps(pid_t pid);
+/* Reads a line, without its line break. A file's path either opens it or ends with DELETED. */
+bool next_mapping(FILE *maps, char line[MAPS_LINE]);
+
 /* open.c */
 Handler on_open;
 

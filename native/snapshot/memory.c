@@ -21,18 +21,15 @@ typedef struct {
   u64 address, length;
 } Run;
 
-static FILE *open_maps(const Thread *t) {
-  char path[64];
-  snprintf(path, sizeof path, "/proc/%d/maps", t->tid);
-  FILE *maps = fopen(path, "re");
-  if (!maps) fail(path);
+static FILE *open_regions(const Thread *t) {
+  FILE *maps = open_maps(t->tid);
+  if (!maps) fail("read the mappings");
   return maps;
 }
 
 /* Skips the kernel's regions and the clock's. Closes the file after the last region. */
 static bool next_region(FILE *maps, Region *r) {
-  for (char line[PATH_MAX + 128], *rest; fgets(line, sizeof line, maps);) {
-    line[strcspn(line, "\n")] = 0;
+  for (char line[MAPS_LINE], *rest; next_mapping(maps, line);) {
     r->from = strtoul(line, &rest, 16);
     r->to = strtoul(rest + 1, &rest, 16);
     r->protection = (rest[1] == 'r' ? PROT_READ : 0) | (rest[2] == 'w' ? PROT_WRITE : 0) |
@@ -95,10 +92,10 @@ const char *save_memory(const Thread *t) {
   if (page_table < 0 || memory < 0) return "its memory cannot be read";
   const char *why_not = NULL;
   Region r;
-  for (FILE *maps = open_maps(t); next_region(maps, &r);) {
+  for (FILE *maps = open_regions(t); next_region(maps, &r);) {
     struct stat file;
     /* Native libraries are often extracted, loaded and then deleted. */
-    bool is_deleted = ends_with(r.path, " (deleted)");
+    bool is_deleted = ends_with(r.path, DELETED);
     if (r.is_shared && (is_deleted || r.protection & PROT_WRITE)) why_not = "it has shared memory";
     if (why_not) continue;
     if (is_deleted) *r.path = 0;
@@ -143,7 +140,7 @@ void restore_memory(Thread *t) {
   if (fstat(fileno(image), &file)) fail("read the image");
   char *whole = mmap(NULL, file.st_size, PROT_READ, MAP_SHARED | MAP_POPULATE, fileno(image), 0);
   if (whole == MAP_FAILED) fail("map the image");
-  for (FILE *maps = open_maps(t); next_region(maps, &r);)
+  for (FILE *maps = open_regions(t); next_region(maps, &r);)
     if (*r.path != '[') RUN(t, munmap, r.from, r.to - r.from);
   for (get(&r, offsetof(Region, path)); r.to > 0; get(&r, offsetof(Region, path))) {
     char *path = get_text();

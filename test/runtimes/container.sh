@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs the Go example from the installed package in containers, as root and as a user without an account.
 # With Docker's defaults it must get the manual's flags as the remedy, and with those the host's digest.
-# So must its image, and a JVM that is restored from a snapshot. It needs root, runc, umoci, Go and a JDK.
+# So must its image, and a JVM that is restored from a snapshot. The example's bug must get its source line.
+# It needs root, runc, umoci, Go and a JDK.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source=$PWD work=$(mktemp -d)
@@ -87,3 +88,9 @@ expected=$(digest env -i HOME="$work" PATH="$work/node:/usr/bin")
 mkdir "$work/cache"
 same_digest 'a JVM' $flags -v "$work/cache:/root/.cache"
 find "$work/cache/ordeal/snapshots" -size +1M | grep -q .
+
+# This program lies in the container's overlay. The project is a volume.
+sed "s#command: .*#command: ['/opt/billing'],#; s/go-billing/installed/" go/go-billing.ts >go/installed.ts
+expect 1 'go/main.go:42' in_container $flags -- sh -c 'install -D go/billing /opt/billing && BUG=1 "$@"' - \
+  "${ordeal[@]}" run go/installed.ts --seed 1 --workers 1 --no-shrink
+echo 'a program of the container: its bug has its source line'
