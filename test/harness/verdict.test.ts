@@ -98,6 +98,12 @@ describe.each(['busy', 'behind'])('a host that is %s', (level) => {
     expect(on(found('flow-at-least-once', { isFinal: true })).verdict).toBe('fail');
   });
 
+  it('does not hide why the trial did not finish', () => {
+    const facts = { violations: [found('converges')], strain: { level, reason: 'late' } };
+    const { reason } = verdictOf({ ...facts, unfinished: 'app never connected' });
+    expect(reason).toMatch(/^app never connected\. Also, the host was too slow/);
+  });
+
   it('passes without a violation only if it kept up', () => {
     expect(on().verdict).toBe(level === 'busy' ? 'pass' : 'inconclusive');
   });

@@ -140,6 +140,8 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
       one.properties.includes(breaks!),
   );
   const thrown = needed.map((one) => describeFailedCheck(one, labelOf)).join('; ') || null;
+  if (strain && doubt && facts.unfinished)
+    return decided('inconclusive', `${facts.unfinished}. Also, ${doubt}`);
   const reason = doubt ?? facts.unfinished ?? thrown;
   if (reason !== null) return decided('inconclusive', reason);
   const open = complete ? gaps.filter(({ accepted }) => !accepted) : [];
