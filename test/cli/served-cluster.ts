@@ -49,7 +49,11 @@ export class ServedCluster {
   async startAll(...flags: string[]): Promise<void> {
     this.#output = '';
     this.#spawn(flags);
-    await this.untilReady();
+    // Without one of its nodes, `serve` keeps running and never becomes ready.
+    await this.waitFor(/^(ready$|node \d+ exited)/m);
+    if (/^ready$/m.test(this.#output)) return;
+    await this.stop();
+    throw new Error(`serve ended: ${this.#output}`);
   }
 
   /** Waits until so many of the processes started have said that they are ready. */
@@ -131,8 +135,8 @@ function isAlive(pid: number): boolean {
 /** The first of `count` neighbouring ports on which nobody listens. */
 export async function freePorts(count: number): Promise<number> {
   for (;;) {
-    // Below those that the system hands out, as it might while a node is down.
-    const first = 12_000 + Math.floor(Math.random() * 20_000);
+    // Above the ports that trials reserve, and below those that the system hands out.
+    const first = 14_000 + Math.floor(Math.random() * 18_000);
     const free = await Promise.all(Array.from({ length: count }, (_, i) => isFree(first + i)));
     if (free.every((each) => each)) return first;
   }
