@@ -23,7 +23,10 @@ void report_mappings(void) {
     char line[MAPS_LINE];
     FILE *file = open_maps(t->tid);
     if (!file) continue;
-    while (next_mapping(file, line)) emit(M_MAPPING, t->process->pid, 0, line, strlen(line));
+    while (next_mapping(file, line)) {
+      correct_mapped_path(line);
+      emit(M_MAPPING, t->process->pid, 0, line, strlen(line));
+    }
     fclose(file);
   }
 }

@@ -24,10 +24,11 @@ void replace_path(Request *request, int at, const char *path);
 
 /* maps.c */
 #define MAPS_LINE (PATH_MAX + 128)
-#define DELETED " (deleted)"
 FILE *open_maps(pid_t pid);
-/* Reads a line, without its line break. A file's path either opens it or ends with DELETED. */
+/* Reads a line, without its line break. A longer line is cut. */
 bool next_mapping(FILE *maps, char line[MAPS_LINE]);
+/* Returns false, and changes nothing, if no path opens the file that the line describes. */
+bool correct_mapped_path(char line[MAPS_LINE]);
 
 /* open.c */
 Handler on_open;

@@ -1,6 +1,6 @@
 /*
  * Reads /proc/PID/maps. If a file lies in an overlay on another overlay, as in a container, some
- * kernels, such as Linux 6.18, omit the upper overlay's mount point from the file's path.
+ * kernels, such as Linux 6.18, list its path without the mount point of the topmost overlay.
  */
 #include "files.h"
 #include <mntent.h>
@@ -10,6 +10,14 @@ FILE *open_maps(pid_t pid) {
   char path[32];
   snprintf(path, sizeof path, "/proc/%d/maps", pid);
   return fopen(path, "re");
+}
+
+bool next_mapping(FILE *maps, char line[MAPS_LINE]) {
+  if (!fgets(line, MAPS_LINE, maps)) return false;
+  size_t length = strcspn(line, "\n");
+  for (int next = (unsigned char)line[length]; next != '\n' && next != EOF;) next = getc(maps);
+  line[length] = 0;
+  return true;
 }
 
 /* The device and the inode, which follow the addresses, the permissions and the offset. */
@@ -28,14 +36,17 @@ static bool have_same_file(const char *a, const char *b) {
          strcmp(a + length + strspn(a + length, " "), b + length + strspn(b + length, " ")) == 0;
 }
 
-/* `stat` can give another device and inode than such a line, so the supervisor maps the file. */
+/*
+ * In an overlay, `stat` and the maps can disagree about the device and the inode. So the supervisor
+ * maps the file itself, and compares the resulting line of its own maps with `line`.
+ */
 static bool is_file_of(const char *line, int fd) {
   void *address = mmap(NULL, 1, PROT_NONE, MAP_PRIVATE, fd, 0);
   if (address == MAP_FAILED) return false;
   char own[MAPS_LINE];
   bool is_same = false;
   FILE *maps = open_maps(getpid());
-  while (maps && !is_same && fgets(own, sizeof own, maps))
+  while (maps && !is_same && next_mapping(maps, own))
     is_same = strtoul(own, NULL, 16) == (u64)address && have_same_file(own, line);
   if (maps) fclose(maps);
   munmap(address, 1);
@@ -46,7 +57,7 @@ static bool is_file_of(const char *line, int fd) {
 static bool try_path(const char *line, const char *folder, const char *rest, char found[PATH_MAX]) {
   char path[2 * MAPS_LINE];
   struct stat file;
-  snprintf(path, sizeof path, "%s%.*s", folder, (int)strcspn(rest, "\n"), rest);
+  snprintf(path, sizeof path, "%s%s", folder, rest);
   if (stat(path, &file) || !S_ISREG(file.st_mode)) return false;
   SCOPED_FD fd = open(path, O_RDONLY);
   if (!is_file_of(line, fd)) return false;
@@ -54,7 +65,7 @@ static bool try_path(const char *line, const char *folder, const char *rest, cha
   return true;
 }
 
-/* A mount can show only a folder or a file of its overlay, so each end of the path is tried. */
+/* A mount may show just one folder or file of its overlay, so each suffix of the path is tried. */
 static bool search_overlays(const char *line, const char *listed, char found[PATH_MAX]) {
   bool is_found = false;
   FILE *mounts = setmntent("/proc/self/mounts", "re");
@@ -68,15 +79,10 @@ static bool search_overlays(const char *line, const char *listed, char found[PAT
   return is_found;
 }
 
-bool next_mapping(FILE *maps, char line[MAPS_LINE]) {
-  if (!fgets(line, MAPS_LINE, maps)) return false;
+bool correct_mapped_path(char line[MAPS_LINE]) {
   char found[PATH_MAX], *listed = line + strcspn(line, "/[");
-  if (*listed != '/' || ends_with(line, DELETED "\n")) {
-    line[strcspn(line, "\n")] = 0;
-    return true;
-  }
-  bool is_found = try_path(line, "", listed, found) || search_overlays(line, listed, found);
-  char *end = is_found ? listed : line + strcspn(line, "\n");
-  snprintf(end, MAPS_LINE - (end - line), "%s", is_found ? found : DELETED);
+  if (*listed != '/') return true;
+  if (!try_path(line, "", listed, found) && !search_overlays(line, listed, found)) return false;
+  snprintf(listed, MAPS_LINE - (listed - line), "%s", found);
   return true;
 }

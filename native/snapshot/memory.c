@@ -13,6 +13,8 @@ typedef struct {
   u64 from, to, offset;
   int protection;
   bool is_shared;
+  /* No path opens its file. Native libraries are often extracted, loaded and then deleted. */
+  bool is_lost;
   char path[PATH_MAX];
 } Region;
 
@@ -30,6 +32,7 @@ static FILE *open_regions(const Thread *t) {
 /* Skips the kernel's regions and the clock's. Closes the file after the last region. */
 static bool next_region(FILE *maps, Region *r) {
   for (char line[MAPS_LINE], *rest; next_mapping(maps, line);) {
+    r->is_lost = !correct_mapped_path(line);
     r->from = strtoul(line, &rest, 16);
     r->to = strtoul(rest + 1, &rest, 16);
     r->protection = (rest[1] == 'r' ? PROT_READ : 0) | (rest[2] == 'w' ? PROT_WRITE : 0) |
@@ -94,16 +97,15 @@ const char *save_memory(const Thread *t) {
   Region r;
   for (FILE *maps = open_regions(t); next_region(maps, &r);) {
     struct stat file;
-    /* Native libraries are often extracted, loaded and then deleted. */
-    bool is_deleted = ends_with(r.path, DELETED);
-    if (r.is_shared && (is_deleted || r.protection & PROT_WRITE)) why_not = "it has shared memory";
+    if (r.is_shared && r.is_lost) why_not = "it maps a file that it has deleted or changed";
+    if (r.is_shared && r.protection & PROT_WRITE) why_not = "it has shared memory";
     if (why_not) continue;
-    if (is_deleted) *r.path = 0;
+    if (r.is_lost) *r.path = 0;
     /* The kernel opens the program's loader, so no call has named that file. */
     if (*r.path == '/' && stat(r.path, &file) == 0 && !is_stamped(&file)) note_path(r.path, false);
     put(&r, offsetof(Region, path));
     put_text(r.path);
-    if (!r.is_shared) save_pages(&r, is_deleted, page_table, memory);
+    if (!r.is_shared) save_pages(&r, r.is_lost, page_table, memory);
     put(&(Run){0}, sizeof(Run));
   }
   put(&(Region){0}, offsetof(Region, path));

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { cpSync, realpathSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { flow, scenario } from '../../src/index.ts';
 import { causeOf } from '../../src/kafka-services/steps.ts';
@@ -110,6 +111,12 @@ supervised.each([
   ['Node', ['node', 'main.mjs']],
 ])('names the line of a failed call in %s', async (_, command) => {
   expect(await run({ command })).toMatchObject(guilty);
+});
+
+supervised('names the line in a Node whose path the kernel lists with an escape', async () => {
+  const cwd = writePackage(files);
+  cpSync(realpathSync(findProgram('node', '/')), `${cwd}/a\nb/node`);
+  expect(await run({ cwd, command: ['./a\nb/node', 'main.mjs'] })).toMatchObject(guilty);
 });
 
 it.runIf(hasSupervisor() && findProgram('javac', '/')).each([
