@@ -118,10 +118,6 @@ async function replayIn(
   if (unsaved !== null) process.stderr.write(`ordeal: could not save the results: ${unsaved}\n`);
   const isKept = record.digest !== '' && unsaved === null;
   const kept = isKept ? join(folder, planName) : null;
-  const save = (fields: object): void => {
-    const problem = isKept ? addToResult(folder, fields) : null;
-    if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
-  };
   // Only the plan that was kept here replays a failure from another architecture exactly.
   const again = crossed && record.verdict === 'fail' ? (kept ?? plan) : (plan ?? kept);
   const outputDir = flags.outputDir ?? null;
@@ -146,11 +142,9 @@ async function replayIn(
       process.stdout.write(
         'A plan that passes does not prove a fix, because an edit can move the moment of a bug. A regression tries other moments too: see `ordeal docs debug`.\n',
       );
-    save({ recorded: comparison });
+    const problem = isKept ? addToResult(folder, { recorded: comparison }) : null;
+    if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
   }
-  // The kept plan is still that of the other architecture's failure, so it must not pass later.
-  if (foreign !== null && record.verdict !== 'fail')
-    save({ failedOn: { architecture: foreign.architecture, property: foreign.property } });
   if (record.snapshots && record.verdict === 'fail')
     process.stdout.write(
       'A JVM started from a snapshot. To replay with real starts, set "snapshots" to false in the plan.\n',

@@ -36,7 +36,7 @@ export function foreignFailure(plan: string): ForeignFailure | null {
   return origin && origin.architecture !== architecture() ? { plan, ...origin } : null;
 }
 
-/** The field `failedOn` of a replay's `result.json`, if the failure did not recur. */
+/** The field `failedOn` of a replay's `result.json`, unless that replay failed. */
 const originSchema = z.object({ architecture: z.enum(['x86-64', 'arm64']), property: z.string() });
 type Origin = z.output<typeof originSchema>;
 

@@ -7,6 +7,7 @@ import { writeAside } from '../files/write-aside.ts';
 import type { ForeignFailure } from '../results/foreign-failure.ts';
 import { planName } from '../results/output.ts';
 import { planText } from '../results/plan-file.ts';
+import { addToResult } from '../results/recorded-run.ts';
 import type { TrialRequest, TrialResponse } from './request.ts';
 
 export interface ForeignReplay {
@@ -25,7 +26,12 @@ export async function replayForeign(
   run: (request: TrialRequest) => Promise<TrialResponse>,
 ): Promise<ForeignReplay> {
   const request = { ...replay, options: { failedOn: failure.architecture } };
-  const result = await run(request);
+  const runAndMark = async (one: TrialRequest): Promise<TrialResponse> => {
+    const response = await run(one);
+    markOrigin(failure, one.files!.folder, response);
+    return response;
+  };
+  const result = await runAndMark(request);
   const ending = (where: string, last = { request, result }): ForeignReplay => ({
     ...last,
     ...recurrence(failure, last.result.record, where),
@@ -46,7 +52,18 @@ export async function replayForeign(
   const problem = writeAside(files!.folder, { [planName]: planText(start.plan) });
   if (problem !== null) throw new Error(`could not save the plan that fails here: ${problem}`);
   const nearby = { ...request, planFile: join(files!.folder, planName) };
-  return ending('at a nearby moment', { request: nearby, result: await run(nearby) });
+  return ending('at a nearby moment', { request: nearby, result: await runAndMark(nearby) });
+}
+
+/** The kept plan must not pass later, even if the user interrupts the trials that follow. */
+function markOrigin(
+  { architecture, property }: ForeignFailure,
+  folder: string,
+  { record, unsaved }: TrialResponse,
+): void {
+  if (record.verdict === 'fail' || record.digest === '' || unsaved !== null) return;
+  const problem = addToResult(folder, { failedOn: { architecture, property } });
+  if (problem !== null) throw new Error(`could not save where the plan has failed: ${problem}`);
 }
 
 function recurrence(
