@@ -10,7 +10,7 @@ import {
   type ResponseMask,
 } from '../../services/commands/snapshots.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
-import { supervisorPath } from '../virtual/executable.ts';
+import { supervisorHash } from '../virtual/executable.ts';
 import { withJvmOptions } from '../virtual/jvm-options.ts';
 import type { ProgramLink } from '../virtual/link.ts';
 import { processorFeatures, processorName } from '../virtual/processor.ts';
@@ -100,7 +100,7 @@ function hostIdentity(): string {
     processorName(),
     processorFeatures(),
     readFileSync(packageFile('package.json'), 'utf8'),
-    hashOf(readFileSync(supervisorPath(), 'latin1')),
+    supervisorHash(),
     stepsVersion,
   ]);
   return ofHost;

@@ -9,7 +9,7 @@ import { imageOf } from '../images/opened.ts';
 import { cachePath, Workspace } from '../workspace.ts';
 import { whyNoSupervisor } from './availability.ts';
 import { Connections } from './connections.ts';
-import { supervisorPath } from './executable.ts';
+import { supervisorHash, supervisorPath } from './executable.ts';
 import { fill, Sandbox } from './sandbox.ts';
 
 const endsWithinUs = 300_000_000;
@@ -24,10 +24,8 @@ const wallMs = Date.UTC(2025, 0);
  */
 export function cachedOutput(job: Job, inputs: readonly string[]): string | null {
   if (whyNoSupervisor('/') !== null) return null;
-  const versions = [supervisorPath(), ...inputs].map((path) => [
-    path,
-    Math.floor(fs.statSync(path).mtimeMs),
-  ]);
+  // The supervisor's file time changes if several workers compile it at once.
+  const versions = [supervisorHash(), inputs.map((path) => Math.floor(fs.statSync(path).mtimeMs))];
   const hashOf = (value: unknown): string =>
     createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
   const family = `output-${hashOf([job.description, job.command, supervisorPath(), inputs])}`;

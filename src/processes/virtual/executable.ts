@@ -12,11 +12,17 @@ import { architecture } from './architecture.ts';
 const packedPrograms = { 'x86-64': 'dist/supervisor', arm64: 'dist/supervisor-arm64' } as const;
 const usageExitCode = 64;
 let found: string | undefined;
+let contentHash: string | undefined;
 
 /** Throws an Error that says why there is none. */
 export function supervisorPath(): string {
   found ??= process.env.ORDEAL_SUPERVISOR || find();
   return found;
+}
+
+export function supervisorHash(): string {
+  contentHash ??= createHash('sha256').update(fs.readFileSync(supervisorPath())).digest('hex');
+  return contentHash;
 }
 
 export const canExecute = (path: string): boolean => spawnSync(path).status === usageExitCode;

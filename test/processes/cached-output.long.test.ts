@@ -1,0 +1,20 @@
+import { utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { cachedOutput } from '../../src/processes/virtual/cached-output.ts';
+import { supervisorPath } from '../../src/processes/virtual/executable.ts';
+import { writePackage } from '../node-runtime/stage.ts';
+import { hasSupervisor } from './kit.ts';
+
+const job = { description: 'Testing the cache', command: ['/bin/true'], files: {}, seed: 0 };
+
+it.runIf(hasSupervisor())('keeps an output if another worker compiles the same supervisor', () => {
+  const input = join(writePackage({}), 'input');
+  writeFileSync(input, '');
+  const first = cachedOutput(job, [input]);
+  expect(first).not.toBeNull();
+  utimesSync(supervisorPath(), new Date(), new Date());
+  expect(cachedOutput(job, [input])).toBe(first);
+  utimesSync(input, 1, 1);
+  expect(cachedOutput(job, [input])).not.toBe(first);
+});
