@@ -97,7 +97,7 @@ const char *save_memory(const Thread *t) {
   Region r;
   for (FILE *maps = open_regions(t); next_region(maps, &r);) {
     struct stat file;
-    if (r.is_shared && r.is_lost) why_not = "it maps a file that it has deleted or changed";
+    if (r.is_shared && r.is_lost) why_not = "it maps a file that can no longer be found";
     if (r.is_shared && r.protection & PROT_WRITE) why_not = "it has shared memory";
     if (why_not) continue;
     if (r.is_lost) *r.path = 0;
