@@ -1,8 +1,7 @@
 /** Each test edits a real failure, so that it seems to come from the other architecture. */
-import { cpSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { architecture } from '../../src/processes/virtual/architecture.ts';
-import { replayForeign } from '../../src/sweep/trial/replay-foreign.ts';
 import { ScenarioFolder } from '../cli/scenario-folder.ts';
 import { hasSupervisor } from './kit.ts';
 
@@ -47,19 +46,6 @@ function moveToOther(path) {
 }
 const replay = (...more) => folder.ordeal('replay', 'window.ts', '--seed', '1', ...more);
 const planIn = ({ stdout }) => /--plan (\S+)/.exec(stdout)[1];
-
-it('records the origin of a kept plan before it tries nearby moments', async () => {
-  mkdirSync(folder.file('kept'));
-  folder.write('kept/result.json', '{}');
-  const origin = { architecture: other, property: 'service-runs' };
-  const run = async ({ files }) => {
-    if (!files) throw new Error('interrupted');
-    return { record: { verdict: 'inconclusive', digest: '1' }, unsaved: null };
-  };
-  const replaying = replayForeign(origin, { files: { folder: folder.file('kept') } }, run);
-  await expect(replaying).rejects.toThrow('interrupted');
-  expect(json('kept/result.json')).toEqual({ failedOn: origin });
-});
 
 describe.runIf(hasSupervisor())('a failure from another architecture', () => {
   let stored = '';

@@ -24,12 +24,12 @@ import {
 import { traceLines } from '../../sweep/results/pages/run-files.ts';
 import { summaryWith } from '../../sweep/results/pages/summary.ts';
 import {
-  addToResult,
   compareRuns,
   comparisonText,
   type RecordedRun,
   runIn,
   runOfPlan,
+  saveComparison,
   toolchainText,
 } from '../../sweep/results/recorded-run.ts';
 import { reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts';
@@ -142,7 +142,7 @@ async function replayIn(
       process.stdout.write(
         'A plan that passes does not prove a fix, because an edit can move the moment of a bug. A regression tries other moments too: see `ordeal docs debug`.\n',
       );
-    const problem = isKept ? addToResult(folder, { recorded: comparison }) : null;
+    const problem = isKept ? saveComparison(folder, comparison) : null;
     if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
   }
   if (record.snapshots && record.verdict === 'fail')

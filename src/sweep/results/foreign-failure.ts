@@ -5,7 +5,6 @@
 
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import * as z from 'zod';
 import { architecture } from '../../processes/virtual/architecture.ts';
 import {
   type Architecture,
@@ -15,7 +14,7 @@ import {
 import { notesIn, storedPlanName } from '../triage/store.ts';
 import { resultName } from './output.ts';
 import { reproduceCommand } from './reproduce.ts';
-import { readResult } from './result-file.ts';
+import { type Origin, originSchema, readResult } from './result-file.ts';
 
 export interface ForeignFailure {
   /** The path of its plan. */
@@ -35,10 +34,6 @@ export function foreignFailure(plan: string): ForeignFailure | null {
   const origin = originBeside(plan);
   return origin && origin.architecture !== architecture() ? { plan, ...origin } : null;
 }
-
-/** The field `failedOn` of a replay's `result.json`, unless that replay failed. */
-const originSchema = z.object({ architecture: z.enum(['x86-64', 'arm64']), property: z.string() });
-type Origin = z.output<typeof originSchema>;
 
 const originOf = (toolchain: Toolchain | undefined, property?: string): Origin | undefined =>
   toolchain && property ? { architecture: architectureOf(toolchain), property } : undefined;

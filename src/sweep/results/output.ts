@@ -21,7 +21,7 @@ import { eventsFile, eventsName } from './events-file.ts';
 import { historyVersion } from './history-file.ts';
 import { planText } from './plan-file.ts';
 import { responsesFile } from './responses-file.ts';
-import { resultText } from './result-file.ts';
+import { type Origin, resultText } from './result-file.ts';
 
 /** A trial with an injected bug has a folder of its own. */
 export const runFolder = (
@@ -57,6 +57,7 @@ export interface KeptRun {
   /** The text of its responses file. */
   readonly responses?: string | undefined;
   readonly digests?: DigestRecording | null;
+  readonly failedOn?: Origin | undefined;
 }
 
 /** BasePlan and result, as files of a folder. */
@@ -66,9 +67,10 @@ export const filesOf = ({
   plan,
   stoppedEarly,
   responses,
+  failedOn,
 }: KeptRun): Record<string, string> => ({
   [planName]: planText(plan, stoppedEarly ? '' : record.digest),
-  [resultName]: resultText(file, record),
+  [resultName]: resultText(file, record, failedOn),
   ...responsesFile(planName, responses),
 });
 

@@ -149,10 +149,10 @@ export function comparisonText({ matches, message }: Comparison, recorded: Recor
   return textOf([message, ...(matches ? [] : recordedLines(recorded))]);
 }
 
-/** Adds a replay's own fields to the result in `folder`. Returns why that failed, or null. */
-export function addToResult(folder: string, fields: object): string | null {
+/** Adds the comparison to the result in `folder`. Returns why that failed, or null. */
+export function saveComparison(folder: string, recorded: Comparison): string | null {
   const result = JSON.parse(readFileSync(join(folder, resultName), 'utf8')) as object;
-  const text = `${JSON.stringify({ ...result, ...fields }, null, 2)}\n`;
+  const text = `${JSON.stringify({ ...result, recorded }, null, 2)}\n`;
   return writeAside(folder, { [resultName]: text });
 }
 

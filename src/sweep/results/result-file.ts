@@ -20,9 +20,16 @@ import { storedRecordOf } from './stored-record.ts';
 const mostResultBytes = 64 * mebibyte;
 const mostSweepBytes = 256 * mebibyte;
 
+/** The field `failedOn` of a replay's `result.json`, unless that replay failed. */
+export const originSchema = z.object({
+  architecture: z.enum(['x86-64', 'arm64']),
+  property: z.string(),
+});
+export type Origin = z.output<typeof originSchema>;
+
 /** `file` is the name or path by which the scenario is found again. */
-export function resultText(file: string, record: RunRecord): string {
-  const header = { version: resultVersion, ordealVersion: packageVersion(), file };
+export function resultText(file: string, record: RunRecord, failedOn?: Origin): string {
+  const header = { version: resultVersion, ordealVersion: packageVersion(), file, failedOn };
   return `${JSON.stringify({ ...header, ...record, ...withTexts(record) }, null, 2)}\n`;
 }
 

@@ -7,7 +7,6 @@ import { writeAside } from '../files/write-aside.ts';
 import type { ForeignFailure } from '../results/foreign-failure.ts';
 import { planName } from '../results/output.ts';
 import { planText } from '../results/plan-file.ts';
-import { addToResult } from '../results/recorded-run.ts';
 import type { TrialRequest, TrialResponse } from './request.ts';
 
 export interface ForeignReplay {
@@ -25,13 +24,13 @@ export async function replayForeign(
   replay: TrialRequest,
   run: (request: TrialRequest) => Promise<TrialResponse>,
 ): Promise<ForeignReplay> {
-  const request = { ...replay, options: { failedOn: failure.architecture } };
-  const runAndMark = async (one: TrialRequest): Promise<TrialResponse> => {
-    const response = await run(one);
-    markOrigin(failure, one.files!.folder, response);
-    return response;
+  const { architecture, property } = failure;
+  const request = {
+    ...replay,
+    options: { failedOn: architecture },
+    files: { ...replay.files!, failedOn: { architecture, property } },
   };
-  const result = await runAndMark(request);
+  const result = await run(request);
   const ending = (where: string, last = { request, result }): ForeignReplay => ({
     ...last,
     ...recurrence(failure, last.result.record, where),
@@ -49,21 +48,10 @@ export async function replayForeign(
   if (record.verdict !== 'fail')
     return ending(`with its plan, or in ${counted(others, 'trial')} at nearby moments`);
 
-  const problem = writeAside(files!.folder, { [planName]: planText(start.plan) });
+  const problem = writeAside(files.folder, { [planName]: planText(start.plan) });
   if (problem !== null) throw new Error(`could not save the plan that fails here: ${problem}`);
-  const nearby = { ...request, planFile: join(files!.folder, planName) };
-  return ending('at a nearby moment', { request: nearby, result: await runAndMark(nearby) });
-}
-
-/** The kept plan must not pass later, even if the user interrupts the trials that follow. */
-function markOrigin(
-  { architecture, property }: ForeignFailure,
-  folder: string,
-  { record, unsaved }: TrialResponse,
-): void {
-  if (record.verdict === 'fail' || record.digest === '' || unsaved !== null) return;
-  const problem = addToResult(folder, { failedOn: { architecture, property } });
-  if (problem !== null) throw new Error(`could not save where the plan has failed: ${problem}`);
+  const nearby = { ...request, planFile: join(files.folder, planName) };
+  return ending('at a nearby moment', { request: nearby, result: await run(nearby) });
 }
 
 function recurrence(

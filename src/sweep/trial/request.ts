@@ -6,6 +6,7 @@ import type { Difference } from '../../report/reporter.ts';
 import type { MixedFault } from '../../services/faults/disturbance.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import type { Signature } from '../../trial/search/shrink/signature.ts';
+import type { Origin } from '../results/result-file.ts';
 import type { AnyOptions, AnyScenarioInput } from '../systems.ts';
 import type { Advice } from './advised-trial.ts';
 import type { Fact, Facts, Failure } from './facts.ts';
@@ -71,6 +72,8 @@ export interface TrialFiles {
   readonly trace?: string;
   /** For the digest after each event, which `--verify` compares. */
   readonly digests?: string | undefined;
+  /** Saved with a result that is no failure, so that the kept plan cannot pass later. */
+  readonly failedOn?: Origin;
 }
 
 /** Where `--verify` keeps a run's files until both runs are compared. */

@@ -172,7 +172,8 @@ function save(
     const responses =
       record.verdict === 'fail' ? responsesText(outcome.responses, redact) : undefined;
     const run = { file: nameToGive(file), record, plan, nodeLogs, responses, digests };
-    return saveRun(folder, run, history, redact);
+    const failedOn = record.verdict === 'fail' ? undefined : files?.failedOn;
+    return saveRun(folder, { ...run, failedOn }, history, redact);
   };
   if (files?.digests !== undefined) {
     saveDigests(files.digests, outcome.digests!);
