@@ -4,6 +4,7 @@ import { groupBy } from '../base/collections.ts';
 import type { Anomalies } from '../harness/check/ledger.ts';
 import * as services from '../kafka-services/checks/properties.ts';
 import * as delivery from '../kafka-suite/checks/delivery/properties.ts';
+import type { Warning } from '../services/checks/warnings.ts';
 import { excuses } from '../trial/checks/excuses.ts';
 import type { TrialResult } from '../trial/run/result.ts';
 import type { AnomalySum, Checked } from './checked.ts';
@@ -55,20 +56,29 @@ const ofServices: ReadonlySet<string> = new Set(
   Object.values(services).flatMap((one) => ('name' in one ? one.name : [])),
 );
 
+/** Those that the verdict does not name. If every trial runs services, only the services' own. */
+function otherAnomalies({ anomalies }: Checked, runs: readonly TrialResult[]): AnomalySum[] {
+  const isOfServices = runs.every(({ processes }) => processes !== undefined);
+  return anomalies.filter(
+    (one) => !isAllowedLoss(one) && (!isOfServices || ofServices.has(one.property)),
+  );
+}
+
+/** The cases of the other anomalies, and of the warnings for which `isCounted` holds. */
+export const anomalyCount = (
+  checked: Checked,
+  runs: readonly TrialResult[],
+  isCounted: (warning: Warning) => boolean,
+): number =>
+  sumOf(otherAnomalies(checked, runs)) +
+  sumOf(runs.flatMap(({ warnings = [] }) => warnings.filter(isCounted)));
+
 /**
  * One line that counts the other anomalies, with their main reasons; empty if there are none.
  * `where` says where they are listed.
- * If every trial runs services, it counts only the anomalies of those.
  */
-export function anomalyLine(
-  { anomalies }: Checked,
-  runs: readonly TrialResult[],
-  where: string,
-): string {
-  const isOfServices = runs.every(({ processes }) => processes !== undefined);
-  const shown = anomalies.filter(
-    (one) => !isAllowedLoss(one) && (!isOfServices || ofServices.has(one.property)),
-  );
+export function anomalyLine(checked: Checked, runs: readonly TrialResult[], where: string): string {
+  const shown = otherAnomalies(checked, runs);
   const counts = (['allowed', 'excused'] as const).flatMap((kind) => {
     const own = shown.filter((one) => one.kind === kind);
     const rules = [...groupBy(own, ({ rule }) => rule)]

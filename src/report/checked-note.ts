@@ -112,7 +112,7 @@ export function leftOutNote([first]: readonly TrialResult[]): string | null {
     : `${leftOut.length} of ${checked + leftOut.length} routes, topics and programs not checked`;
 }
 
-const leftOutLines = (runs: readonly TrialResult[]): string =>
+export const leftOutLines = (runs: readonly TrialResult[]): string =>
   [...groupByScenario(runs.filter(({ found }) => found?.leftOut.length))]
     .map(
       ([name, own]) =>

@@ -1,5 +1,5 @@
 import { hasSuspicions } from './checked-note.ts';
-import type { Reporter, Reproduce } from './reporter.ts';
+import type { CommandFor, Reporter, Reproduce } from './reporter.ts';
 import { terminalReporter } from './terminal.ts';
 
 const signs = { pass: '·', fail: '✗', inconclusive: '?' } as const;
@@ -9,8 +9,8 @@ const perLine = 80;
  * A sign for each run; what did not pass is told at the end: a line for each failure, and what
  * could not be judged.
  */
-export function dotReporter(reproduce: Reproduce): Reporter {
-  const terminal = terminalReporter({ verbose: false, reproduce });
+export function dotReporter(reproduce: Reproduce, commandFor?: CommandFor): Reporter {
+  const terminal = terminalReporter({ verbose: false, reproduce, commandFor });
   let said = 0;
   let undecided = '';
   return {

@@ -9,28 +9,59 @@ import { groupByScenario } from './reporter.ts';
 
 const mostLines = 30;
 
+interface EffectRow {
+  readonly name: string;
+  readonly cells: number;
+  readonly applicable: readonly string[];
+  readonly missing: readonly string[];
+  readonly isSampled: boolean;
+}
+
+export interface EffectCoverage {
+  /** The effects that lack the most faults come first. */
+  readonly rows: readonly EffectRow[];
+  /** The pairs of an effect and a fault that applies to it. */
+  readonly cells: number;
+  readonly covered: number;
+  /** What would cover the other pairs. */
+  readonly remedy: keyof typeof advice;
+}
+
+const advice = {
+  clock: 'use the virtual clock',
+  seeds: `run with --runs ${rounds.length}`,
+  explore: 'run `ordeal explore`',
+};
+
+/** For the runs of one scenario. */
+export function effectCoverage(runs: readonly TrialResult[]): EffectCoverage {
+  const all = runs.flatMap(({ effects = [] }) => effects);
+  const rows = [
+    ...groupBy(
+      all,
+      ({ service, operation, place }) => `${service}: ${operation}${place ? ` ${place}` : ''}`,
+    ),
+  ]
+    .map(([name, same]) => {
+      const met = new Set(same.flatMap(({ faults }) => faults));
+      const applicable = [...new Set(same.flatMap((one) => one.applicable ?? one.faults))];
+      const missing = applicable.filter((one) => !met.has(one));
+      const isSampled = same.every((one) => one.isSampled);
+      return { name: printable(name), cells: applicable.length, applicable, missing, isSampled };
+    })
+    .sort((a, b) => b.missing.length - a.missing.length || (a.name < b.name ? -1 : 1));
+  const cells = rows.reduce((sum, row) => sum + row.cells, 0);
+  const covered = rows.reduce((sum, { missing }) => sum - missing.length, cells);
+  return { rows, cells, covered, remedy: remedyFor(runs) };
+}
+
 export function effectLines(records: readonly TrialResult[]): string {
   const blocks = [...groupByScenario(records)].map(([scenario, runs]) => {
     const all = runs.flatMap(({ effects = [] }) => effects);
     const hasPassed = runs.every(({ verdict }) => verdict === 'pass');
     // A failure can end the faults of its seed, so a whole sweep says what is still untested.
     if (all.length === 0 || (!hasPassed && lacksSeeds(runs))) return '';
-    const rows = [
-      ...groupBy(
-        all,
-        ({ service, operation, place }) => `${service}: ${operation}${place ? ` ${place}` : ''}`,
-      ),
-    ]
-      .map(([name, same]) => {
-        const met = new Set(same.flatMap(({ faults }) => faults));
-        const applicable = [...new Set(same.flatMap((one) => one.applicable ?? one.faults))];
-        const missing = applicable.filter((one) => !met.has(one));
-        const isSampled = same.every((one) => one.isSampled);
-        return { name: printable(name), cells: applicable.length, applicable, missing, isSampled };
-      })
-      .sort((a, b) => b.missing.length - a.missing.length || (a.name < b.name ? -1 : 1));
-    const cells = rows.reduce((sum, row) => sum + row.cells, 0);
-    const covered = rows.reduce((sum, { missing }) => sum - missing.length, cells);
+    const { rows, cells, covered, remedy } = effectCoverage(runs);
     const open = rows.filter(({ missing }) => missing.length > 0);
     if (!hasPassed && open.length === 0) return '';
     const shown = open.slice(0, mostLines);
@@ -42,7 +73,7 @@ export function effectLines(records: readonly TrialResult[]): string {
     if (open.length > mostLines) lines.push(`  and ${open.length - mostLines} more\n`);
     if (open.length > 0)
       lines.push(
-        `  To cover the rest, ${hasPassed ? adviceFor(runs) : 'fix the failures or leave out their faults'}.\n`,
+        `  To cover the rest, ${hasPassed ? advice[remedy] : 'fix the failures or leave out their faults'}.\n`,
       );
     const pairs = rows.flatMap(({ applicable }) => applicable).filter(isPair).length;
     const unmet = rows.flatMap(({ missing }) => missing).filter(isPair).length;
@@ -73,12 +104,10 @@ function recoveryLine(runs: readonly TrialResult[]): string {
 const lacksSeeds = (runs: readonly TrialResult[]): boolean =>
   rounds.some((_, at) => !runs.some(({ seed }) => seed === String(at + 1)));
 
-function adviceFor(runs: readonly TrialResult[]): string {
-  if (runs.some(({ realTime }) => realTime) && !lacksSeeds(runs)) return 'use the virtual clock';
+function remedyFor(runs: readonly TrialResult[]): EffectCoverage['remedy'] {
+  if (runs.some(({ realTime }) => realTime) && !lacksSeeds(runs)) return 'clock';
   const takesTurns = runs.some(({ faults }) =>
     faults.some(({ kind }) => kind === 'at-each-effect'),
   );
-  return lacksSeeds(runs) && takesTurns
-    ? `run with --runs ${rounds.length}`
-    : 'run `ordeal explore`';
+  return lacksSeeds(runs) && takesTurns ? 'seeds' : 'explore';
 }

@@ -59,6 +59,9 @@ export interface Difference {
 /** The command that runs a record's seed again; `anywhere`: without files that only we have. */
 export type Reproduce = (record: RunRecord, anywhere?: boolean) => string;
 
+/** The command `run` or `explore` for a record's scenario, without any choice of seeds. */
+export type CommandFor = (record: RunRecord, command: 'run' | 'explore') => string;
+
 /** Failures that are recognised as the same, in one line. */
 export interface DistinctFailure {
   readonly id: string;

@@ -101,10 +101,13 @@ function excerpt(message: string): string {
 }
 
 /** A line for each rule and subject, with its number of cases and its first example. */
-export function warningLines(records: readonly TrialResult[]): string {
+export function warningLines(
+  records: readonly TrialResult[],
+  isShown: (warning: Warning) => boolean = () => true,
+): string {
   const found = new Map<string, { first: Warning; where: string; cases: number; trials: number }>();
   for (const { scenario, seed, warnings = [] } of records) {
-    for (const warning of warnings) {
+    for (const warning of warnings.filter(isShown)) {
       const key = JSON.stringify([scenario, warning.rule, warning.subject, warning.detail]);
       const sum = found.get(key) ?? {
         first: warning,

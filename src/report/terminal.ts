@@ -30,10 +30,12 @@ import {
   table,
 } from './format.ts';
 import { withoutLine } from './left-out-fault.ts';
-import { editNote, mutedIn, problemsOf } from './outcome.ts';
+import { editNote, mutedIn, outcomeOf, problemsOf } from './outcome.ts';
 import { skewTable } from './partition-load.ts';
+import { shortPass } from './pass/short-pass.ts';
 import { printable } from './printable.ts';
 import {
+  type CommandFor,
   type Difference,
   type DistinctFailure,
   groupByScenario,
@@ -65,9 +67,11 @@ import {
 } from './text/words.ts';
 
 export interface TerminalOptions {
-  /** Adds a line for each passing run too. */
+  /** Adds a line for each passing run, and the details that a short pass leaves out. */
   readonly verbose: boolean;
   readonly reproduce: Reproduce;
+  /** Missing where the scenarios' files are unknown, as in a merge. */
+  readonly commandFor?: CommandFor | undefined;
 }
 
 export function terminalReporter(options: TerminalOptions): Reporter {
@@ -94,19 +98,28 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       );
     },
     end(end) {
-      const checked = checkedOf(end);
-      const coverage = end.coverage === null ? '' : `${coverageTables(end.coverage, checked)}\n`;
-      const anomalies =
-        coverage === '' ? anomalyLine(checked, end.records, '--coverage lists them') : '';
-      const failures = end.failures.length === 0 ? '' : `${failureTable(end.failures)}\n\n`;
-      const summary = end.records.length === 0 ? '' : `${summaryTable(end.records)}\n\n`;
-      const skew = skewTable(end.records);
-      const warnings =
-        warningLines(end.records) + standInLines(end.records) + regressionLines(end.records);
-      const services = `${serviceTable(end.records)}${effectLines(end.records)}${snapshotLines(end)}${warnings}${warnings === '' ? '' : '\n'}`;
-      return `\n${summary}${skew}${services}${coverage}${failures}${anomalies}${notCheckedLines(end.records, Boolean(end.coverage))}${closing(end, planned)}`;
+      const { records } = end;
+      const summary = records.length === 0 ? '' : `${summaryTable(records)}\n\n`;
+      const isPass = outcomeOf(end) === 'pass' && end.failures.length === 0;
+      const isShort = isPass && records.length > 0 && !options.verbose && end.coverage === null;
+      const body = isShort
+        ? regressionLines(records) + shortPass(end, options.commandFor)
+        : details(end);
+      return `\n${summary}${skewTable(records)}${body}${closing(end, planned)}`;
     },
   };
+}
+
+function details(end: SweepEnd): string {
+  const { records } = end;
+  const checked = checkedOf(end);
+  const coverage = end.coverage === null ? '' : `${coverageTables(end.coverage, checked)}\n`;
+  const anomalies = coverage === '' ? anomalyLine(checked, records, '--coverage lists them') : '';
+  const failures = end.failures.length === 0 ? '' : `${failureTable(end.failures)}\n\n`;
+  const warnings = warningLines(records) + standInLines(records) + regressionLines(records);
+  const services = serviceTable(records) + effectLines(records) + snapshotLines(end);
+  const notChecked = notCheckedLines(records, coverage !== '');
+  return `${services}${warnings && `${warnings}\n`}${coverage}${failures}${anomalies}${notChecked}`;
 }
 
 /**

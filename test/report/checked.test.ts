@@ -46,11 +46,12 @@ describe('allowed and excused anomalies', () => {
     );
   });
 
-  it('take one line in the terminal, and none for the cluster of a service', () => {
-    expect(terminal.end(ended([run(1)]))).toContain(
+  it('take one line in the verbose output, and none for the cluster of a service', () => {
+    const verbose = terminalReporter({ verbose: true, reproduce });
+    expect(verbose.end(ended([run(1)]))).toContain(
       '\nanomalies: 7 excused (process-held-up); --coverage lists them\n',
     );
-    expect(terminal.end(ended([{ ...run(1), processes: [] }]))).not.toContain('anomalies');
+    expect(verbose.end(ended([{ ...run(1), processes: [] }]))).not.toContain('anomalies');
   });
 
   it('are listed with their reasons by --coverage', () => {

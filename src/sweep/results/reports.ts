@@ -15,7 +15,14 @@ import { jsonReporter } from '../../report/json.ts';
 import { junitReporter } from '../../report/junit.ts';
 import { lcovFile } from '../../report/lcov.ts';
 import { mutedIn } from '../../report/outcome.ts';
-import type { Replayed, Reporter, Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';
+import type {
+  CommandFor,
+  Replayed,
+  Reporter,
+  Reproduce,
+  SweepEnd,
+  SweepStart,
+} from '../../report/reporter.ts';
 import { summaryReporter } from '../../report/summary.ts';
 import { terminalReporter } from '../../report/terminal.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
@@ -32,6 +39,7 @@ import { type ReporterName, reporterNames } from './reporter-names.ts';
 /** What some reporters need beside results. */
 interface Means {
   readonly assets: PageAssets | null;
+  readonly commandFor: CommandFor | undefined;
   /** The pages of trials, seen from the reporter's own file. */
   readonly pageOf: PageOf;
   /** What the store has of a failure. */
@@ -62,9 +70,12 @@ function afterTriage(reporter: Reporter): Reporter {
 }
 
 const kinds: Readonly<Record<ReporterName, Kind>> = {
-  default: { create: (reproduce) => terminalReporter({ verbose: false, reproduce }) },
+  default: {
+    create: (reproduce, { commandFor }) =>
+      terminalReporter({ verbose: false, reproduce, commandFor }),
+  },
   verbose: { create: (reproduce) => terminalReporter({ verbose: true, reproduce }) },
-  dot: { create: dotReporter },
+  dot: { create: (reproduce, { commandFor }) => dotReporter(reproduce, commandFor) },
   json: { create: jsonReporter },
   junit: { create: junitReporter, file: 'junit.xml' },
   github: { create: (reproduce) => afterTriage(githubReporter(reproduce)), isTrusted: true },
@@ -132,6 +143,7 @@ export class Reports {
     directory: string,
     reproduce: Reproduce,
     assets: PageAssets | null = null,
+    commandFor?: CommandFor,
   ) {
     this.#directory = directory;
     this.#results = jsonReporter(reproduce);
@@ -143,6 +155,7 @@ export class Reports {
       const folder = path === null ? join(directory, latest) : dirname(path);
       const reporter = create(reproduce, {
         assets,
+        commandFor,
         pageOf: pagesFrom(folder, directory),
         storeOf: (id) => filesOfFailure(storeFolder(directory), id),
       });

@@ -25,6 +25,19 @@ export function reproduceCommand(
   return words.map(pastedWord).join(' ');
 }
 
+/** Runs or explores a scenario. `explore` has no flag for an injected bug or for Apache Kafka. */
+export function scenarioCommand(
+  command: 'run' | 'explore',
+  scenario: string,
+  bug: string | null = null,
+  kafka?: string,
+): string {
+  const words = [...commandWords[runtime], command, scenario];
+  if (command === 'run' && bug !== null) words.push('--bug', bug);
+  if (command === 'run' && kafka !== undefined) words.push('--kafka', kafka);
+  return words.map(pastedWord).join(' ');
+}
+
 /** Adds the flag without which the failure of a diagnostic is only a suspicion. */
 export const strictIf = (isStrict: boolean | undefined, command: string): string =>
   isStrict ? `${command} --strict` : command;

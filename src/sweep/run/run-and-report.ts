@@ -60,9 +60,9 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
   const usedMs = (): number => performance.now() - prepared.startedMs;
   const time = new TimeBudget(settings.budget.wallMs, usedMs);
   const totals = new Totals(selections, settings, unfinished.results);
-  const { reproduce } = totals;
+  const { reproduce, commandFor } = totals;
   const assets = await assetsFor(settings.reporters);
-  const reports = new Reports(settings.reporters, directory, reproduce, assets);
+  const reports = new Reports(settings.reporters, directory, reproduce, assets, commandFor);
   const folder = storeFolder(directory);
   // The store replays its failures on the default cluster, so `--kafka` and `--bug` do not use it.
   const usesStore = settings.kafka === undefined && settings.bug === null;

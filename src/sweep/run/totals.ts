@@ -4,12 +4,18 @@ import { join } from 'node:path';
 import { verdictWithoutGaps } from '../../harness/run/result.ts';
 import type { Tally } from '../../harness/search/coverage/tally.ts';
 import type { CheckedSum } from '../../report/checked.ts';
-import type { Difference, Reproduce, SweepEnd, SweepProblem } from '../../report/reporter.ts';
+import type {
+  CommandFor,
+  Difference,
+  Reproduce,
+  SweepEnd,
+  SweepProblem,
+} from '../../report/reporter.ts';
 import { runKey } from '../../report/reporter.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 import { planName, runFolder } from '../results/output.ts';
-import { reproduceCommand, withFlagsOf } from '../results/reproduce.ts';
+import { reproduceCommand, scenarioCommand, withFlagsOf } from '../results/reproduce.ts';
 import { compareSeeds } from '../seeds.ts';
 import { Failures } from '../triage/failures.ts';
 import type { TrialResponse } from '../trial/request.ts';
@@ -102,6 +108,14 @@ export class Totals {
       ? join(runFolder(directory, name, seed), planName)
       : null;
     return withFlagsOf(record, reproduceCommand(asked, seed, plan, outputDir, bug, kafka));
+  };
+
+  readonly commandFor: CommandFor = (record, command) => {
+    const { kafka, bug } = this.#settings;
+    const { scenario } = this.#selections.find(
+      ({ scenario }) => scenario.name === record.scenario,
+    )!;
+    return scenarioCommand(command, scenario.asked, bug, kafka);
   };
 }
 
