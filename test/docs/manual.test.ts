@@ -38,7 +38,8 @@ describe('the manual', () => {
   });
 
   it('names a real property, or none, for each guarantee', () => {
-    const rows = read('docs/reference/guarantees.md').match(/^\| (?!API ).*/gm)!;
+    const tables = read('docs/guides/cluster-guarantees.md').split('## What a client may')[1]!;
+    const rows = tables.match(/^\| (?!API ).*/gm)!;
     const labels = propertyNames.map(propertyLabel);
     for (const cell of rows.map((row) => row.split('|').at(-2)!.trim())) {
       const names = [...cell.replace(/\(.*/, '').matchAll(/`(.+?)`/g)].map(([, name]) => name);

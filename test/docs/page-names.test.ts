@@ -19,7 +19,8 @@ const releasedNames = list(`
   reference/properties reference/real-servers reference/scenario reference/schema-registry
   reference/settings reference/stand-ins reference/streams reference/warnings results upgrading
   internals configs differences foreign-code museum scale scenarios searching seeing-why sweeps
-  testing-your-app writing reference/liveness-probes
+  testing-your-app writing reference/liveness-probes reference/ci-service reference/image-cache
+  reference/linux
 `);
 
 /** The sections to which the reports of release 0.7.0 link. */

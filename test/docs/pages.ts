@@ -23,8 +23,8 @@ export const pages: readonly string[] = [
 
 const referenceWithSamples: readonly string[] = [
   'ci',
-  'ci-service',
   'custom-checks',
+  'live',
   'own-dependency',
   'process-settings',
   'security',

@@ -26,7 +26,7 @@ export const formerPages: ReadonlyMap<string, string> = new Map([
   ['writing', 'reference/custom-checks'],
   ['performance', 'results'],
   ['guides/ci', 'reference/ci'],
-  ['guides/ci-service', 'reference/ci-service'],
+  ['guides/ci-service', 'reference/live'],
   ['guides/custom-checks', 'reference/custom-checks'],
   ['guides/own-dependency', 'reference/own-dependency'],
   ['guides/security', 'reference/security'],
@@ -34,6 +34,11 @@ export const formerPages: ReadonlyMap<string, string> = new Map([
   ['reference/node-modules', 'reference/node-runtime'],
   ['reference/liveness-probes', 'reference/recovery'],
   ['reference/real-servers', 'reference/mongodb-and-mysql'],
+  ['reference/ci-service', 'reference/live'],
+  ['reference/guarantees', 'guides/cluster-guarantees'],
+  ['reference/image-cache', 'guides/images'],
+  ['reference/linux', 'reference/process-settings'],
+  ['reference/streams', 'guides/streams'],
 ]);
 
 /** The pages and folders in the order of the README's table. */
