@@ -32,7 +32,7 @@ export function differencesPage(version: string, judged: readonly Judged[]): str
     'Every field of every response is compared, as well as whether there is a response and ' +
       'whether the',
     'connection stays open. So are the resulting logs, topics and settings. The',
-    'text of error messages and documentation is counted separately. These rules apply:',
+    'text of error messages and documentation is counted separately. These rules make exceptions:',
     '',
     ...[...rules.map(({ sentence }) => sentence), ...otherRules].map((line) => `- ${line}`),
     '',

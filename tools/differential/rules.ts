@@ -120,8 +120,10 @@ export const rules: readonly Rule[] = [
 export const otherRules: readonly string[] = [
   'Array elements are matched by name, id or index, not by position.',
   'In a response about all topics or groups, only those of the case are compared.',
-  'Compressed batches are compared by their records, not by the codec’s bytes.',
-  'The checksum of a transactional batch and the time of a marker are not compared.',
+  'Compressed batches are compared by the offset and timestamp of each record and the first ' +
+    '100 bytes of its key and value.',
+  'The checksum, producer id and base sequence of a transactional or compressed batch are not ' +
+    'compared. Nor is the time of a marker.',
 ];
 
 export function generalForm(path: string, value: unknown, view: View): string {
