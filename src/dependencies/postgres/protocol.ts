@@ -66,6 +66,8 @@ export function postgresProtocol(): Protocol {
 
   function responseOf(type: string, to: Sent | undefined): Omit<Frame, 'length'> {
     const { id = null, isHidden = false } = (to && requests.get(to)) ?? {};
+    // A failed COMMIT has one result, its error. psycopg rejects the result of our ROLLBACK.
+    if (to?.type === 'Q' && type === 'C' && isHidden) return { id, isHidden };
     if (to === undefined || type === 'Z' || type === 'E' || to.type === 'Q') return { id };
     // After a Flush, the result arrives before the Sync has committed the statement.
     const [next] = decoder.awaited;
