@@ -28,7 +28,7 @@ const dotted = ({ key = '' }: Entry): string =>
     .replace(/[._[]+/g, '.');
 
 export const isOfSpring = (entry: Entry): boolean =>
-  /^spring\.(kafka|cloud\.stream)\./.test(dotted(entry));
+  dotted(entry).startsWith('spring.kafka.') || unread.test(dotted(entry));
 
 /** Other entries stay as they are. Throws a UsageError. */
 export function withSpringSettings(entries: readonly Entry[]): readonly Entry[] {
