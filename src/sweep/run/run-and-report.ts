@@ -3,7 +3,12 @@
 import { whyRealTime } from '../../processes/virtual/availability.ts';
 import { outcomeOf } from '../../report/outcome.ts';
 import { printableLines } from '../../report/printable.ts';
-import { runKey, type SweepEnd, type SweepStart } from '../../report/reporter.ts';
+import {
+  runKey,
+  type SweepEnd,
+  type SweepProblem,
+  type SweepStart,
+} from '../../report/reporter.ts';
 import { describeFailure } from '../../report/terminal.ts';
 import { about } from '../about.ts';
 import { exitCodeOf } from '../exit.ts';
@@ -146,7 +151,12 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
     ...(Object.keys(totals.reads).length > 0 && { reads: totals.reads }),
     cut: totals.whyIncomplete(interrupted),
     ...((settings.shard?.count ?? 1) > 1 && { isShard: true }),
-    problems: [...problems.errors, ...notReplayed, ...totals.untested(interrupted)],
+    problems: [
+      ...problems.errors,
+      ...notReplayed,
+      ...totals.untested(interrupted),
+      ...(interrupted.aborted ? workers.unreported.map(stoppedTrial) : []),
+    ],
   };
   const { end, problem } = reports.end(found, lastFailedFile(start, found, prepared.failedBefore));
   problems.notSaved(problem);
@@ -156,6 +166,11 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
   pages.announce();
   return exitCodeOf[outcomeOf(end)];
 }
+
+const stoppedTrial = (found: string): SweepProblem => ({
+  kind: 'interrupted',
+  message: `a trial was stopped after it had found that ${found}`,
+});
 
 /** Chooses the runner: the Redis queue, or the workers of this machine. */
 async function runTrials(

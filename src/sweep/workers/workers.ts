@@ -21,6 +21,8 @@ export class Workers implements TrialRunner {
   /** Makes every trial strict, also those of a shrink or of `--verify`. */
   isStrict: boolean;
   readonly slow: SlowTrials | null;
+  /** The violations that trials had found when they ended without a result, in words. */
+  readonly unreported: string[] = [];
   readonly #stallSeconds: number;
   readonly #keep: PoolOptions['keep'];
   #processes: WorkerProcess[];
@@ -121,7 +123,10 @@ export class Workers implements TrialRunner {
         },
       );
     } catch (error) {
-      if (shown?.verdict) (error as Error).message += ` (it had found that ${shown.verdict})`;
+      if (shown?.verdict) {
+        (error as Error).message += ` (it had found that ${shown.verdict})`;
+        this.unreported.push(shown.verdict);
+      }
       throw error;
     } finally {
       shown?.end();

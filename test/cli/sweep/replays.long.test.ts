@@ -95,6 +95,7 @@ it('names the verdict of a worker that is lost while it explains it', async () =
   });
   const workers = new Workers(1, { showsProgress: true });
   await expect(workers.run({ seed: '5' })).rejects.toThrow('lost (it had found that it fails)');
+  expect(workers.unreported).toEqual(['it fails']);
   spy.mockRestore();
   workers.kill();
 });
