@@ -93,7 +93,7 @@ export const flowAtLeastOnce = serviceProperty({
       ? `. The record was still in ${c.storedIn} after a wait of ${seconds(c.waitedMs!)}. If a ` +
         'service takes it from there later, raise catchUpWithinMs'
       : '') +
-    (c.otherLoss ? `. ${c.otherLoss} was lost in another way, with no fault in its story` : '') +
+    (c.otherLoss ? `. ${c.otherLoss} was lost too, and its story does not show this cause` : '') +
     (c.writesSeen ? `. No output at all arrived there. Writes seen: ${c.writesSeen}` : ''),
 });
 
