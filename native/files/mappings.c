@@ -3,6 +3,7 @@
  * writing and at msync. The kernel's own updates depend on when the host writes pages back.
  */
 #include "../disk/disk.h"
+#include "../snapshot/snapshot.h"
 #include <sys/mman.h>
 
 typedef struct Mapping {
@@ -25,6 +26,8 @@ Progress on_shared_mmap(Thread *t) {
   if (fstat(own, &file) || !S_ISREG(file.st_mode) || file.st_nlink == 0) return DONE;
   long address = perform(t, NULL);
   if (address < 0) return DONE;
+  /* A stored step of a start-up would lack the stores. */
+  note_unrepeatable();
   touch_content(own);
   name_of(own, path);
   Mapping mapping = {mappings, t->process, address, arg(t, 1), arg(t, 5), inode_for(&file), NULL};

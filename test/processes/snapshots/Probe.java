@@ -13,6 +13,19 @@ public class Probe {
     return List.of(System.getenv("FEATURES").split(",")).contains(feature);
   }
 
+  /** Returns what the file holds a while after the mapping is gone. */
+  static String storeThroughMapping(Path path) throws Exception {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      ByteBuffer mapped = file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 5);
+      mapped.put("hello".getBytes());
+      var field = Class.forName("sun.misc.Unsafe").getDeclaredField("theUnsafe");
+      field.setAccessible(true);
+      field.getType().getMethod("invokeCleaner", ByteBuffer.class).invoke(field.get(null), mapped);
+    }
+    Thread.sleep(1500);
+    return Files.readString(path);
+  }
+
   public static void main(String[] args) throws Exception {
     Map<String, Object> seen = new TreeMap<>();
     seen.put("drawnAtStart", UUID.randomUUID());
@@ -34,6 +47,7 @@ public class Probe {
     seen.put("listed", has("list") ? new File(System.getenv("DATA")).list().length : 0);
     seen.put("linked", has("link") ? Files.readString(Path.of("current").toRealPath()) : "");
     if (has("folder")) seen.put("folderMs", new File(System.getenv("DATA"), "lock").lastModified());
+    if (has("map")) seen.put("mapped", storeThroughMapping(temporary.resolve("mapped")));
     DatagramSocket udp = has("udp") ? new DatagramSocket() : null;
     Pipe pipe = Pipe.open();
     Selector selector = Selector.open();

@@ -137,6 +137,12 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect([cold.plan.snapshots, warm.result.digest]).toEqual([true, cold.result.digest]);
   });
 
+  it('keeps what a start-up stored through a memory mapping, also with a warm cache', async () => {
+    const [cold, warm] = [await run({ features: 'map' }), await run({ features: 'map' })];
+    expect([cold.seen[0].mapped, warm.seen[0].mapped]).toEqual(['hello', 'hello']);
+    expect(warm.result.digest).toBe(cold.result.digest);
+  });
+
   it('draws new values from a generator that it first uses after the start-up', async () => {
     expect((await run({ features: 'late' })).distinct('math')).toBe(4);
   });
