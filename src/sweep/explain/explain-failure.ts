@@ -124,4 +124,4 @@ export const hitsNodes = ({ faults }: TrialResult): boolean =>
 
 /** In real time, a failure can stay away by chance, and that would look like a cause. */
 export const needsExactReplays =
-  'explain compares exact replays, which a scenario with a command does not have: use replay --logs';
+  'explain compares exact replays, which a trial in real time does not have: use replay --logs';

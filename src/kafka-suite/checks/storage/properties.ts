@@ -200,7 +200,7 @@ export const compactionComplete = diagnostic({
 export const deletedWhenAcknowledged = diagnostic({
   name: 'deleted-when-acknowledged',
   headline: 'A deletion is acknowledged too early',
-  sentence: 'DeleteRecords succeeded while a live replica still had the records',
+  sentence: 'DeleteRecords succeeded with a low watermark below the requested offset',
   risk: 'a DeleteRecords request succeeds',
   say: (c: { node: number; partition: string; offset: number; lowWatermark: number }) =>
     `node ${c.node} acknowledged the deletion of ${c.partition} below offset ${c.offset}, but a ` +
