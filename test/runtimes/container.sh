@@ -2,7 +2,7 @@
 # Runs the Go example from the installed package in containers, as root and as a user without an account.
 # With Docker's defaults it must get the manual's flags as the remedy, and with those the host's digest.
 # So must its image, and a JVM that is restored from a snapshot. The example's bug must get its source line.
-# It needs root, runc, umoci, Go and a JDK.
+# It needs root, runc, umoci, Go and a JDK. Without the absolute path of a tarball as its argument, it packs the checkout.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source=$PWD work=$(mktemp -d)
@@ -10,13 +10,16 @@ trap 'rm -rf "$work"' EXIT
 chmod 755 "$work"
 mkdir "$work"/{checkout,app,node}
 cp "$(node -p process.execPath)" "$work/node"
-# Packing rebuilds dist, from which other tests may be running.
 git ls-files -z | xargs -0 cp --parents -t "$work/checkout"
-cp -al node_modules "$work/checkout" 2>/dev/null || cp -an node_modules "$work/checkout"
-(cd "$work/checkout" && npm pack --silent --pack-destination "$work" >/dev/null)
+if [ $# = 0 ]; then
+  # In a copy, because packing rebuilds dist, from which other tests may be running.
+  cp -al node_modules "$work/checkout" 2>/dev/null || cp -an node_modules "$work/checkout"
+  (cd "$work/checkout" && npm pack --silent --pack-destination "$work" >/dev/null)
+  set -- "$work"/ordeal-*.tgz
+fi
 cd "$work/app"
 echo '{ "private": true, "type": "module" }' >package.json
-npm install --no-audit --no-fund --loglevel=error "$work"/ordeal-*.tgz
+npm install --no-audit --no-fund --loglevel=error "$1"
 cp -r "$work"/checkout/examples/real-processes/{go,billing.ts} .
 (cd go && go build -trimpath -buildvcs=false)
 (cd "$source" && node --import tsx test/runtimes/pack-example.ts "$work/app/go" "$work/app/go/go.tar")

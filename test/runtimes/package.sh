@@ -4,6 +4,7 @@
 # It tests the last commit, which npm builds from its git URL. It then runs the other scripts of this folder on the package.
 # Each argument is a folder with another `node`, which also runs scenario files and the README's example.
 # The first of them runs the scripts that do not depend on the version of Node, so give the fastest.
+# KEEP_TARBALL names a file that gets a copy of the package as soon as it is built.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 project=$(mktemp -d)
@@ -17,6 +18,7 @@ fail() {
 cd "$project"
 url="git+file://$root#$(git -C "$root" rev-parse HEAD)"
 package=$(ORDEAL_RELEASE=1 npm pack --silent --prefer-offline "$url" | tail -n 1)
+[ -z "${KEEP_TARBALL:-}" ] || { cp "$package" "$KEEP_TARBALL.part" && mv "$KEEP_TARBALL"{.part,}; }
 names=$(tar -tzf "$project/$package")
 wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs|dist/node_modules)/' <<<"$names")" || true)
 [ -z "$wrong" ] || fail "the package holds sources or tests: $wrong"
