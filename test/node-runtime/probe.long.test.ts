@@ -63,6 +63,22 @@ describe('the site of a write', () => {
     expect(linesOf(endTxn)).toEqual(['await transaction.commit();']);
   });
 
+  it('is the call of a request that waited for a socket of its agent', async () => {
+    const source = `import http from 'node:http';
+      http.createServer((_, response) => response.end('ok')).listen(80).unref();
+      const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
+      http.get('http://m/first', { agent }, (response) => response.resume());
+      http.get('http://m/second', { agent }, (response) => response.resume());`;
+    const lines = {};
+    await probed(source, {
+      wrote(_connection, bytes, site) {
+        const [, path] = /^GET (\S+)/.exec(String(Buffer.from(bytes))) ?? [];
+        if (path) lines[path] = site?.line;
+      },
+    });
+    expect(lines).toEqual({ '/first': 4, '/second': 5 });
+  });
+
   it('is the call of fetch or http, also on a reused connection', async () => {
     const source = `import http from 'node:http';
       http.createServer((_, response) => response.end('ok')).listen(80).unref();

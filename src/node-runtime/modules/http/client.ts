@@ -1,4 +1,5 @@
 /** http.ClientRequest up to the moment at which it has a socket. exchange.ts does the rest. */
+import { currentCause, withCause } from '../../probe/current-site.ts';
 import { abortError, invalidType } from '../arguments.ts';
 import { callable } from '../callable.ts';
 import { codedError, type ModuleContext } from '../context.ts';
@@ -33,7 +34,8 @@ export function makeRequestClass(context: ModuleContext, Base: OutgoingClass): R
     const method = (given.method || 'GET').toUpperCase();
     Object.assign(request, { agent, protocol, host, method, path: given.path || '/', res: null });
     Object.assign(request, { aborted: false, reusedSocket: false, timeout: given.timeout });
-    const origin = { context, options, restoreContext: context.realm.bind(() => {}) };
+    const restoreContext = context.realm.bind(() => {});
+    const origin = { context, options, restoreContext, cause: currentCause() };
     Object.defineProperty(request, 'requestOrigin', { value: origin });
     request.useChunkedEncodingByDefault = !/^(GET|HEAD|DELETE|OPTIONS|TRACE|CONNECT)$/.test(method);
     request.shouldKeepAlive = Boolean(agent?.keepAlive) || Number.isFinite(agent?.maxSockets);
@@ -92,7 +94,7 @@ function fail(request: ClientRequest, socket?: Socket, cause?: Error | null): vo
 
 const methods: ThisType<ClientRequest> = {
   onSocket(socket?: Socket, error?: Error | null) {
-    const { context, restoreContext } = this.requestOrigin;
+    const { context, restoreContext, cause } = this.requestOrigin;
     // A socket can fail before the next tick.
     let failure = error;
     const onError = (early: Error): void => {
@@ -103,7 +105,7 @@ const methods: ThisType<ClientRequest> = {
       restoreContext();
       socket?.off('error', onError);
       if (this.destroyed || failure || !socket) fail(this, socket, failure);
-      else new Exchange(this, socket).begin();
+      else withCause(cause, () => new Exchange(this, socket).begin());
     });
   },
 

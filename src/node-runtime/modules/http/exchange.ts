@@ -1,4 +1,5 @@
 /** A client request on its socket: reads the response, then frees or closes the socket. */
+import type { Cause } from '../../probe/current-site.ts';
 import { codedError, type ModuleContext } from '../context.ts';
 import type { Socket } from '../net/socket.ts';
 import { listenTo, publish } from './events.ts';
@@ -24,6 +25,8 @@ export interface ClientRequest extends OutgoingMessage {
     readonly options: RequestOptions;
     /** Switches to the async context in which the request was made. */
     restoreContext(): void;
+    /** The call that made the request. Another call may free the socket that it waits for. */
+    readonly cause: Cause | null;
   };
   res: IncomingMessage | null;
   aborted: boolean;
