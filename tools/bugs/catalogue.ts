@@ -7,6 +7,7 @@ import type { Exhibit } from '../../src/kafka-suite/bugs/exhibit.ts';
 import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
 import { counted } from '../../src/report/format.ts';
 import { propertyLabel } from '../../src/report/text/words.ts';
+import { about } from '../../src/sweep/about.ts';
 import { writeAside } from '../../src/sweep/files/write-aside.ts';
 import { readCorpus, stockCorpus } from '../../src/sweep/hunt/corpus.ts';
 import { usualSearch } from '../../src/sweep/hunt/search.ts';
@@ -178,7 +179,8 @@ export class Catalogue {
     });
     const ids = [...exhibits.map(({ id }) => id), ...stockScenarioNames()];
     const left = ids.flatMap((id) => shrunk[id] ?? []);
-    writeFileSync(page, cataloguePage(shown, { folder, trials, seed, mutation, shrunk: left }));
+    const facts = { folder, release: about().version, trials, seed, mutation, shrunk: left };
+    writeFileSync(page, cataloguePage(shown, facts));
   }
 }
 

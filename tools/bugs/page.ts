@@ -35,6 +35,8 @@ export interface Shown {
 export interface PageFacts {
   /** Where plans lie that a hunt made. */
   readonly folder: string;
+  /** The version of Ordeal that ran the searches. */
+  readonly release: string;
   readonly trials: number;
   readonly seed: number;
   readonly mutation: MutationScore | null;
@@ -55,7 +57,10 @@ replacing one decision rule in its own cluster. \`ordeal bugs\` lists the bugs, 
 The exception is KAFKA-16017, which needs the restart during a restore that the \`stream-*\`
 scenarios inject. The bugs of Kafka Streams are searched in those scenarios.
 
-These results come from \`ordeal bugs --hunt --trials ${trials} --seed ${seed} --page ${facts.folder}.md\`.
+These results come from \`ordeal bugs --hunt --trials ${trials} --seed ${seed} --page ${facts.folder}.md\`, with Ordeal ${facts.release}.
+**The seeds, plans and violations in the tables are those of that release.** In another release,
+their commands can pass or violate another property. \`ordeal bugs <id> --hunt\` then searches again.
+
 *Random* is the number of the first failing trial with plain seeds, and the time until then.
 *Guided* is the same for \`ordeal hunt\`. Both searches run on the correct cluster, so no bug
 guides them. A trial is rerun with each bug that would have changed a decision in it. Times are

@@ -30,7 +30,14 @@ const shown = (id: string, drawn: Progress, hunted: Progress): Shown => ({
   hunted,
 });
 
-const facts = { folder: 'scenarios/bugs', trials: 40, seed: 1, mutation: null, shrunk: [] };
+const facts = {
+  folder: 'scenarios/bugs',
+  release: '1.2.3',
+  trials: 40,
+  seed: 1,
+  mutation: null,
+  shrunk: [],
+};
 
 describe('the page of the museum', () => {
   const page = cataloguePage(
@@ -45,6 +52,10 @@ describe('the page of the museum', () => {
   );
   const rowOf = (id: string): string =>
     page.split('\n').find((line) => line.startsWith(`| ${id} |`))!;
+
+  it('names the release whose seeds it lists', () => {
+    expect(page).toContain('with Ordeal 1.2.3.');
+  });
 
   it('tells shares, medians, and how much longer plain drawing takes', () => {
     expect(page).toContain('Random: 2 of 4 found (50 %), median at trial 8, after 16 s.');

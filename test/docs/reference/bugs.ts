@@ -18,6 +18,7 @@ export function bugsPage(): string {
   const ids = [...exhibits.map(({ id }) => id), ...stockScenarioNames()];
   return cataloguePage(shown, {
     folder: 'scenarios/bugs',
+    release: '0.7.0',
     trials: Math.max(...shown.map(({ drawn }) => drawn.trials)),
     seed,
     // No score has been measured with the current corpus.
