@@ -61,15 +61,22 @@ describe("Spring Boot's settings", () => {
 });
 
 describe('--require', () => {
+  it("accepts a Spring service's import or JSON that does not name Kafka", () => {
+    const f = 'KAFKA_NODE_ID=1\nSPRING_CONFIG_IMPORT=file:a.yml\nSPRING_APPLICATION_JSON={}';
+    expect(() => gated({ f })).not.toThrow();
+  });
+
   it.each([
     ['f', `${acks}=\${ACKS:hunter2}`, 'f:1: acks: invalid value'],
     ['f', `${acks}=1\n#---\n${profile}=a\n${acks}=all`, 'f:4: acks: it differs between profiles'],
     ['f.yml', `spring.kafka.client-id: a\n---\n${profile}: a\n${acks}: 1`, 'f.yml:4: acks: it di'],
     ['f', 'spring.cloud.stream.kafka.binder.brokers=hunter2', 'f:1: spring.cloud.stream is not'],
     ['f', `${acks}=1\nspring.config.import=hunter2`, 'f:2: spring.config.import is not read'],
-    ['f', 'acks=all\nspring.config.import=hunter2', 'f:2: spring.config.import is not read'],
-    ['f.yml', 'spring:\n  config:\n    import: hunter2', 'spring.config.import is not read'],
-    ['f', 'KAFKA_NODE_ID=1\nSPRING_APPLICATION_JSON=hunter2', 'f:2: spring.application.json is'],
+    [
+      'f',
+      'KAFKA_NODE_ID=1\nSPRING_APPLICATION_JSON=kafka.hunter2',
+      'f:2: spring.application.json is',
+    ],
     ['f', 'spring.kafka.producer.enable-idempotence=false', 'f:1: enable.idempotence is not read'],
     ['f.yml', 'spring:\n  a: "hunter2', 'invalid YAML'],
     ['f.yml', 'spring: { a: 1 }\nspring: { b: 1 }', 'f.yml:1: a key occurs twice'],

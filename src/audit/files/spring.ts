@@ -28,7 +28,8 @@ const dotted = ({ key = '' }: Entry): string =>
     .replace(/[._[]+/g, '.');
 
 export const isOfSpring = (entry: Entry): boolean =>
-  dotted(entry).startsWith('spring.kafka.') || unread.test(dotted(entry));
+  /^spring\.(kafka|cloud\.stream)\./.test(dotted(entry)) ||
+  (dotted(entry) === 'spring.application.json' && /kafka/i.test(entry.value));
 
 /** Other entries stay as they are. Throws a UsageError. */
 export function withSpringSettings(entries: readonly Entry[]): readonly Entry[] {
