@@ -26,7 +26,7 @@ Progress on_shared_mmap(Thread *t) {
   if (fstat(own, &file) || !S_ISREG(file.st_mode) || file.st_nlink == 0) return DONE;
   long address = perform(t, NULL);
   if (address < 0) return DONE;
-  /* A stored step of a start-up would lack the stores. */
+  /* A cached step of a start-up would miss the writes through this mapping. */
   note_unrepeatable();
   touch_content(own);
   name_of(own, path);

@@ -56,7 +56,7 @@ const ofServices: ReadonlySet<string> = new Set(
   Object.values(services).flatMap((one) => ('name' in one ? one.name : [])),
 );
 
-/** Those that the verdict does not name. If every trial runs services, only the services' own. */
+/** The anomalies other than allowed losses. If every trial runs services, only theirs. */
 function otherAnomalies({ anomalies }: Checked, runs: readonly TrialResult[]): AnomalySum[] {
   const isOfServices = runs.every(({ processes }) => processes !== undefined);
   return anomalies.filter(

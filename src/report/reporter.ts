@@ -59,8 +59,8 @@ export interface Difference {
 /** The command that runs a record's seed again; `anywhere`: without files that only we have. */
 export type Reproduce = (record: RunRecord, anywhere?: boolean) => string;
 
-/** The command `run` or `explore` for a record's scenario, without any choice of seeds. */
-export type CommandFor = (record: RunRecord, command: 'run' | 'explore') => string;
+/** A command for a record's scenario, without seeds. Null if it cannot take the sweep's flags. */
+export type CommandFor = (record: RunRecord, command: 'run' | 'explore') => string | null;
 
 /** Failures that are recognised as the same, in one line. */
 export interface DistinctFailure {

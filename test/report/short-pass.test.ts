@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { allowedLosses } from '../../src/report/pass/short-pass.ts';
+import { notableRules } from '../../src/report/pass/short-pass.ts';
 import { terminalReporter } from '../../src/report/terminal.ts';
+import { scenarioCommand } from '../../src/sweep/results/reproduce.ts';
 import { builtInWarnings } from '../../src/trial/checks/warnings.ts';
 import { end, failed, passed, reproduce } from './records.ts';
 
@@ -34,7 +35,7 @@ const service = (seed, faults = ['crash-after']) => ({
   effects: [
     { service: 'billing', operation: 'Produce', faults, applicable: ['crash-after', 'cut'] },
   ],
-  warnings: [warning('duplicate-at-least-once', 'allowed')],
+  warnings: [warning('exit-during-fault', 'allowed')],
 });
 const tenSeeds = (faults) => Array.from({ length: 10 }, (_, at) => service(at + 1, faults));
 
@@ -71,10 +72,49 @@ describe('the end of a sweep that passed', () => {
     expect(ending([{ ...passed, regression: { trials: 1, held: 1 } }])).not.toContain('next:');
   });
 
+  it('does not claim a property that only a scenario with an expected violation exercised', () => {
+    const exercised = { 'record-order': guaranteed, 'lost-write': guaranteed };
+    const lossy = { ...passed, scenario: 'lossy', exercised, violations: failed.violations };
+    expect(ending([lossy])).toContain('\nchecked: per-partition ordering (1 property)\n');
+    expect(ending([lossy, { ...passed, exercised }])).toContain('durability of writes');
+    expect(ending([passed])).not.toContain('checked:');
+  });
+
+  it('keeps the flags of the sweep in the next command', () => {
+    const flags = { bug: null, strict: true, complete: true, outputDir: 'out' };
+    expect(scenarioCommand('run', 'a.ts', { ...flags, kafka: '4.4.0' })).toMatch(
+      / run a.ts --kafka 4.4.0 --strict --complete --output-dir out$/,
+    );
+    expect(scenarioCommand('explore', 'a.ts', flags)).toMatch(/a.ts --complete --output-dir out$/);
+    expect(scenarioCommand('explore', 'a.ts', { ...flags, bug: 'current-kafka' })).toBeNull();
+  });
+
+  it('advises the virtual clock if ten seeds in real time left faults untried', () => {
+    const text = ending(tenSeeds(['cut']).map((run) => ({ ...run, realTime: true })));
+    expect(text).toContain('To try the others, use the virtual clock\n');
+    expect(text).not.toContain('next:');
+  });
+
+  it('does not count untried faults for a shard or a regression', () => {
+    const regression = { ...service(1), regression: { trials: 1, held: 1 } };
+    for (const text of [ending([service(1)], { isShard: true }), ending([regression])])
+      expect(text).toContain('\nneeds attention: nothing\ndetails:');
+  });
+
+  it('names a flag that a merge has', () => {
+    const merged = terminalReporter({ verbose: false, reproduce }).end({
+      ...end,
+      records: [passed],
+    });
+    expect(merged).toContain('\ndetails: add --reporter verbose\n');
+  });
+
   it.each([
     ['a gap', { warnings: [warning('outside-flows', 'not-checked')] }, 'outside-flows'],
     ['advice', { warnings: [warning('late-error', 'advice')] }, 'late-error'],
     ['a skipped record', { warnings: [warning('skipped-by-seek', 'allowed')] }, 'skipped-by-seek'],
+    ['a duplicate', { warnings: [warning('duplicate-at-least-once', 'allowed')] }, 'duplicate'],
+    ["a user's own excuse", { warnings: [warning('my-excuse', 'allowed')] }, 'my-excuse'],
     ['real time', { realTime: true }, 'ran in real time'],
     ['a stand-in', { standIns: [{ name: 'redis', message: 'differs' }] }, 'stand-in: redis'],
     ['snapshots', { snapshots: true }, 'ran with snapshots'],
@@ -90,19 +130,14 @@ describe('the end of a sweep that passed', () => {
       ending([service(1)], {}, true),
       ending([service(1), failed]),
     ];
-    for (const detail of [
-      'error exits',
-      'did not meet cut',
-      'duplicate-at-least-once',
-      'flow-order',
-    ]) {
+    for (const detail of ['error exits', 'did not meet cut', 'exit-during-fault', 'flow-order']) {
       expect(ending([service(1)])).not.toContain(detail);
       if (detail !== 'flow-order') for (const text of texts) expect(text).toContain(detail);
     }
     expect(texts[0]).toContain('not checked in orders: flow-order');
   });
 
-  it('knows allowed losses only by the names of existing rules', () => {
-    for (const rule of allowedLosses) expect(builtInWarnings.get(rule)?.class).toBe('allowed');
+  it('singles out only existing rules of the class allowed', () => {
+    for (const rule of notableRules) expect(builtInWarnings.get(rule)?.class).toBe('allowed');
   });
 });

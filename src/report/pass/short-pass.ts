@@ -5,11 +5,12 @@
 
 import type { Warning } from '../../services/checks/warnings.ts';
 import { rounds } from '../../services/faults/table.ts';
+import { builtInWarnings } from '../../trial/checks/warnings.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { anomalyCount } from '../anomalies.ts';
 import { checkedOf } from '../checked.ts';
 import { hasSuspicions, leftOutLines } from '../checked-note.ts';
-import { effectCoverage } from '../effects.ts';
+import { type EffectCoverage, effectCoverage } from '../effects.ts';
 import { counted, grouped } from '../format.ts';
 import { printable } from '../printable.ts';
 import { type CommandFor, groupByScenario, type SweepEnd } from '../reporter.ts';
@@ -17,8 +18,10 @@ import { standInLines, warningLines } from '../services.ts';
 import { snapshotNotices } from '../snapshots.ts';
 import { subjectsInWords } from './subjects.ts';
 
-/** These rules allow a record to go unprocessed, which its owner may not have intended. */
-export const allowedLosses: ReadonlySet<string> = new Set([
+/** These rules allow a record to be missed or repeated, which its owner may not have intended. */
+export const notableRules: ReadonlySet<string> = new Set([
+  'duplicate-at-least-once',
+  'recounted-at-least-once',
   'lost-by-setting',
   'lost-at-most-once',
   'dead-lettered',
@@ -31,22 +34,30 @@ export const allowedLosses: ReadonlySet<string> = new Set([
   'removed-before-delivery',
 ]);
 
+/** A user's own excuse may excuse a loss too. */
 const needsAttention = (warning: Warning): boolean =>
-  warning.class !== 'allowed' || allowedLosses.has(warning.rule);
+  warning.class !== 'allowed' ||
+  notableRules.has(warning.rule) ||
+  !builtInWarnings.has(warning.rule);
 
 export function shortPass(end: SweepEnd, commandFor: CommandFor | undefined): string {
   const checked = checkedOf(end);
   const where = groupByScenario(end.records).size > 1 ? ' in at least one scenario' : '';
   const attention = attentionLines(end).map((line) => `  ${line}\n`);
-  const next = commandFor && nextCommand(end.records, commandFor);
+  const next = commandFor && nextCommand(end, commandFor);
   const anomalies = anomalyCount(checked, end.records, (one) => !needsAttention(one));
   const noun = anomalies === 1 ? 'anomaly' : 'anomalies';
   const counts = anomalies === 0 ? '' : `${grouped(anomalies)} allowed or excused ${noun}, `;
+  const subjects = subjectsInWords(checked, end.records);
+  // A merge has no scenario files, and no flag --coverage.
+  const details = commandFor
+    ? `add --coverage to list ${counts}the faults and the guarantees that were not checked`
+    : 'add --reporter verbose';
   return (
-    `checked${where}: ${subjectsInWords(checked)}\n` +
+    (subjects ? `checked${where}: ${subjects}\n` : '') +
     `needs attention:${attention.length === 0 ? ' nothing' : ''}\n${attention.join('')}` +
     (next ? `next: ${next}\n` : '') +
-    `details: add --coverage to list ${counts}the faults and the guarantees that were not checked\n`
+    `details: ${details}\n`
   );
 }
 
@@ -55,12 +66,11 @@ function attentionLines(end: SweepEnd): string[] {
   const suspected = records.filter(hasSuspicions).length;
   const text =
     warningLines(records, needsAttention) + standInLines(records) + leftOutLines(records);
-  const untried = [...groupByScenario(records)].flatMap(([name, runs]) => {
-    const { covered, cells } = effectCoverage(runs);
-    return covered < cells
-      ? `${printable(name)} met only ${covered} of the ${cells} faults that apply to its services`
-      : [];
-  });
+  const untried = withUntriedFaults(end).map(
+    ({ runs, covered, cells, remedy }) =>
+      `${printable(runs[0]!.scenario)} met only ${covered} of the ${cells} faults that apply to ` +
+      `its services${remedy === 'clock' ? '. To try the others, use the virtual clock' : ''}`,
+  );
   return [
     ...(suspected > 0 ? [`the suspicions of ${counted(suspected, 'trial')}, shown above`] : []),
     ...text.split('\n').slice(0, -1),
@@ -69,16 +79,23 @@ function attentionLines(end: SweepEnd): string[] {
   ];
 }
 
-/** Prefers a scenario whose services have untried faults. Null if there are only regressions. */
-function nextCommand(records: readonly RunRecord[], commandFor: CommandFor): string | null {
-  const sweeps = [...groupByScenario(records).values()]
-    .filter(([first]) => first!.regression === undefined)
-    .map((runs) => ({ runs, ...effectCoverage(runs) }));
-  const open = sweeps.find(({ covered, cells }) => covered < cells);
-  const { runs } = open ?? sweeps[0] ?? {};
-  if (runs === undefined) return null;
-  if (open?.remedy === 'explore') return commandFor(runs[0]!, 'explore');
+/** The runs of each scenario. A regression is left out, because it tests one saved plan. */
+const sweepsOf = ({ records }: SweepEnd): RunRecord[][] =>
+  [...groupByScenario(records).values()].filter(([first]) => first!.regression === undefined);
+
+/** Empty for a shard, because the other shards may try those faults. */
+const withUntriedFaults = (end: SweepEnd): (EffectCoverage & { runs: RunRecord[] })[] =>
+  (end.isShard ? [] : sweepsOf(end))
+    .map((runs) => ({ runs, ...effectCoverage(runs) }))
+    .filter(({ covered, cells }) => covered < cells);
+
+/** Prefers a scenario whose services have untried faults. Null if no command would try more. */
+function nextCommand(end: SweepEnd, commandFor: CommandFor): string | null {
+  const [open] = withUntriedFaults(end);
+  const runs = open?.runs ?? sweepsOf(end)[0];
+  if (runs === undefined || end.isShard || open?.remedy === 'clock') return null;
+  const explore = open?.remedy === 'explore' ? commandFor(runs[0]!, 'explore') : null;
   const seeds =
     runs.length < rounds.length || open?.remedy === 'seeds' ? rounds.length : 10 * runs.length;
-  return `${commandFor(runs[0]!, 'run')} --runs ${seeds}`;
+  return explore ?? `${commandFor(runs[0]!, 'run')} --runs ${seeds}`;
 }

@@ -1,9 +1,11 @@
 /** What a sweep checked, by subject instead of by property. */
 
 import { type PropertyName, propertyOf } from '../../trial/checks/registry.ts';
+import type { TrialResult } from '../../trial/run/result.ts';
 import type { Checked } from '../checked.ts';
 import { firstFew } from '../format.ts';
 import { printable } from '../printable.ts';
+import { groupByScenario } from '../reporter.ts';
 
 /** A subject counts as checked if one of its properties was exercised while it was guaranteed. */
 const subjects: Readonly<Record<string, readonly PropertyName[]>> = {
@@ -26,9 +28,32 @@ const subjects: Readonly<Record<string, readonly PropertyName[]>> = {
   'recovery of services': ['service-recovers'],
 };
 
-/** The built-in subjects, then the user's own properties. The count includes all properties. */
-export function subjectsInWords({ exercised }: Checked): string {
-  const names = Object.keys(exercised).filter((name) => exercised[name]!.guaranteed > 0);
+/** The properties that each scenario which exercised them also violated, as it is allowed to. */
+function brokenIn(records: readonly TrialResult[]): Set<string> {
+  const [broken, held] = [new Set<string>(), new Set<string>()];
+  for (const runs of groupByScenario(records).values()) {
+    const violations = runs.flatMap((run) => run.violations);
+    const own = new Set<string>(violations.flatMap((one) => [one.property, ...one.brokeWith]));
+    for (const name of own) broken.add(name);
+    for (const [name, { guaranteed }] of runs.flatMap((run) => Object.entries(run.exercised ?? {})))
+      if (guaranteed > 0 && !own.has(name)) held.add(name);
+  }
+  return new Set([...broken].filter((name) => !held.has(name)));
+}
+
+/**
+ * The built-in subjects, the user's own properties, and the number of all properties that held.
+ * Null if no result has such counts, as in the earliest releases.
+ */
+export function subjectsInWords(
+  { exercised }: Checked,
+  records: readonly TrialResult[],
+): string | null {
+  const broken = brokenIn(records);
+  const names = Object.keys(exercised).filter(
+    (name) => exercised[name]!.guaranteed > 0 && !broken.has(name),
+  );
+  if (names.length === 0) return null;
   const builtIn = Object.entries(subjects).flatMap(([subject, properties]) =>
     properties.some((one) => names.includes(one)) ? subject : [],
   );

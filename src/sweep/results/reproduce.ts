@@ -25,16 +25,28 @@ export function reproduceCommand(
   return words.map(pastedWord).join(' ');
 }
 
-/** Runs or explores a scenario. `explore` has no flag for an injected bug or for Apache Kafka. */
+/** The flags of a sweep that decide its verdicts, and where its known failures are. */
+interface SweepFlags {
+  readonly bug: string | null;
+  readonly kafka?: string | undefined;
+  readonly strict: boolean;
+  readonly complete: boolean;
+  readonly outputDir: string | null;
+}
+
+/** Runs or explores a scenario with a sweep's flags. Null if `explore` would test other brokers. */
 export function scenarioCommand(
   command: 'run' | 'explore',
   scenario: string,
-  bug: string | null = null,
-  kafka?: string,
-): string {
+  { bug, kafka, strict, complete, outputDir }: SweepFlags,
+): string | null {
+  if (command === 'explore' && (bug !== null || kafka !== undefined)) return null;
   const words = [...commandWords[runtime], command, scenario];
-  if (command === 'run' && bug !== null) words.push('--bug', bug);
-  if (command === 'run' && kafka !== undefined) words.push('--kafka', kafka);
+  if (bug !== null) words.push('--bug', bug);
+  if (kafka !== undefined) words.push('--kafka', kafka);
+  if (strict && command === 'run') words.push('--strict');
+  if (complete) words.push('--complete');
+  if (outputDir !== null) words.push('--output-dir', outputDir);
   return words.map(pastedWord).join(' ');
 }
 

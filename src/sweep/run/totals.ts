@@ -111,11 +111,10 @@ export class Totals {
   };
 
   readonly commandFor: CommandFor = (record, command) => {
-    const { kafka, bug } = this.#settings;
     const { scenario } = this.#selections.find(
       ({ scenario }) => scenario.name === record.scenario,
     )!;
-    return scenarioCommand(command, scenario.asked, bug, kafka);
+    return scenarioCommand(command, scenario.asked, this.#settings);
   };
 }
 

@@ -13,7 +13,7 @@ public class Probe {
     return List.of(System.getenv("FEATURES").split(",")).contains(feature);
   }
 
-  /** Returns what the file holds a while after the mapping is gone. */
+  /** Writes through a mapping, unmaps it, waits, and returns the file's content. */
   static String storeThroughMapping(Path path) throws Exception {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       ByteBuffer mapped = file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 5);
