@@ -63,11 +63,14 @@ export async function routesOf(session: Session, samples: Samples): Promise<Rout
       body: introspection,
     });
     // The query gives each mutation its own URL, by which a flow names it.
-    for (const [name, body] of mutationsIn(response?.body ?? ''))
-      routes.push({ method: 'POST', path: `${endpoint}?op=${name}`, bodies: [body] });
-    for (const { method, path } of listed.filter(
+    const mutations = mutationsIn(response?.body ?? '').map(
+      ([name, body]): Route => ({ method: 'POST', path: `${endpoint}?op=${name}`, bodies: [body] }),
+    );
+    routes.push(...mutations);
+    const others = listed.filter(
       (one) => /^(GET|POST|PUT|PATCH|DELETE)$/.test(one.method) && !/graphi?ql/i.test(one.path),
-    ))
+    );
+    for (const { method, path } of [...others, ...mutations])
       session.draft.reasons[`${method} http://${address}${path}`] = isUsable({ method, path })
         ? 'it was not tried'
         : method === 'GET'

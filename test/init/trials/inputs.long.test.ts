@@ -135,7 +135,8 @@ it('learns a record on which the consumer first throws', async () => {
 it('sends the mutations of a GraphQL server, and needs no output for one with errors', async () => {
   const string = { kind: 'NON_NULL', ofType: { kind: 'SCALAR', name: 'String' } };
   const input = { kind: 'NON_NULL', ofType: { kind: 'INPUT_OBJECT', name: 'In' } };
-  const fields = [{ name: 'place', type: string, args: [{ name: 'input', type: input }] }];
+  const args = [{ name: 'input', type: input }];
+  const fields = ['place', 'deleteOrder'].map((name) => ({ name, type: string, args }));
   const types = [
     { kind: 'OBJECT', name: 'Mutation', fields },
     { kind: 'INPUT_OBJECT', name: 'In', inputFields: [{ name: 'title', type: string }] },
@@ -152,6 +153,8 @@ it('sends the mutations of a GraphQL server, and needs no output for one with er
     app.listen(3000);`);
   expect(stdout).toMatch(/flow: +POST .*\/graphql\?op=place -> carts/);
   expect(written).toContain('mutation($input: In!) { place(input: $input) }');
+  expect(written).toMatch(/op=deleteOrder': 'it was not tried, because it may delete/);
+  expect(stdout).toContain('1 of 2 routes, topics and programs are checked');
   expect([code, output]).toEqual([0, expect.stringContaining('request-not-accepted')]);
 });
 

@@ -50,6 +50,8 @@ export async function initOf(
       '--runs',
       '1',
       '--no-shrink',
+      '--reporter',
+      'verbose',
       '--output-dir',
       reports,
     );
