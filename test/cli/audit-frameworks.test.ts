@@ -66,6 +66,25 @@ describe('--require', () => {
     expect(() => gated({ f })).not.toThrow();
   });
 
+  const withJson = (spring) => ({
+    f: `KAFKA_NODE_ID=1\nSPRING_APPLICATION_JSON=${JSON.stringify({ spring })}`,
+  });
+
+  it.each([
+    { kafka: { 'bootstrap-servers': 'kafka:9092', consumer: { 'group-id': 'billing' } } },
+    { datasource: { url: 'jdbc:postgresql://db/kafka_demo' } },
+  ])('accepts JSON whose settings change no guarantee: %j', (spring) => {
+    expect(() => gated(withJson(spring))).not.toThrow();
+  });
+
+  it.each([
+    { kafka: { producer: { acks: 1 } } },
+    { kafka: { 'properties.enable.idempotence': false } },
+    { cloud: { stream: { bindings: { out: { destination: 'orders' } } } } },
+  ])('refuses JSON that can change a guarantee: %j', (spring) => {
+    expect(() => gated(withJson(spring))).toThrow('f:2: spring.application.json is not read');
+  });
+
   it.each([
     ['f', `${acks}=\${ACKS:hunter2}`, 'f:1: acks: invalid value'],
     ['f', `${acks}=1\n#---\n${profile}=a\n${acks}=all`, 'f:4: acks: it differs between profiles'],

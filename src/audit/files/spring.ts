@@ -1,4 +1,5 @@
 /** Spring Boot's `spring.kafka.*` properties, as the settings that its clients get. */
+import { yamlLeaves } from '../../formats/yaml-leaves.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { knownSetting } from '../settings/catalog.ts';
 import type { Entry } from './entry.ts';
@@ -29,7 +30,21 @@ const dotted = ({ key = '' }: Entry): string =>
 
 export const isOfSpring = (entry: Entry): boolean =>
   /^spring\.(kafka|cloud\.stream)\./.test(dotted(entry)) ||
-  (dotted(entry) === 'spring.application.json' && /kafka/i.test(entry.value));
+  (dotted(entry) === 'spring.application.json' && changesGuarantees(entry));
+
+/** Whether the JSON has a setting that the audit models or refuses, or might have one. */
+function changesGuarantees(json: Entry): boolean {
+  if (!/kafka|cloud/i.test(json.value)) return false;
+  try {
+    const leaves = yamlLeaves(JSON.stringify(JSON.parse(json.value)), (_, problem) => {
+      throw new UsageError(problem);
+    });
+    const entries = leaves.flat().map(({ key, value }): Entry => ({ ...json, key, value }));
+    return entries.filter(isOfSpring).some((one) => settingsOf(one).some(({ role }) => role));
+  } catch {
+    return /kafka|cloud\W+stream/i.test(json.value);
+  }
+}
 
 /** Other entries stay as they are. Throws a UsageError. */
 export function withSpringSettings(entries: readonly Entry[]): readonly Entry[] {
@@ -48,8 +63,8 @@ function settingsOf(entry: Entry): Entry[] {
   const [refused] = unread.exec(key) ?? [];
   if (refused !== undefined)
     throw new UsageError(
-      `${entry.source}: ${refused} is not read, and can change a guarantee: give the client's ` +
-        'settings in a properties file, or with --set',
+      `${entry.source}: ${refused} is not read, and can change a guarantee: leave it out, and ` +
+        "give the client's settings in a properties file or with --set",
     );
   const [, client, map, rest] =
     /^spring\.kafka\.(?:(producer|consumer|admin)\.)?(properties\.)?(.+)/.exec(key) ?? [];
