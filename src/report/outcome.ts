@@ -24,6 +24,8 @@ export function outcomeOf(end: SweepEnd): SweepOutcome {
   return isUndecided || kinds.size > 0 ? 'inconclusive' : 'pass';
 }
 
+const stoppedEarly = 'the sweep was stopped before its end';
+
 /** The reasons why the sweep does not pass that no single trial shows. */
 export function problemsOf(end: SweepEnd): SweepProblem[] {
   const { cut, idle, records, replayed, problems: given = [] } = end;
@@ -31,7 +33,7 @@ export function problemsOf(end: SweepEnd): SweepProblem[] {
   // A merge names the shard that stopped early.
   const isExplained = given.some(({ kind }) => kind === 'incomplete');
   if (cut === 'interrupted' && !isExplained)
-    problems.push({ kind: 'interrupted', message: 'the sweep was stopped before its end' });
+    problems.push({ kind: 'interrupted', message: stoppedEarly });
   if (cut === 'enough failures' && !isExplained && !hasUnmutedFailure(end))
     problems.push({ kind: 'incomplete', message: '--bail stopped the sweep before its end' });
   if (records.length + replayed.length + problems.length === 0)
@@ -56,7 +58,9 @@ export const editNote = ({ isEdited, id }: Replayed): string =>
 
 /** Of what `problemsOf` returned, the problems that do not follow from other fields. */
 export const givenProblems = (problems: readonly SweepProblem[]): SweepProblem[] =>
-  problems.filter(({ kind }) => kind === 'error' || kind === 'incomplete');
+  problems.filter(({ kind, message }) =>
+    kind === 'interrupted' ? message !== stoppedEarly : kind === 'error' || kind === 'incomplete',
+  );
 
 /** Returns a test for failed trials that `ordeal triage --mute` has muted. */
 export function mutedIn({ failures }: SweepEnd): (record: RunRecord) => boolean {
