@@ -80,6 +80,13 @@ describe('the end of a sweep that passed', () => {
     expect(ending([passed])).not.toContain('checked:');
   });
 
+  it('does not claim a subject if one of its properties held and another was violated', () => {
+    const exercised = { 'torn-transaction': guaranteed, 'aborted-read': guaranteed };
+    const violations = [{ ...failed.violations[0], property: 'torn-transaction', brokeWith: [] }];
+    expect(ending([{ ...passed, exercised }])).toContain('\nchecked: transactions (2 properties)');
+    expect(ending([{ ...passed, exercised, violations }])).toContain('\nchecked: 1 property\n');
+  });
+
   it('keeps the flags of the sweep in the next command', () => {
     const flags = { bug: null, strict: true, complete: true, outputDir: 'out' };
     expect(scenarioCommand('run', 'a.ts', { ...flags, kafka: '4.4.0' })).toMatch(
@@ -101,7 +108,7 @@ describe('the end of a sweep that passed', () => {
       expect(text).toContain('\nneeds attention: nothing\ndetails:');
   });
 
-  it('names a flag that a merge has', () => {
+  it('advises --reporter verbose after a merge, which has no --coverage', () => {
     const merged = terminalReporter({ verbose: false, reproduce }).end({
       ...end,
       records: [passed],
@@ -137,7 +144,7 @@ describe('the end of a sweep that passed', () => {
     expect(texts[0]).toContain('not checked in orders: flow-order');
   });
 
-  it('singles out only existing rules of the class allowed', () => {
+  it('has only built-in rules of the class allowed in its list of notable rules', () => {
     for (const rule of notableRules) expect(builtInWarnings.get(rule)?.class).toBe('allowed');
   });
 });

@@ -7,7 +7,10 @@ import { firstFew } from '../format.ts';
 import { printable } from '../printable.ts';
 import { groupByScenario } from '../reporter.ts';
 
-/** A subject counts as checked if one of its properties was exercised while it was guaranteed. */
+/**
+ * A subject counts as checked if one of its properties was exercised while it was guaranteed, and
+ * none of them is broken.
+ */
 const subjects: Readonly<Record<string, readonly PropertyName[]>> = {
   'per-partition ordering': ['record-order', 'nonmonotonic-send', 'nonmonotonic-poll'],
   'durability of writes': ['lost-write'],
@@ -28,7 +31,7 @@ const subjects: Readonly<Record<string, readonly PropertyName[]>> = {
   'recovery of services': ['service-recovers'],
 };
 
-/** The properties that each scenario which exercised them also violated, as it is allowed to. */
+/** The properties that a scenario was allowed to violate and that held in no other scenario. */
 function brokenIn(records: readonly TrialResult[]): Set<string> {
   const [broken, held] = [new Set<string>(), new Set<string>()];
   for (const runs of groupByScenario(records).values()) {
@@ -43,7 +46,7 @@ function brokenIn(records: readonly TrialResult[]): Set<string> {
 
 /**
  * The built-in subjects, the user's own properties, and the number of all properties that held.
- * Null if no result has such counts, as in the earliest releases.
+ * Null if no property held, or if the results lack these counts, as in the earliest releases.
  */
 export function subjectsInWords(
   { exercised }: Checked,
@@ -55,7 +58,9 @@ export function subjectsInWords(
   );
   if (names.length === 0) return null;
   const builtIn = Object.entries(subjects).flatMap(([subject, properties]) =>
-    properties.some((one) => names.includes(one)) ? subject : [],
+    properties.some((one) => names.includes(one)) && !properties.some((one) => broken.has(one))
+      ? subject
+      : [],
   );
   const own = names.filter((name) => propertyOf(name as PropertyName) === undefined);
   const all = own.length === 0 ? builtIn : [...builtIn, printable(firstFew(own, 4))];
