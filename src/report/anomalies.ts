@@ -56,7 +56,7 @@ const ofServices: ReadonlySet<string> = new Set(
   Object.values(services).flatMap((one) => ('name' in one ? one.name : [])),
 );
 
-/** The anomalies other than allowed losses. If every trial runs services, only theirs. */
+/** Leaves out allowed losses, and the cluster's anomalies if every trial runs services. */
 function otherAnomalies({ anomalies }: Checked, runs: readonly TrialResult[]): AnomalySum[] {
   const isOfServices = runs.every(({ processes }) => processes !== undefined);
   return anomalies.filter(

@@ -34,7 +34,7 @@ export const notableRules: ReadonlySet<string> = new Set([
   'removed-before-delivery',
 ]);
 
-/** A user's own excuse may excuse a loss too. */
+/** The warning of a user's own excuse is always shown, because the excuse may hide a loss. */
 const needsAttention = (warning: Warning): boolean =>
   warning.class !== 'allowed' ||
   notableRules.has(warning.rule) ||
