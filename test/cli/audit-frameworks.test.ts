@@ -86,6 +86,19 @@ describe('--require', () => {
   });
 
   it.each([
+    [{ app: { kafka: { acks: 1 } } }, 'acks', 'acks=1'],
+    [{ outbox: { acks: 1 } }, 'acks', 'acks=1'],
+    [
+      { kafka: { producer: { 'enable-idempotence': false } } },
+      'enable.idempotence',
+      'enable.idempotence=false',
+    ],
+  ])('needs --set for a setting that JSON has under another name: %j', (spring, name, set) => {
+    expect(() => gated(withJson(spring))).toThrow(`f:2: ${name} is not read under this prefix`);
+    expect(() => gated(withJson(spring), set)).not.toThrow();
+  });
+
+  it.each([
     ['f', `${acks}=\${ACKS:hunter2}`, 'f:1: acks: invalid value'],
     ['f', `${acks}=1\n#---\n${profile}=a\n${acks}=all`, 'f:4: acks: it differs between profiles'],
     ['f.yml', `spring.kafka.client-id: a\n---\n${profile}: a\n${acks}: 1`, 'f.yml:4: acks: it di'],

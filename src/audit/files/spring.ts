@@ -30,21 +30,29 @@ const dotted = ({ key = '' }: Entry): string =>
 
 export const isOfSpring = (entry: Entry): boolean =>
   /^spring\.(kafka|cloud\.stream)\./.test(dotted(entry)) ||
-  (dotted(entry) === 'spring.application.json' && changesGuarantees(entry));
+  (isJson(entry) && changesGuarantees(entry));
 
-/** Whether the JSON has a setting that the audit models or refuses, or might have one. */
-function changesGuarantees(json: Entry): boolean {
-  if (!/kafka|cloud/i.test(json.value)) return false;
+const isJson = (entry: Entry): boolean => dotted(entry) === 'spring.application.json';
+
+/** The settings within `SPRING_APPLICATION_JSON`. Null for another entry, or for invalid JSON. */
+export function settingsInJson(entry: Entry): Entry[] | null {
+  if (!isJson(entry)) return null;
   try {
-    const leaves = yamlLeaves(JSON.stringify(JSON.parse(json.value)), (_, problem) => {
+    const leaves = yamlLeaves(JSON.stringify(JSON.parse(entry.value)), (_, problem) => {
       throw new UsageError(problem);
     });
-    const entries = leaves.flat().map(({ key, value }): Entry => ({ ...json, key, value }));
-    return entries.filter(isOfSpring).some((one) => settingsOf(one).some(({ role }) => role));
+    return leaves.flat().map(({ key, value }) => ({ ...entry, key, value }));
   } catch {
-    return /kafka|cloud\W+stream/i.test(json.value);
+    return null;
   }
 }
+
+/** Whether the JSON has a setting that the audit models or refuses, or might have one. */
+const changesGuarantees = (json: Entry): boolean =>
+  settingsInJson(json)
+    ?.filter(isOfSpring)
+    .some((one) => unread.test(dotted(one)) || settingsOf(one).some(({ role }) => role)) ??
+  /kafka|cloud\W+stream/i.test(json.value);
 
 /** Other entries stay as they are. Throws a UsageError. */
 export function withSpringSettings(entries: readonly Entry[]): readonly Entry[] {

@@ -4,7 +4,7 @@ import { topicConfig } from '../../kafka/metadata/topic-configs.ts';
 import { printable } from '../../report/printable.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import type { Entry, Input } from '../files/entry.ts';
-import { isOfSpring } from '../files/spring.ts';
+import { isOfSpring, settingsInJson } from '../files/spring.ts';
 import { isOfLibrdkafka, javaNames, sharedNames } from './catalog.ts';
 import { evidentRoles, type Placed, placeEntries, rolesOfName } from './roles.ts';
 
@@ -22,7 +22,8 @@ export function rejectUnread(inputs: readonly Input[]): void {
     const placed = placeEntries(input);
     const others = placed.filter((one) => !isKafkas(one)).map(({ entry }) => entry);
     const isUsed = input.path === null || others.length < placed.length || others.some(isOfSpring);
-    for (const entry of [...others, ...(input.nested ?? [])]) {
+    const inJson = input.entries.flatMap((entry) => settingsInJson(entry) ?? []);
+    for (const entry of [...others, ...(input.nested ?? []), ...inJson]) {
       const name = modelledEnding(entry);
       if (name === undefined || flags.some((one) => one.role && one.name === name)) continue;
       throw new UsageError(
