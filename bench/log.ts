@@ -38,7 +38,7 @@ function run(disk: Disk, valueBytes: number, batches: number) {
   }
   const reading = performance.now();
   let bytes = 0;
-  for (let from = 0; from < log.logEndOffset; ) {
+  for (let from = 0; from < log.logEndOffset;) {
     const read = log.read(from, 1_048_576, log.logEndOffset);
     bytes += read.length;
     from += read.length / records.length;

@@ -145,7 +145,7 @@ async function main(): Promise<void> {
   if (values.part !== undefined) {
     const rows = await parts[values.part]!.run(size);
     // Not before the rows are on their way: Deno would drop them.
-    process.send!(rows, () => process.disconnect());
+    process.send!(rows, () => process.disconnect!());
     return;
   }
   const { scenario, plan: plans } = values;

@@ -118,7 +118,7 @@ function openPartitions(name: string, disk: Disk, count: number): BenchRow {
 }
 
 function readAll(log: Log): void {
-  for (let from = 0; from < log.logEndOffset; ) {
+  for (let from = 0; from < log.logEndOffset;) {
     const bytes = log.read(from, 1_048_576, log.logEndOffset);
     for (let at = 0; at < bytes.length; at += sizeInBytes(bytes, at)) from += recordsPerBatch;
   }

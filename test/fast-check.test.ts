@@ -1,8 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { plans } from '../src/fast-check.ts';
 import { scenario, trial } from '../src/index.ts';
 import type { Plan } from '../src/trial/scenario/plan.ts';
+import { runDetails } from './run-details.ts';
 
 const short = scenario({
   name: 'short',
@@ -17,7 +18,7 @@ describe('plans as an arbitrary', () => {
       kind === 'isolate' && durationMs >= 1_000;
     const isCutOff = ({ cluster, faults }: Plan): boolean =>
       cluster!.brokers > 1 && faults.some(isLong);
-    const found = fc.check(
+    const found = await runDetails(
       fc.property(plans(short), (plan) => !isCutOff(plan)),
       { seed: 1 },
     );

@@ -6,7 +6,7 @@ import { created, settings, topics } from 'ordeal:workload';
 const { createTopic } = await import(`./${settings.client}.mjs`);
 for (const topic of topics) {
   // Not all brokers have registered yet, at first.
-  for (let isThere = false; !isThere; ) {
+  for (let isThere = false; !isThere;) {
     try {
       await createTopic(settings, topic);
       isThere = true;

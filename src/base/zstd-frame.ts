@@ -51,7 +51,7 @@ function measure(bytes: Uint8Array, start: number): FrameMeasure | BadFrame {
   if (sizeWidth === 2) contentBytes += 256;
   at += sizeWidth;
   let mostBytes = 0;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     if (at + 3 > bytes.length) return truncated('block header');
     const header = littleEndian(bytes, at, 3);
     const type = (header >>> 1) & 3;

@@ -169,7 +169,7 @@ class RealFile implements DiskFile {
 
   write(position: number, bytes: Uint8Array): void {
     this.#attempt('write', () => {
-      for (let done = 0; done < bytes.length; ) {
+      for (let done = 0; done < bytes.length;) {
         done += writeSync(this.#handle, bytes, done, bytes.length - done, position + done);
       }
     });

@@ -141,7 +141,7 @@ class RealConnection implements Connection {
       if (this.#reason === null) handler.onOpen?.();
     });
     // Who has closed it reads no more, though what is unsent may still keep the socket open.
-    socket.on('data', (bytes) => this.#reason !== null || handler.onData(bytes));
+    socket.on('data', (bytes: Buffer) => this.#reason !== null || handler.onData(bytes));
     socket.on('drain', () => this.#silent || handler.onDrain?.());
     socket.on('end', () => {
       if (handler.onEnd !== undefined && !socket.writableEnded && !this.#silent) {

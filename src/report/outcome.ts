@@ -6,12 +6,7 @@ import type { RunRecord } from '../trial/run/result.ts';
 import { type Replayed, runKey, type SweepEnd, type SweepProblem } from './reporter.ts';
 
 export type SweepOutcome =
-  | 'pass'
-  | 'fail'
-  | 'inconclusive'
-  | 'not deterministic'
-  | 'error'
-  | 'interrupted';
+  'pass' | 'fail' | 'inconclusive' | 'not deterministic' | 'error' | 'interrupted';
 
 /** The most serious result wins. A verdict means little if a seed is not deterministic. */
 export function outcomeOf(end: SweepEnd): SweepOutcome {

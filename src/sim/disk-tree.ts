@@ -35,7 +35,7 @@ export class DiskTree {
     let node: TreeNode = this.root;
     if (path === '') return node;
     // Walked, not split: every call of a disk begins here.
-    for (let from = 0; from <= path.length; ) {
+    for (let from = 0; from <= path.length;) {
       if (!(node instanceof Directory)) return null;
       const cut = path.indexOf('/', from);
       const end = cut < 0 ? path.length : cut;

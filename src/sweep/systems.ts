@@ -34,10 +34,7 @@ import { runWithProcesses } from './real-time.ts';
 
 export type AnyScenario = Scenario | SystemScenario;
 export type AnyScenarioInput =
-  | AnyScenario
-  | ScenarioInput
-  | ServiceScenarioInput
-  | SystemScenarioInput;
+  AnyScenario | ScenarioInput | ServiceScenarioInput | SystemScenarioInput;
 
 const namesSystem = (given: unknown): boolean =>
   typeof given === 'object' && given !== null && 'system' in given;

@@ -87,7 +87,7 @@ describe('ByteWriter', () => {
 });
 
 describe('ByteReader', () => {
-  it('reads what was written', () => {
+  it('reads what was written', async () => {
     const value = fc.record({
       int16: fc.integer({ min: -32768, max: 32767 }),
       int32: fc.integer(),
@@ -96,7 +96,7 @@ describe('ByteReader', () => {
       string: fc.option(fc.string({ unit: 'grapheme' })),
       compact: fc.option(fc.string({ unit: 'grapheme', maxLength: 200 })),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(value, (v) => {
         const bytes = written((w) => {
           w.int16(v.int16);

@@ -25,13 +25,13 @@ describe('crc32c', () => {
     expect(crc32c(bytes)).toBe(expected);
   });
 
-  it('is the same as the definition for any bytes and any part of them', () => {
+  it('is the same as the definition for any bytes and any part of them', async () => {
     const long = fc.uint8Array({ minLength: 1020, maxLength: 1100, size: 'max' });
     const any = fc.oneof(
       fc.uint8Array({ maxLength: 70 }),
       long.map((bytes) => bytes.subarray(3)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(any, fc.nat(20), fc.nat(20), (bytes, from, less) => {
         const start = Math.min(from, bytes.length);
         const end = Math.max(start, bytes.length - less);

@@ -37,11 +37,11 @@ describe('a digest', () => {
     );
   });
 
-  it('tells apart any two safe integers', () => {
+  it('tells apart any two safe integers', async () => {
     const of = (value: number): string => digestOf((d) => d.foldNumber(value));
     expect(of(5)).not.toBe(of(5 + 2 ** 40));
     expect(of(-1)).not.toBe(of(2 ** 32 - 1));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), fc.integer({ min: 0, max: 52 }), (value, bit) => {
         const other = value + 2 ** bit;
         if (Number.isSafeInteger(other)) expect(of(other)).not.toBe(of(value));
@@ -49,8 +49,8 @@ describe('a digest', () => {
     );
   });
 
-  it('changes with any flipped bit of any byte, wherever it lies and whatever follows', () => {
-    fc.assert(
+  it('changes with any flipped bit of any byte, wherever it lies and whatever follows', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ minLength: 1, maxLength: 3000 }),
         fc.nat(),
@@ -77,8 +77,8 @@ describe('a digest', () => {
     }
   });
 
-  it('takes bytes as they are, wherever their memory begins', () => {
-    fc.assert(
+  it('takes bytes as they are, wherever their memory begins', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(9), (content, offset) => {
         const piece = new Uint8Array(new ArrayBuffer(content.length + 20), offset, content.length);
         piece.set(content);

@@ -24,8 +24,8 @@ function drain(heap: TimeHeap<Entry>): Entry[] {
 const someTimes = fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 600 });
 
 describe('a heap of timed entries', () => {
-  it('gives them by time, and by order where times are equal', () => {
-    fc.assert(
+  it('gives them by time, and by order where times are equal', async () => {
+    await fc.assert(
       fc.property(someTimes, (times) => {
         const heap = new TimeHeap<Entry>();
         const entries = times.map((time, i) => ({ time, order: (i * 7919) % 1009 }));
@@ -37,8 +37,8 @@ describe('a heap of timed entries', () => {
     );
   });
 
-  it('stays in order while pushes and pops alternate', () => {
-    fc.assert(
+  it('stays in order while pushes and pops alternate', async () => {
+    await fc.assert(
       fc.property(someTimes, (times) => {
         const heap = new TimeHeap<Entry>();
         const model: Entry[] = [];
@@ -54,8 +54,8 @@ describe('a heap of timed entries', () => {
     );
   });
 
-  it('drops what a filter rejects and keeps the rest in order', () => {
-    fc.assert(
+  it('drops what a filter rejects and keeps the rest in order', async () => {
+    await fc.assert(
       fc.property(someTimes, fc.integer({ min: 1, max: 5 }), (times, every) => {
         const heap = new TimeHeap<Entry>();
         const entries = times.map((time, order) => ({ time, order }));

@@ -9,8 +9,8 @@ function roundTrip(text: string): string {
 }
 
 describe('text', () => {
-  it('comes back as it was, ASCII or not', () => {
-    fc.assert(
+  it('comes back as it was, ASCII or not', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 150 }), (text) => {
         expect(roundTrip(text)).toBe(text);
       }),

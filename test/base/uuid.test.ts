@@ -5,8 +5,8 @@ import { zeroUuid } from '../../src/base/ids.ts';
 import { decodeUuid, encodeUuid } from '../../src/base/uuid.ts';
 
 describe('uuid', () => {
-  it('is base64url of its sixteen bytes', () => {
-    fc.assert(
+  it('is base64url of its sixteen bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
         const text = decodeUuid(bytes, 0);
         expect(text).toBe(Buffer.from(bytes).toString('base64url'));

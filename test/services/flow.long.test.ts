@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { flow, scenario } from '../../src/index.ts';
 import { byId, orderingOf } from '../../src/services/flow/match.ts';
@@ -141,7 +141,7 @@ describe('order', () => {
     ).inversions;
   };
 
-  it('is kept exactly if the first outputs of each lane rise', () => {
+  it('is kept exactly if the first outputs of each lane rise', async () => {
     const rises = (list) => list.every((n, at) => at === 0 || list[at - 1] < n);
     const outputs = fc.array(fc.integer({ min: 0, max: 11 }), { maxLength: 6 });
     const holds = fc.property(outputs, (all) => {
@@ -150,7 +150,7 @@ describe('order', () => {
       const byKey = [0, 1, 2].every((key) => rises(firsts.filter((n) => n % 3 === key)));
       expect(inversions('per-key', all).length === 0).toBe(byKey);
     });
-    fc.assert(holds, { numRuns: cases(500) });
+    await fc.assert(holds, { numRuns: cases(500) });
   });
 
   it('is inconclusive if no two inputs share a key', async () => {

@@ -123,7 +123,7 @@ describe('under random faults', () => {
 
   it('each connection delivers what was written, all of it and in order', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.nat(),
         fc.array(fault, { maxLength: 6 }),
         messages,

@@ -94,7 +94,7 @@ describe('the digest of a world', () => {
     middle[500] = 1;
     expect(await exchange(middle)).not.toBe(await exchange(new Uint8Array(1000)));
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uint8Array({ minLength: 1, maxLength: 2000 }),
         fc.nat(),
         async (whole, place) => {

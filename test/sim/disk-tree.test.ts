@@ -94,8 +94,8 @@ const step: fc.Arbitrary<Step> = fc
   .filter(({ what, path }) => path !== '' || what === 'sync');
 
 describe('directories', () => {
-  it('have each file once after a power loss, all that were durable, and what was synced', () => {
-    fc.assert(
+  it('have each file once after a power loss, all that were durable, and what was synced', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 16 }), fc.nat(), (steps, draw) => {
         const scene = new Scene();
         for (const step of steps) scene.do(step);
@@ -201,7 +201,7 @@ describe('a disk', () => {
   /** The first byte of a file says which one it is; what follows counts up. */
   it('has each file once after a power loss, and of what was synced every byte', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(act, { maxLength: 25 }), fc.nat(), async (acts, seed) => {
+      fc.property(fc.array(act, { maxLength: 25 }), fc.nat(), async (acts, seed) => {
         const world = plainWorld({ seed: String(seed) });
         const { host, machine } = await boot(world, 'm', { disk: instantDisk });
         const { disk } = host;

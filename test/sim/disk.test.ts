@@ -53,13 +53,13 @@ async function durableFile(
 }
 
 describe('files', () => {
-  it('behave as bytes do under any writes, cuts and reads, and reads stay as they were', () => {
+  it('behave as bytes do under any writes, cuts and reads, and reads stay as they were', async () => {
     const step = fc.oneof(
       fc.record({ at: fc.nat(300), length: fc.integer({ min: 1, max: 80 }) }),
       fc.record({ cut: fc.nat(400) }),
       fc.record({ read: fc.nat(300), length: fc.nat(200) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const file = new FileContent();
         let model = new Uint8Array(0);
@@ -104,14 +104,14 @@ describe('files', () => {
     expect(file.read(2 ** 39, 2)).toEqual(Uint8Array.of(0, 0));
   });
 
-  it('know up to where they are as they were when somebody looked', () => {
+  it('know up to where they are as they were when somebody looked', async () => {
     const change = fc.oneof(
       fc.record({ at: fc.nat(300), length: fc.integer({ min: 1, max: 80 }) }),
       fc.record({ cut: fc.nat(400) }),
       fc.record({ flip: fc.nat(100) }),
       fc.record({ lost: fc.nat(80) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change), fc.array(change), (before, after) => {
         const file = new FileContent();
         const apply = (changes: typeof before): void =>
@@ -132,9 +132,9 @@ describe('files', () => {
     );
   });
 
-  it('are back at what was durable when all that was not synced is lost', () => {
+  it('are back at what was durable when all that was not synced is lost', async () => {
     const write = fc.record({ at: fc.nat(300), length: fc.integer({ min: 0, max: 80 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(write), fc.array(write), (before, unsynced) => {
         const file = new FileContent();
         const apply = (writes: typeof before): void =>

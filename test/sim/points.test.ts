@@ -31,25 +31,21 @@ describe('a delay point that is active', () => {
 
   it('keeps the order of what passes, held or not', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.nat(),
-        fc.array(fc.nat(3000), { maxLength: 30 }),
-        async (seed, pauses) => {
-          const world = plainWorld({
-            seed: String(seed),
-            tieBreak: 'random',
-            points: [{ name: 'here', perMille: 300, minUs: 0, maxUs: 4000 }],
-          });
-          const { host } = await boot(world, 'a');
-          const passed: number[] = [];
-          for (const [index, pause] of pauses.entries()) {
-            host.points.pass('here', () => passed.push(index));
-            await elapse(world, pause);
-          }
-          await elapse(world, 1_000_000);
-          expect(passed).toEqual(pauses.map((_, index) => index));
-        },
-      ),
+      fc.property(fc.nat(), fc.array(fc.nat(3000), { maxLength: 30 }), async (seed, pauses) => {
+        const world = plainWorld({
+          seed: String(seed),
+          tieBreak: 'random',
+          points: [{ name: 'here', perMille: 300, minUs: 0, maxUs: 4000 }],
+        });
+        const { host } = await boot(world, 'a');
+        const passed: number[] = [];
+        for (const [index, pause] of pauses.entries()) {
+          host.points.pass('here', () => passed.push(index));
+          await elapse(world, pause);
+        }
+        await elapse(world, 1_000_000);
+        expect(passed).toEqual(pauses.map((_, index) => index));
+      }),
       { numRuns: cases(100) },
     );
   });

@@ -65,7 +65,7 @@ export function exchange(
     const timer = setTimeout(() => end('silent'), manner.patienceMs ?? usualPatienceMs);
     socket.write(bytes);
     if (manner.withoutProbe !== true) socket.write(probe);
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       pending = Buffer.concat([pending, chunk]);
       while (pending.length >= 4 && pending.length >= 4 + pending.readInt32BE(0)) {
         const size = pending.readInt32BE(0);

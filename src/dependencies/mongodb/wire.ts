@@ -33,7 +33,7 @@ export function decode(bytes: Buffer): Message | null {
     if (code !== opMessage) return null;
     const flags = bytes.readUInt32LE(16);
     let body: Document = {};
-    for (let at = 20; at < bytes.length - 4 * (flags & 1); ) {
+    for (let at = 20; at < bytes.length - 4 * (flags & 1);) {
       const end = at + 1 + Math.max(5, bytes.readInt32LE(at + 1));
       if (bytes[at] === 0) body = { ...documentAt(at + 1), ...body };
       else {

@@ -6,8 +6,7 @@ import { jsonOf, textRow } from './values.ts';
 
 /** Rows as JSON. */
 export type RowChanges =
-  | { readonly error: string }
-  | { readonly removed: string[]; readonly added: string[] };
+  { readonly error: string } | { readonly removed: string[]; readonly added: string[] };
 
 export class CommittedRows {
   readonly #server: RealServer;

@@ -45,7 +45,7 @@ function mayBeDeadlocked(admin: MysqlConnection, waiting: number): boolean {
   let edges = admin.run(
     'select requesting_engine_transaction_id, blocking_engine_transaction_id from performance_schema.data_lock_waits',
   );
-  for (let before = -1; edges.length !== before; ) {
+  for (let before = -1; edges.length !== before;) {
     before = edges.length;
     edges = edges.filter(([, blocker], _, all) => all.some(([waiter]) => waiter === blocker));
   }

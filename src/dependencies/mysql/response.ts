@@ -36,7 +36,7 @@ export const parserFor =
       }
       return false;
     };
-    for (let status = moreResults; status & moreResults; ) {
+    for (let status = moreResults; status & moreResults;) {
       if (!next()) return null;
       if (request === command.prepare && !isEnd()) {
         const counts = [bytes.readUInt16LE(start + 5), bytes.readUInt16LE(start + 7)];

@@ -69,7 +69,7 @@ export function splitMessages(
 /** The first `count` zero-terminated strings from byte `from` on. */
 export function stringsOf(bytes: Uint8Array, count: number, from = 5): string[] {
   const strings: string[] = [];
-  for (let at = from; strings.length < count; ) {
+  for (let at = from; strings.length < count;) {
     const end = bytes.indexOf(0, at);
     if (end < 0) break;
     strings.push(decoder.decode(bytes.subarray(at, end)));

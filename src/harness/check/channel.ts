@@ -10,8 +10,7 @@ type Handler = (event: never) => void;
 
 /** Handlers by kind, or a function that is asked once for the handler of each kind. */
 export type Subscriber<Events> =
-  | EventHandlers<Events>
-  | ((kind: keyof Events & string) => Handler | undefined);
+  EventHandlers<Events> | ((kind: keyof Events & string) => Handler | undefined);
 
 export function handlerOf<Events>(
   subscriber: Subscriber<Events>,

@@ -135,7 +135,7 @@ class RequestFramer {
     cause: Cause,
     onRequest: (correlationId: number, cause: Cause) => void,
   ): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const skipped = Math.min(this.#left, bytes.length - at);
       this.#left -= skipped;
       at += skipped;

@@ -161,7 +161,7 @@ export function slicesOf(delta: MetadataDelta): MetadataDelta[] {
     size = 0;
   };
   for (const topic of delta.deletedTopics) {
-    for (let first = 0; first === 0 || first < topic.partitions.length; ) {
+    for (let first = 0; first === 0 || first < topic.partitions.length;) {
       if (size >= maxPartitionsPerSlice) next();
       const end = first + maxPartitionsPerSlice - size;
       const partitions = topic.partitions.slice(first, end);

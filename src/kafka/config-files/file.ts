@@ -22,7 +22,7 @@ export function settingsIn(lines: readonly string[], reject: Reject): FileSettin
   if (isDockerfile(lines)) return dockerfileSettings(lines, reject);
   if (isCompose(lines)) return composeSettings(lines, reject);
   const settings: FileSetting[] = [];
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const line = at + 1;
     if (isComment(lines[at]!)) {
       at++;

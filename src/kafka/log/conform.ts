@@ -30,7 +30,7 @@ export function conform(
   rules: LogRules,
 ): Uint8Array {
   let parts: Uint8Array[] | null = null;
-  for (let position = 0; position < records.length; ) {
+  for (let position = 0; position < records.length;) {
     const end = position + batch.sizeInBytes(records, position);
     const rewritten = conformBatch(records, position, settings, nowMs, rules);
     if (rewritten !== null) parts ??= [records.subarray(0, position)];

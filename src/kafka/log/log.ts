@@ -444,7 +444,7 @@ export class Log {
 
   /** Writes batches that carry their offsets already, and takes in what they mean. */
   #write(records: Uint8Array, nowMs: WallMs): void {
-    for (let start = 0; start < records.length; ) {
+    for (let start = 0; start < records.length;) {
       const end = this.#segments.chunkEnd(records, start, this.#settings);
       const isAll = start === 0 && end === records.length;
       const chunk = isAll ? records : records.subarray(start, end);
@@ -454,7 +454,7 @@ export class Log {
       } catch (error) {
         throw this.#flushing.failed(error);
       }
-      for (let position = 0; position < chunk.length; ) {
+      for (let position = 0; position < chunk.length;) {
         this.#note(chunk, position, nowMs);
         position += batch.sizeInBytes(chunk, position);
       }

@@ -240,7 +240,7 @@ export class Segment implements SegmentSummary {
   #asPlaced(from: Offset, start: number, bytes: Uint8Array, epochs: EpochCache): Uint8Array {
     let offset = -1;
     let span = noEpochs;
-    for (let position = 0; position < bytes.length; ) {
+    for (let position = 0; position < bytes.length;) {
       const isThere =
         position === 0 ? this.#holds(from, bytes) : batch.isAt(bytes, position, offset);
       if (!isThere) throw damaged(this.#file.path, start + position);

@@ -60,7 +60,7 @@ export function validateForLeader(
 /** Writes offsets from `baseOffset` on, and the epoch, into validated batches. */
 export function stamp(records: Uint8Array, baseOffset: Offset, leaderEpoch: LeaderEpoch): void {
   let next = baseOffset;
-  for (let position = 0; position < records.length; ) {
+  for (let position = 0; position < records.length;) {
     batch.setBaseOffset(records, position, next);
     batch.setLeaderEpoch(records, position, leaderEpoch);
     next = batch.lastOffset(records, position) + 1;

@@ -76,7 +76,7 @@ function unpackBlock(bytes: Uint8Array, start: number, end: number, unpacked: Un
         at += extra;
       }
       check(at + count <= end && to + count <= last, 'literal');
-      for (const stop = to + count; to < stop; ) target[to++] = bytes[at++] as number;
+      for (const stop = to + count; to < stop;) target[to++] = bytes[at++] as number;
       continue;
     }
     const width = kind === 3 ? 4 : kind;

@@ -23,12 +23,7 @@ import type { ConnectionSession, Session } from './session.ts';
  * closed, as Java's client does, so that a late answer can never be taken for another request's.
  */
 export type RpcFailure =
-  | 'refused'
-  | 'connect-timeout'
-  | 'disconnected'
-  | 'timeout'
-  | 'malformed'
-  | 'closed';
+  'refused' | 'connect-timeout' | 'disconnected' | 'timeout' | 'malformed' | 'closed';
 
 /** Called exactly once, in a later event than the `send`: with an answer or with a failure. */
 export type OnResponse<A extends Api> = (

@@ -15,10 +15,7 @@ import { isTold, type LiveMachine, type MachineEvents } from './machine.ts';
 
 /** What the node's process is told. It begins only when it has all orders that are in force. */
 type Told =
-  | { readonly begin: number; readonly order: Order }
-  | { readonly end: number }
-  | 'sample'
-  | Start;
+  { readonly begin: number; readonly order: Order } | { readonly end: number } | 'sample' | Start;
 type Tells =
   | { readonly sample: NodeSample }
   | { readonly observation: Observation }

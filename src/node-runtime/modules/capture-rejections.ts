@@ -13,7 +13,7 @@ export function withCapturedRejections(Plain: typeof EventEmitter, realm: Realm)
         if (this[onRejection]) this[onRejection](error, name, ...values);
         else this.emit('error', error);
       });
-    const listeners = this.rawListeners(name);
+    const listeners = this.rawListeners(name) as ((...values: unknown[]) => Promise<unknown>)[];
     for (const listener of listeners) listener.apply(this, values)?.then?.(undefined, report);
     return listeners.length > 0;
   }

@@ -58,6 +58,7 @@ export function makeStreamConsumers(): unknown {
       const { buffer: bytes, byteOffset, length } = await buffer(stream);
       return bytes.slice(byteOffset, byteOffset + length);
     },
-    blob: async (stream: AsyncIterable<Uint8Array>) => new Blob([await buffer(stream)]),
+    blob: async (stream: AsyncIterable<Uint8Array>) =>
+      new Blob([(await buffer(stream)) as Buffer<ArrayBuffer>]),
   };
 }

@@ -180,7 +180,7 @@ function keysOf(value: object): string[] {
 
 /** A poll that starts the next poll does not read on behalf of its own rows. */
 function outsideOf(site: SourceSite, during: Work | null): Work | null {
-  for (let input = during?.handlings[0]?.input; input?.kind === 'row'; ) {
+  for (let input = during?.handlings[0]?.input; input?.kind === 'row';) {
     if (input.site === site) return input.parent;
     input = input.parent?.handlings[0]?.input;
   }

@@ -128,7 +128,7 @@ function runToEnd(sandbox: Sandbox, launch: Launch, parts: Parts, left: number):
   };
   try {
     link.send('wall', 0, parts.startDateMs * 1000 - left * endsWithinUs);
-    for (let nowUs = 0; nowUs < endsWithinUs; ) {
+    for (let nowUs = 0; nowUs < endsWithinUs;) {
       if (nowUs >= dueUs) {
         if (phase === 'ready') link.send('signal', 0, signal);
         else link.send('check', 0, 0, bytesOfCheck(health!));

@@ -10,8 +10,7 @@ import { tool } from './shell.ts';
 
 /** `failure` is the error of the probe. `whyNot` has it too, and ends with the remedy. */
 export type Isolation =
-  | { readonly privilege: Privilege }
-  | { readonly failure: string; readonly whyNot: string };
+  { readonly privilege: Privilege } | { readonly failure: string; readonly whyNot: string };
 
 const unavailable = (failure: string): Isolation => ({
   failure,

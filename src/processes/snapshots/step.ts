@@ -48,7 +48,7 @@ export const isUnrepeatable = (outcome: Outcome): boolean =>
 export function perform(link: Link, atUs: Micros, inputs: readonly Message[]): Outcome {
   const [outputs, reads]: [Message[], Message[]] = [[], []];
   for (const { type, id, value, bytes } of inputs) link.send(type, id, value, bytes);
-  for (let fromUs = atUs; ; ) {
+  for (let fromUs = atUs; ;) {
     const messages = link.run(fromUs);
     const idle = messages.at(-1)!.type === 'idle' ? messages.pop() : undefined;
     for (const one of messages)

@@ -75,7 +75,7 @@ function run({ command, env = {}, mounts, image, seed, stopsAfterUs }: Job, fold
   let [output, stopUs] = ['', stopsAfterUs ?? Infinity];
   try {
     link.send('wall', 0, wallMs * 1000);
-    for (let nowUs = 0; nowUs < endsWithinUs; ) {
+    for (let nowUs = 0; nowUs < endsWithinUs;) {
       if (nowUs >= stopUs) {
         link.send('signal', 0, stopUs === stopsAfterUs ? sigterm : sigkill);
         stopUs += stopsWithinUs;

@@ -117,7 +117,7 @@ export class Link {
     this.#unsent = [];
     if (this.#last) return [this.#last];
     try {
-      for (let done = 0; done < all.length; ) done += writeSync(this.#output, all, done);
+      for (let done = 0; done < all.length;) done += writeSync(this.#output, all, done);
       return this.#receive();
     } catch (error) {
       return [{ type: 'failure', id: 0, value: 0, bytes: Buffer.from((error as Error).message) }];
@@ -135,7 +135,7 @@ export class Link {
 
   #receive(isLast = false): Message[] {
     const messages: Message[] = [];
-    for (let rest = noBytes; ; ) {
+    for (let rest = noBytes; ;) {
       const length = this.#read();
       if (length === 0 && isLast) return messages;
       if (length === 0) throw new Error('it has ended');

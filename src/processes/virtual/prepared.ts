@@ -62,7 +62,7 @@ function runAlone(sandbox: Sandbox, launch: Launch, parts: SandboxParts): string
   try {
     link.send('wall', 0, parts.startDateMs * 1000 - endsWithinUs);
     link.send('disk', 0, asks | reportsPaths);
-    for (let nowUs = 0; nowUs >= 0 && nowUs < endsWithinUs; )
+    for (let nowUs = 0; nowUs >= 0 && nowUs < endsWithinUs;)
       for (const { type, id, value, bytes } of link.run(nowUs)) {
         if (type === 'path') named.add(join(String(bytes)));
         if (type === 'ask') {

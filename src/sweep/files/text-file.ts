@@ -23,7 +23,7 @@ function readAtMost(path: string, mostBytes: number): Buffer {
   try {
     const { size } = fstatSync(handle);
     const chunks: Buffer[] = [];
-    for (let total = 0; Math.max(size, total) <= mostBytes; ) {
+    for (let total = 0; Math.max(size, total) <= mostBytes;) {
       const chunk = Buffer.allocUnsafe(Math.max(size - total, 65_536));
       const read = readSync(handle, chunk, 0, chunk.length, null);
       if (read === 0) return Buffer.concat(chunks);

@@ -102,7 +102,7 @@ function withinLimit(line: string, { event, time: atUs, machine }: TraceEntry): 
 /** A write to a disk that fills up, or to a pipe, may take less than it was given. */
 function writeAll(handle: number, text: string): void {
   const bytes = Buffer.from(text);
-  for (let done = 0; done < bytes.length; ) done += writeSync(handle, bytes, done);
+  for (let done = 0; done < bytes.length;) done += writeSync(handle, bytes, done);
 }
 
 /** The records of a file, validated, in their order. Throws a UsageError that names the line. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { postgresProtocol } from '../../../src/dependencies/postgres/protocol.ts';
 import { encode } from '../../../src/dependencies/redis/real/resp.ts';
@@ -26,7 +26,7 @@ describe.each(Object.entries(examples))('the decoder of %s', (protocol, { chunks
     ),
   });
 
-  it('neither throws nor changes a byte when the bytes are damaged', () => {
+  it('neither throws nor changes a byte when the bytes are damaged', async () => {
     let unreadable = 0;
     const check = (edits, size) => {
       const damaged = chunks.map(([side, bytes]) => [side, Buffer.from(bytes, 'latin1')]);
@@ -47,7 +47,7 @@ describe.each(Object.entries(examples))('the decoder of %s', (protocol, { chunks
       if (protocol === 'redis' || protocol === 'http') read(protocol, split(damaged, size));
     };
     const edits = fc.array(edit, { minLength: 1, maxLength: 4 });
-    fc.assert(fc.property(edits, fc.integer({ min: 1, max: 100 }), check), {
+    await fc.assert(fc.property(edits, fc.integer({ min: 1, max: 100 }), check), {
       seed: testSeed,
       numRuns: cases(1_000),
     });

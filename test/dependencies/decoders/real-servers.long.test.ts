@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { connect } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeRequest } from '../../../src/dependencies/mongodb/wire.ts';
 import * as my from '../../../src/dependencies/mysql/wire.ts';
@@ -51,7 +51,7 @@ async function check(protocol, port, { login = [], kinds, last }) {
     minLength: 6,
     maxLength: 9,
   });
-  const samples = fc.sample(generated, { seed: testSeed, numRuns: cases(5) });
+  const samples = await fc.sample(generated, { seed: testSeed, numRuns: cases(5) });
   const whenStarted = { timeout: 60_000, interval: 100 };
   await vi.waitFor(() => converse(port, [...login, last('m0x')]), whenStarted);
   for (const names of [Object.keys(kinds), ...samples]) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { RowWatch } from '../../../src/dependencies/postgres/checks/row-watch.ts';
 import { WatchedQuery } from '../../../src/services/flow/watched-query.ts';
@@ -56,7 +56,7 @@ it('has the rows of its query after every commit', async () => {
         n < 10 ? 'truncate t' : 'vacuum t',
       ),
     );
-  for (const sql of fc.sample(statement, { seed: 1, numRuns: cases(30) })) {
+  for (const sql of await fc.sample(statement, { seed: 1, numRuns: cases(30) })) {
     commit(sql);
     for (const { sql: query, changes } of watched) {
       const rows = changes.flatMap(({ added }) => added);

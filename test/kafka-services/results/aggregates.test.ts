@@ -133,7 +133,7 @@ describe('with windows', () => {
         partition: below(1 + (round % 3)),
       }));
       let [now, results] = [0, [] as ReturnType<typeof span>[]];
-      for (const rest = [...inputs]; rest.length > 0; ) {
+      for (const rest = [...inputs]; rest.length > 0;) {
         const { partition } = rest[below(rest.length)]!;
         const { time, value } = rest.splice(
           rest.findIndex((one) => one.partition === partition),

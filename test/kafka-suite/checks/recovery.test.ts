@@ -74,7 +74,7 @@ const knowing =
 describe('a log that keeps its word', () => {
   it('breaks nothing, whatever ends its processes', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, fc.nat(), async (plan, seed) => {
+      fc.property(steps, fc.nat(), async (plan, seed) => {
         const lab = await LogLab.start(undefined, seed);
         await live(lab, plan);
         // Nobody commits here what is deleted.

@@ -8,8 +8,8 @@ import {
 } from '../../../src/kafka-suite/workload/values.ts';
 
 describe('values', () => {
-  it('come back as they went, at the size that was asked for', () => {
-    fc.assert(
+  it('come back as they went, at the size that was asked for', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 9_999_999_999 }),
         fc.integer({ min: 10, max: 200 }),

@@ -117,7 +117,7 @@ export function recordsIn(files: Files, directory: string): string[] {
   const text = new TextDecoder();
   for (const name of files.list(directory).filter((file) => file.endsWith('.log'))) {
     const bytes = files.bytes(`${directory}/${name}`) ?? new Uint8Array(0);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (batch.verifyBatch(bytes, at) !== null) return [...values, 'damaged'];
       for (const record of readRecords(bytes, at)) {
         values.push(`${record.offset} ${text.decode(record.value ?? undefined)}`);

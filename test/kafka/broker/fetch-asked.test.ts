@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import {
@@ -13,10 +13,10 @@ type Partition = FetchRequest['topics'][number]['partitions'][number];
 it.each([
   ['name', ['a', 'b'].map((topic) => ({ topic, topicId: zeroUuid }))],
   ['id', [ordersId, emptyId].map((topicId) => ({ topic: '', topicId }))],
-])('a Fetch by %s asks for each partition once, where it was named first', (_, names) => {
+])('a Fetch by %s asks for each partition once, where it was named first', async (_, names) => {
   const indexes = fc.array(fc.nat({ max: 5 }), { maxLength: 20, size: 'max' });
   const named = fc.tuple(fc.constantFrom(...names), fc.oneof(indexes, fc.uniqueArray(fc.nat(3))));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(named, { maxLength: 3 }), (all) => {
       const topics = all.map(([name, some]) => ({
         ...name,

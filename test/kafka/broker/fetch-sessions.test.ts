@@ -285,7 +285,7 @@ describe('a full cache of fetch sessions', () => {
     expect([bench.sessions.size, bench.sessions.partitions]).toEqual([1, 1]);
   });
 
-  it('never holds more sessions or partitions than it may', () => {
+  it('never holds more sessions or partitions than it may', async () => {
     const step = fc.record({
       sessionId: fc.integer({ min: 0, max: 12 }),
       sessionEpoch: fc.integer({ min: -1, max: 3 }),
@@ -294,7 +294,7 @@ describe('a full cache of fetch sessions', () => {
       partitions: fc.uniqueArray(fc.nat({ max: 8 })).map((all) => all.map((at) => asking(at))),
       forgotten: fc.array(fc.nat({ max: 8 })).map((all) => all.map((at) => asking(at))),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat({ max: 5 }), (steps, minutes) => {
         const bench = new Bench(3, 12);
         for (const one of steps) {

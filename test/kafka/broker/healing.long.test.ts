@@ -50,7 +50,7 @@ const recordsOf = (path: string): boolean => /orders-0\/.*\.log$/.test(path);
 
 /** The first answer that is an error. */
 async function fetchUntilRefused(cluster: TestCluster, node: NodeId) {
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const answer = await cluster.fetch(node, 'orders', 0, from);
     if (answer.errorCode !== 0 || answer.values.length === 0) return answer;
     from += answer.values.length;

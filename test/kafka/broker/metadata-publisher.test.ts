@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   MetadataPublisher,
@@ -200,9 +200,9 @@ describe('a delta of many partitions', () => {
     expect(held).toEqual(sizes);
   });
 
-  it('goes in slices that hold it whole, in order, removals first, none of them large', () => {
+  it('goes in slices that hold it whole, in order, removals first, none of them large', async () => {
     const sizes = fc.array(fc.nat({ max: 50 }), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.nat({ max: 90 }), (removed, changed) => {
         const delta = emptyDelta();
         for (const [i, count] of removed.entries()) {

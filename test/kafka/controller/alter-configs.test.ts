@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   alterConfigs,
@@ -174,10 +174,10 @@ describe('altering settings', () => {
     );
   });
 
-  it('changes a resource exactly where it, and each of its settings, is named once', () => {
+  it('changes a resource exactly where it, and each of its settings, is named once', async () => {
     const names = fc.array(fc.constantFrom('retention.ms', 'flush.ms'), { maxLength: 3 });
     const resources = fc.array(fc.tuple(fc.constantFrom('orders', '1'), names), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(resources, (wanted) => {
         const { codes } = alterMany(
           wanted.map(

@@ -226,8 +226,8 @@ describe('any change', () => {
   const nodes = [1, 2, 3];
   const subset = fc.subarray(nodes);
 
-  it('never elects uncleanly by itself, keeps ISR and ELR apart, and raises epochs by one', () => {
-    fc.assert(
+  it('never elects uncleanly by itself, keeps ISR and ELR apart, and raises epochs by one', async () => {
+    await fc.assert(
       fc.property(
         fc.shuffledSubarray(nodes, { minLength: 3 }),
         subset,

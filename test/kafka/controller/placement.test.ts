@@ -37,8 +37,8 @@ describe('placement', () => {
     seed: fc.nat(),
   });
 
-  it('puts distinct replicas over as many racks as there are, leaders even', () => {
-    fc.assert(
+  it('puts distinct replicas over as many racks as there are, leaders even', async () => {
+    await fc.assert(
       fc.property(shape, ({ racks, perRack, partitions, factor, seed }) => {
         const brokers = Array.from({ length: racks * perRack }, (_, i) =>
           broker(i, `r${i % racks}`),
@@ -63,8 +63,8 @@ describe('placement', () => {
     );
   });
 
-  it('gives every broker the same number of replicas over full rounds', () => {
-    fc.assert(
+  it('gives every broker the same number of replicas over full rounds', async () => {
+    await fc.assert(
       fc.property(
         shape,
         fc.integer({ min: 1, max: 3 }),

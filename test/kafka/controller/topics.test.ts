@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import { createPartitions } from '../../../src/kafka/controller/topics/create-partitions.ts';
@@ -325,9 +325,9 @@ describe('creation is refused', () => {
     expect([one(1)?.errorCode, one(2)?.errorCode]).toEqual([0, errorCode.policyViolation]);
   });
 
-  it('never for a name that is not given twice, always for one that is', () => {
+  it('never for a name that is not given twice, always for one that is', async () => {
     const names = fc.array(fc.constantFrom('a', 'b', 'c', 'd'), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(names, (given) => {
         const { results, context } = create(given.map((name) => topic({ name })));
         expect(results.map(({ name }) => name).sort()).toEqual([...new Set(given)].sort());
@@ -409,13 +409,13 @@ describe('deletion', () => {
     expect(new Set(codes)).toEqual(new Set([errorCode.policyViolation]));
   });
 
-  it('keeps a topic exactly where it is named more than once, by whatever it is named', () => {
+  it('keeps a topic exactly where it is named more than once, by whatever it is named', async () => {
     const byName = { name: 'orders', topicId: zeroUuid };
     const byId = { name: null, topicId };
     const both = { name: 'orders', topicId };
     const other = { name: 'nothing', topicId: zeroUuid };
     const wanted = fc.array(fc.constantFrom(byName, byId, both, other), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(wanted, (topics) => {
         const context = cluster({ partitions: [{}] });
         const request = { topics, topicNames: [], timeoutMs: 1000 };

@@ -72,7 +72,7 @@ export class GroupCluster extends TestCluster {
 
   /** Asks until there is one. */
   async coordinatorOf(group: string, seconds = 60, asker?: NodeId): Promise<NodeId> {
-    for (const limit = this.world.now + seconds * 1e6; this.world.now < limit; ) {
+    for (const limit = this.world.now + seconds * 1e6; this.world.now < limit;) {
       const { errorCode: code, nodeId } = await this.findCoordinator(group, asker);
       if (code === errorCode.none && this.machine(nodeId).state === 'running') return nodeId;
       await this.run(0.1);

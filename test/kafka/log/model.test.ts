@@ -194,17 +194,13 @@ class Pair {
 describe('a log', () => {
   it('is what a list of its records says, after whatever happens to it', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(step, { maxLength: 25 }),
-        fc.boolean(),
-        async (steps, preallocate) => {
-          const pair = new Pair(preallocate);
-          for (const next of steps) {
-            await pair.take(next);
-            pair.expectSame();
-          }
-        },
-      ),
+      fc.property(fc.array(step, { maxLength: 25 }), fc.boolean(), async (steps, preallocate) => {
+        const pair = new Pair(preallocate);
+        for (const next of steps) {
+          await pair.take(next);
+          pair.expectSame();
+        }
+      }),
       { numRuns: cases(1000) },
     );
   });

@@ -109,7 +109,7 @@ export class LogModel {
 export function read(log: Log): { records: ModelRecord[]; batches: ModelBatch[] } {
   const records: ModelRecord[] = [];
   const batches: ModelBatch[] = [];
-  for (let from = log.logStartOffset; from < log.logEndOffset; ) {
+  for (let from = log.logStartOffset; from < log.logEndOffset;) {
     const bytes = log.read(from, 300, log.logEndOffset);
     if (bytes.length === 0) throw new Error(`nothing at ${from}`);
     forEachBatch(bytes, (all, position) => {

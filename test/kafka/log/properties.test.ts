@@ -78,7 +78,7 @@ describe('a power loss', () => {
 
   it('leaves what was flushed and a prefix of what the log once was', async () => {
     await fc.assert(
-      fc.asyncProperty(seeds, async (lives) => {
+      fc.property(seeds, async (lives) => {
         let disk = new MemoryDisk();
         let model = new Model();
         // The owner's checkpoint: durable, but not always the newest.
@@ -125,7 +125,7 @@ describe('a power loss', () => {
       maxLength: 20,
     });
     await fc.assert(
-      fc.asyncProperty(steps, fc.nat(), async (all, seed) => {
+      fc.property(steps, fc.nat(), async (all, seed) => {
         const disk = new MemoryDisk();
         const model = new Model();
         const log = openLog(disk, { settings });

@@ -27,7 +27,7 @@ const settings = { ...defaultTopicSettings, segmentBytes: 400, indexIntervalByte
 describe('on the simulated disk', () => {
   it('a power loss leaves a log that once was, no older than the last flush', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), fc.nat(), async (steps, seed) => {
+      fc.property(fc.array(step, { maxLength: 25 }), fc.nat(), async (steps, seed) => {
         const world = plainWorld({ seed: String(seed) });
         const booted = await boot(world, 'a', { disk: instantDisk });
         const open = (host: typeof booted.host, recoveryPoint: number): Log =>

@@ -26,7 +26,7 @@ function logWith(settings: Partial<TopicSettings> = {}): Log {
 /** What the log holds from `from` on; each batch whole, its header as its records are. */
 function stored(log: Log, from = 0): StoredRecord[] {
   const records: StoredRecord[] = [];
-  for (let offset = from; offset < log.logEndOffset; ) {
+  for (let offset = from; offset < log.logEndOffset;) {
     const bytes = log.read(offset, 1, log.logEndOffset);
     expect(batch.verifyBatch(bytes)).toBeNull();
     const inside = readRecords(bytes);
@@ -292,9 +292,9 @@ const plainRecords = (records: readonly StoredRecord[], withTime = true) =>
   }));
 
 describe('whatever a producer sends', () => {
-  it('and is decent, comes back as it was sent, packed as the topic wants', () => {
+  it('and is decent, comes back as it was sent, packed as the topic wants', async () => {
     const batches = fc.array(fc.tuple(decentRecords, codecs), { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(batches, topics, (sent, settings) => {
         const log = logWith(settings);
         for (const [records, compression] of sent)
@@ -324,9 +324,9 @@ describe('whatever a producer sends', () => {
     expect(conform(odd, defaultTopicSettings, startMs, rules)).toBe(odd);
   });
 
-  it('and numbers wrong, is numbered right and nothing else', () => {
+  it('and numbers wrong, is numbered right and nothing else', async () => {
     const deltas = fc.array(fc.integer({ min: -5, max: 300 }), { minLength: 1, maxLength: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(deltas, codecs, (offsetDeltas, codec) => {
         const records = offsetDeltas.map((offsetDelta, index) => ({
           offsetDelta,
@@ -346,7 +346,7 @@ describe('whatever a producer sends', () => {
     );
   });
 
-  it('and is damaged anywhere, is refused with nothing appended, or can be read', () => {
+  it('and is damaged anywhere, is refused with nothing appended, or can be read', async () => {
     const known: ReadonlySet<number> = new Set([
       errorCode.unknownServerError,
       errorCode.corruptMessage,
@@ -362,7 +362,7 @@ describe('whatever a producer sends', () => {
       { minLength: 1, maxLength: 4 },
     );
     let appended = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         decentRecords,
         codecs,

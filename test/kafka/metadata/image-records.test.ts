@@ -43,13 +43,13 @@ function contents(value: unknown): unknown {
 }
 
 describe('the records of an image', () => {
-  it('are tested with logs that contain every type of record', () => {
-    const logs = fc.sample(metadataLog, { seed: 1, numRuns: cases(200) });
+  it('are tested with logs that contain every type of record', async () => {
+    const logs = await fc.sample(metadataLog, { seed: 1, numRuns: cases(200) });
     expect(new Set(logs.flat().map(({ type }) => type))).toEqual(new Set(recordTypes));
   });
 
-  it('rebuild the image, also in place of another', () => {
-    fc.assert(
+  it('rebuild the image, also in place of another', async () => {
+    await fc.assert(
       fc.property(metadataLog, metadataLog, (log, other) => {
         const replaced = imageOf(other);
         replaced.replaceWith(throughSnapshot(imageOf(log)));
@@ -60,8 +60,8 @@ describe('the records of an image', () => {
 });
 
 describe('the difference to a later image', () => {
-  it('extends a pending delta as the records in between would', () => {
-    fc.assert(
+  it('extends a pending delta as the records in between would', async () => {
+    await fc.assert(
       fc.property(metadataLog, fc.nat(), fc.nat(), (drawn, a, b) => {
         // A controller never uses a topic id twice.
         const ids = drawn.map(({ type, body }) => (type === 'topic' ? body.topicId : null));

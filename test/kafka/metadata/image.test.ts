@@ -39,8 +39,8 @@ const cutLog = fc
   .map(([log, share]) => [log, Math.floor(share * log.length)] as const);
 
 describe('an image', () => {
-  it('says the same whether a log is applied at once or on top of a clone of its beginning', () => {
-    fc.assert(
+  it('says the same whether a log is applied at once or on top of a clone of its beginning', async () => {
+    await fc.assert(
       fc.property(cutLog, ([log, cut]) => {
         const whole = applyAll(new MetadataImage(), log);
         const clone = applyAll(new MetadataImage(), log.slice(0, cut)).clone();
@@ -49,8 +49,8 @@ describe('an image', () => {
     );
   });
 
-  it('is not changed by what happens to its clone', () => {
-    fc.assert(
+  it('is not changed by what happens to its clone', async () => {
+    await fc.assert(
       fc.property(cutLog, ([log, cut]) => {
         const image = applyAll(new MetadataImage(), log.slice(0, cut));
         const before = contents(image);
@@ -60,8 +60,8 @@ describe('an image', () => {
     );
   });
 
-  it('says the same from records that went through the wire', () => {
-    fc.assert(
+  it('says the same from records that went through the wire', async () => {
+    await fc.assert(
       fc.property(metadataLog, (log) => {
         const sent = log.map((record) => decodeRecord(encodeRecord(record)));
         expect(contents(applyAll(new MetadataImage(), sent))).toEqual(
@@ -71,8 +71,8 @@ describe('an image', () => {
     );
   });
 
-  it('replaces states and never changes one that was handed out', () => {
-    fc.assert(
+  it('replaces states and never changes one that was handed out', async () => {
+    await fc.assert(
       fc.property(cutLog, ([log, cut]) => {
         const image = applyAll(new MetadataImage(), log.slice(0, cut));
         const handedOut = partitions(image);
@@ -94,8 +94,8 @@ describe('an image', () => {
 });
 
 describe('a delta', () => {
-  it('tells exactly what is different after a stretch of records', () => {
-    fc.assert(
+  it('tells exactly what is different after a stretch of records', async () => {
+    await fc.assert(
       fc.property(cutLog, ([log, cut]) => {
         const image = applyAll(new MetadataImage(), log.slice(0, cut));
         const former = new Set(partitions(image));
@@ -181,8 +181,8 @@ describe('a partition change', () => {
   });
 });
 
-it('never changes a topic state that a reader has got', () => {
-  fc.assert(
+it('never changes a topic state that a reader has got', async () => {
+  await fc.assert(
     fc.property(cutLog, ([log, cut]) => {
       const image = applyAll(new MetadataImage(), log.slice(0, cut));
       const held = [...image.topicsByName.values()];

@@ -5,8 +5,8 @@ import { MalformedError } from '../../../src/kafka/protocol/malformed.ts';
 import { metadataLog } from './arbitrary-log.ts';
 
 describe('records of the metadata log', () => {
-  it('come back as they were written', () => {
-    fc.assert(
+  it('come back as they were written', async () => {
+    await fc.assert(
       fc.property(metadataLog, (log) => {
         for (const record of log) expect(decodeRecord(encodeRecord(record))).toEqual(record);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   defaultNodeSettings,
@@ -324,7 +324,7 @@ describe('topic settings', () => {
     expect(problemWith(['retention.ms', '-9'], ['colour', 'red'])).toContain('colour');
   });
 
-  it('have one form that reads as itself, whatever the text', () => {
+  it('have one form that reads as itself, whatever the text', async () => {
     const text = fc.oneof(
       fc.bigInt({ min: -(2n ** 65n), max: 2n ** 65n }).map(String),
       fc.double({ min: -2, max: 2, noNaN: true }).map(String),
@@ -332,7 +332,7 @@ describe('topic settings', () => {
       fc.constantFrom('true', ' FALSE', 'gzip', 'CreateTime', '+5', '1e-7', '.5', '-0'),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...topicConfigs), text, (def, value) => {
         const read = def.kind.read(value);
         if (!('text' in read)) return;
@@ -345,7 +345,7 @@ describe('topic settings', () => {
     );
   });
 
-  it('take an integer exactly where it is within their bounds', () => {
+  it('take an integer exactly where it is within their bounds', async () => {
     const bounded: [string, bigint, bigint][] = [
       ['segment.bytes', 1_048_576n, 2n ** 31n - 1n],
       ['retention.ms', -1n, 2n ** 63n - 1n],
@@ -354,7 +354,7 @@ describe('topic settings', () => {
     ];
     const value = (near: bigint) =>
       fc.bigInt({ min: -3n, max: 3n }).map((distance) => near + distance);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...bounded).chain(([name, min, max]) =>
           fc.record({

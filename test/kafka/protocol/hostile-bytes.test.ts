@@ -26,9 +26,9 @@ function survives(decode: () => unknown): void {
 }
 
 describe('a decoder', () => {
-  it('throws nothing but MalformedError on arbitrary bytes', () => {
+  it('throws nothing but MalformedError on arbitrary bytes', async () => {
     const bytes = fc.uint8Array({ maxLength: 60, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (frame) => {
         survives(() => decodeRequestHeader(frame));
         for (const { api, version, message } of messageVersions) {
@@ -40,7 +40,7 @@ describe('a decoder', () => {
     );
   });
 
-  it('throws nothing but MalformedError on damaged messages', () => {
+  it('throws nothing but MalformedError on damaged messages', async () => {
     const damaged = fc.constantFrom(...messageVersions).chain(({ message, version }) =>
       fc.record({
         message: fc.constant(message),
@@ -51,7 +51,7 @@ describe('a decoder', () => {
         cut: fc.boolean(),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ({ message, version, body, at, byte, cut }) => {
         const bytes = encodeMessage(message, version, body);
         const position = Math.floor(at * bytes.length);

@@ -21,10 +21,10 @@ describe('every message in every version', () => {
 
   it.each(messageVersions.filter(({ api, message }) => message === api.request))(
     'comes back as it was sent: $label',
-    ({ api, message, version }) => {
+    async ({ api, message, version }) => {
       const client = fc.option(fc.string({ unit: 'grapheme' }));
       const body = fieldsArbitrary(message.fields, version);
-      fc.assert(
+      await fc.assert(
         fc.property(correlation, client, body, (correlationId, clientId, sent) => {
           const frame = withoutLength(encodeRequest(api, version, correlationId, clientId, sent));
           const header = { apiKey: api.key, apiVersion: version, correlationId };
@@ -38,9 +38,9 @@ describe('every message in every version', () => {
 
   it.each(messageVersions.filter(({ api, message }) => message === api.response))(
     'comes back as it was sent: $label',
-    ({ api, message, version }) => {
+    async ({ api, message, version }) => {
       const body = fieldsArbitrary(message.fields, version);
-      fc.assert(
+      await fc.assert(
         fc.property(correlation, body, (correlationId, sent) => {
           const frame = withoutLength(encodeResponse(api, version, correlationId, sent));
           expect(decodeResponse(api, version, frame)).toEqual({ correlationId, body: sent });

@@ -27,8 +27,8 @@ describe('any schedule of messages, losses, crashes and slow disks', () => {
 
   it.each([3, 5])(
     'keeps one leader per epoch, matching logs and all that was committed: %i voters',
-    (voters) => {
-      fc.assert(
+    async (voters) => {
+      await fc.assert(
         fc.property(steps, (schedule) => {
           expect(runSchedule(voters, schedule).broken).toBeNull();
         }),

@@ -30,8 +30,8 @@ const records = fc.array(record, { minLength: 1, maxLength: 8 });
 const simple: NewRecord = { timestamp: 1000, key: utf8('k'), value: utf8('v'), headers: [] };
 
 describe('a batch that was built', () => {
-  it('gives its records back, with offsets from its base on', () => {
-    fc.assert(
+  it('gives its records back, with offsets from its base on', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(2 ** 40), (all, baseOffset) => {
         const built = buildBatch({ records: all, baseOffset });
         expect(batch.verifyBatch(built)).toBeNull();
@@ -43,8 +43,8 @@ describe('a batch that was built', () => {
     );
   });
 
-  it('is not larger than estimated', () => {
-    fc.assert(
+  it('is not larger than estimated', async () => {
+    await fc.assert(
       fc.property(records, (all) => {
         const close = all.map((each) => ({ ...each, timestamp: each.timestamp % 1_000_000 }));
         const estimated = close.reduce((size, each) => size + estimateRecordSize(each), 0);
@@ -142,8 +142,8 @@ describe('a damaged batch', () => {
     expect(batch.verifyBatch(damage(buildBatch({ records: [simple] })))).toBe(problem);
   });
 
-  it('never makes the reader do anything but answer CORRUPT_MESSAGE', () => {
-    fc.assert(
+  it('never makes the reader do anything but answer CORRUPT_MESSAGE', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(), fc.nat(255), (all, where, value) => {
         const built = buildBatch({ records: all });
         built[61 + (where % (built.length - 61))] = value;
@@ -198,8 +198,8 @@ describe('transaction markers', () => {
 });
 
 describe('varints', () => {
-  it('hold any safe integer, in the bytes that were counted', () => {
-    fc.assert(
+  it('hold any safe integer, in the bytes that were counted', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.maxSafeInteger(), fc.integer()), (value) => {
         const buffer = new Uint8Array(10);
         const size = writeVarint(buffer, 0, value);

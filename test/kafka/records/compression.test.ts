@@ -29,7 +29,7 @@ function wordy(length: number): Uint8Array {
   const vocabulary = Array.from({ length: 40 }, () =>
     Uint8Array.from({ length: 3 + next(9) }, () => 97 + next(26)),
   );
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     const word = vocabulary[next(40)] as Uint8Array;
     bytes.set(word.subarray(0, length - at), at);
     at += word.length;
@@ -49,8 +49,8 @@ describe.each(codecs)('%s', (codec: Compression) => {
     }
   });
 
-  it('gives back bytes without any pattern', () => {
-    fc.assert(
+  it('gives back bytes without any pattern', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => {
         expect(decompress(codec, compress(codec, bytes))).toEqual(bytes);
       }),
@@ -152,18 +152,21 @@ describe('streams of several pieces', () => {
     fc.uint8Array({ maxLength: 300 }),
     fc.integer({ min: 0, max: 200_000 }).map(wordy),
   );
-  it.each(['gzip', 'zstd', 'snappy'] as const)('of %s give all of them, in order', (codec) => {
-    const names = Object.keys(pieces).filter((name) => name.startsWith(codec));
-    const piece = fc.tuple(fc.constantFrom(...names), contents);
-    fc.assert(
-      fc.property(fc.array(piece, { minLength: 1, maxLength: 5 }), (stream) => {
-        const packed = stream.map(([name, content]) => pieces[name]!(content));
-        const expected = joined(...stream.map(([, content]) => content));
-        expect(crc32c(decompress(codec, joined(...packed)))).toBe(crc32c(expected));
-      }),
-      { numRuns: cases(40) },
-    );
-  });
+  it.each(['gzip', 'zstd', 'snappy'] as const)(
+    'of %s give all of them, in order',
+    async (codec) => {
+      const names = Object.keys(pieces).filter((name) => name.startsWith(codec));
+      const piece = fc.tuple(fc.constantFrom(...names), contents);
+      await fc.assert(
+        fc.property(fc.array(piece, { minLength: 1, maxLength: 5 }), (stream) => {
+          const packed = stream.map(([name, content]) => pieces[name]!(content));
+          const expected = joined(...stream.map(([, content]) => content));
+          expect(crc32c(decompress(codec, joined(...packed)))).toBe(crc32c(expected));
+        }),
+        { numRuns: cases(40) },
+      );
+    },
+  );
 
   it('of gzip are held to the checksum of each', () => {
     const [first, second] = [compress('gzip', wordy(500)), compress('gzip', wordy(300))];

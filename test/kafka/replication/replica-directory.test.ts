@@ -23,8 +23,8 @@ const topics = fc.oneof(
 );
 
 describe('the directory of a replica that goes', () => {
-  it('has a name that file systems take and that is known again, however long the topic’s', () => {
-    fc.assert(
+  it('has a name that file systems take and that is known again, however long the topic’s', async () => {
+    await fc.assert(
       fc.property(topics, fc.nat(99_999), (topic, index) => {
         const name = doomedName(`${topic}-${index}`, topicId);
         expect(name.length).toBeLessThanOrEqual(255);

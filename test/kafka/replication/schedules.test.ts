@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReplicationRules } from '../../../src/kafka/replication/rules.ts';
+import { runDetails } from '../../run-details.ts';
 import { cases } from '../../seed.ts';
 import { Lab } from './lab.ts';
 import { Broken, settle } from './lab-promises.ts';
@@ -80,21 +81,21 @@ function run(
 const schedule = fc.array(step, { minLength: 20, maxLength: 120 });
 
 describe('replication under random schedules', () => {
-  it.each([1, 2])('loses nothing that is committed, with min ISR %i', (minInsyncReplicas) => {
-    fc.assert(
+  it.each([1, 2])('loses nothing that is committed, with min ISR %i', async (minInsyncReplicas) => {
+    await fc.assert(
       fc.property(schedule, (steps) => run(steps, minInsyncReplicas, {})),
       { numRuns: cases(60) },
     );
   });
 
-  it('is broken by such a schedule when followers do not ask again (KIP-279)', () => {
+  it('is broken by such a schedule when followers do not ask again (KIP-279)', async () => {
     const rules: Partial<ReplicationRules> = {
       truncationOnDivergence: (leaderEnd, _own, logEndOffset) =>
         Math.min(leaderEnd.endOffset, logEndOffset),
       lastFetchedEpoch: (latest, truncated) => (truncated ? -1 : latest),
     };
     const property = fc.property(schedule, (steps) => run(steps, 1, rules));
-    const result = fc.check(property, { seed: 7, numRuns: 1500, endOnFailure: true });
+    const result = await runDetails(property, { seed: 7, numRuns: 1500, endOnFailure: true });
     expect(result.failed).toBe(true);
     expect(result.errorInstance).toBeInstanceOf(Broken);
   });

@@ -69,10 +69,10 @@ describe('the session in which a reader fetches', () => {
     expect(named(session.next([orders(0, 0)]))).toEqual([0, 1]);
   });
 
-  it('has the broker read what is wanted, whatever was lost', () => {
+  it('has the broker read what is wanted, whatever was lost', async () => {
     const wants = fc.array(fc.option(fc.nat(3)), { minLength: 4, maxLength: 4 });
     const step = fc.record({ wants, isLost: fc.boolean(), isEvicted: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         let ids = 0;
         const options = { slots: 10, nowUs: () => 0, draw: () => ids++ };
@@ -82,7 +82,7 @@ describe('the session in which a reader fetches', () => {
           if (isEvicted) broker = new FetchSessions(options);
           const wanted = orders(...offsets);
           if (wanted.partitions.length === 0) continue;
-          for (let isAnswered = false; !isAnswered; ) {
+          for (let isAnswered = false; !isAnswered;) {
             const turn = broker.begin(requestOf(reader.next([wanted])));
             const { errorCode: code, sessionId } = turn.conclude(turn.partitions.map(() => quiet));
             isAnswered = reader.answered(code, sessionId);

@@ -19,10 +19,10 @@ function framesOf(splitter: FrameSplitter): Uint8Array[] {
 }
 
 describe('FrameSplitter', () => {
-  it('finds the frames however the stream is cut', () => {
+  it('finds the frames however the stream is cut', async () => {
     const payloads = fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 8 });
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(payloads, cuts, (sent, sizes) => {
         const bytes = stream(sent);
         const splitter = new FrameSplitter(100);

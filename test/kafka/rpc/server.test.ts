@@ -166,9 +166,9 @@ describe('a server', () => {
     expect(peer.closed).toBe('ended');
   });
 
-  it('survives arbitrary bytes', () => {
+  it('survives arbitrary bytes', async () => {
     const byte = fc.oneof(fc.constantFrom(0, 1, 18, 22, 0xff), fc.nat({ max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(byte, { maxLength: 60 }), (bytes) => {
         const fixture = new Fixture();
         fixture.serve((request) => request.respondNothing());

@@ -1,6 +1,6 @@
 /** Membership, assignment and administration of share groups. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { assignShares } from '../../../src/kafka/group/share/assignor.ts';
 import { offsetCommitApi } from '../../../src/kafka/protocol/apis/08-offset-commit.ts';
@@ -80,7 +80,7 @@ it('refuses a consumer, and a member beyond the maximum size', async () => {
   expect((await beat('b')).errorCode).toBe(errorCode.groupMaxSizeReached);
 });
 
-it('gives every partition and member a balanced share, which a repetition keeps', () => {
+it('gives every partition and member a balanced share, which a repetition keeps', async () => {
   const size = fc.integer({ min: 1, max: 12 });
   const holds = fc.property(fc.array(fc.tuple(size, size)), (steps) => {
     let previous = [];
@@ -102,7 +102,7 @@ it('gives every partition and member a balanced share, which a repetition keeps'
       expect(next()).toEqual(previous);
     }
   });
-  fc.assert(holds, { seed: 1 });
+  await fc.assert(holds, { seed: 1 });
 });
 
 it('refuses offset commits, also in a transaction', async () => {

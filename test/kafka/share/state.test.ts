@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { shareStateTopic } from '../../../src/kafka/metadata/internal-topics.ts';
 import { listOffsetsApi } from '../../../src/kafka/protocol/apis/02-list-offsets.ts';
@@ -93,7 +93,7 @@ it('fences a leader after a later one has read, and ignores a repeated initializ
   expect(await offsets()).toMatchObject({ startOffset: 0, lag: 1 });
 });
 
-it('merges batches to the highest delivery count and state of each offset', () => {
+it('merges batches to the highest delivery count and state of each offset', async () => {
   const batch = fc
     .tuple(fc.nat(20), fc.nat(8), fc.constantFrom(0, 2, 4), fc.nat(3))
     .map(([first, more, state, count]) => ({
@@ -119,7 +119,7 @@ it('merges batches to the highest delivery count and state of each offset', () =
         );
     },
   );
-  fc.assert(holds, { seed: 1 });
+  await fc.assert(holds, { seed: 1 });
 });
 
 it('finds the coordinator of a share-partition', async () => {

@@ -42,8 +42,8 @@ describe('a plan drawn from a seed', () => {
     expect(draw(chaos, 5).faults).not.toEqual(draw(chaos, 6).faults);
   });
 
-  it('keeps inside chaos, in order of time', () => {
-    fc.assert(
+  it('keeps inside chaos, in order of time', async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const { faults } = draw(chaos, seed);
         const times = faults.map((fault) => fault.atMs);
@@ -55,8 +55,8 @@ describe('a plan drawn from a seed', () => {
     );
   });
 
-  it('gates faults that destroy data, and strikes one machine with them', () => {
-    fc.assert(
+  it('gates faults that destroy data, and strikes one machine with them', async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         for (const fault of destructive(draw(chaos, seed))) {
           expect(fault.needs).toBe('copy');
@@ -66,9 +66,9 @@ describe('a plan drawn from a seed', () => {
     );
   });
 
-  it('never wipes a voter of the quorum, whoever names it', () => {
+  it('never wipes a voter of the quorum, whoever names it', async () => {
     const { voters } = clusterOf(chaos).roster;
-    fc.assert(
+    await fc.assert(
       fc.property(seeds, (seed) => {
         expect(draw(reference, seed).faults.some((fault) => fault.kind === 'wipe')).toBe(false);
         const wiped = draw(chaos, seed).faults.filter((fault) => fault.kind === 'wipe');

@@ -134,7 +134,7 @@ describe('any scenario', () => {
   it('ends with a verdict, or is refused', { timeout: 60_000 * runs }, async () => {
     let verdicts = 0;
     // So many are refused that ten times as many must be drawn.
-    const property = fc.asyncProperty(input, async (given) => {
+    const property = fc.property(input, async (given) => {
       if (verdicts < runs && (await ends(given, null))) verdicts++;
     });
     await fc.assert(property, { numRuns: runs * 10, endOnFailure: true });
@@ -154,7 +154,7 @@ describe('any scenario', () => {
       faults: fc.array(fault, { maxLength: 4 }),
     });
     let verdicts = 0;
-    const property = fc.asyncProperty(plans, async (plan) => {
+    const property = fc.property(plans, async (plan) => {
       if (verdicts < runs && (await ends(calm, plan))) verdicts++;
     });
     await fc.assert(property, { numRuns: runs * 4, endOnFailure: true });

@@ -160,7 +160,7 @@ function unpack(bytes: Uint8Array): Files {
 function* untar(archive: Uint8Array): Generator<[string, Uint8Array]> {
   const text = (from: number, length: number): string =>
     new TextDecoder().decode(archive.subarray(from, from + length)).replace(/\0.*/s, '');
-  for (let at = 0; archive[at]; ) {
+  for (let at = 0; archive[at];) {
     const [name, size] = [text(at, 100), Number.parseInt(text(at + 124, 12), 8)];
     if (!name.startsWith('include/')) yield [name, archive.subarray(at + 512, at + 512 + size)];
     at += 512 + Math.ceil(size / 512) * 512;

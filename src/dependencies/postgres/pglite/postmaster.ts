@@ -82,7 +82,7 @@ export async function startEngine(options: StartOptions): Promise<Engine> {
 
 /** Runs the chosen processes until all of them wait. Takes no virtual time. */
 export function settle({ kernel }: Engine, isChosen: (one: Process) => boolean): void {
-  for (let hasRun = true; hasRun; ) {
+  for (let hasRun = true; hasRun;) {
     hasRun = false;
     for (const one of kernel.processes.values()) {
       if (!isChosen(one) || !kernel.isReady(one)) continue;

@@ -81,7 +81,7 @@ function toTree(instructions: readonly Instruction[], suspending: ReadonlySet<nu
   };
   const sequence = (): Node[] => {
     const nodes: Node[] = [];
-    for (let isDead = false; ; ) {
+    for (let isDead = false; ;) {
       const instruction = instructions[at++]!;
       const { code, value } = instruction;
       if (code === op.end || code === op.else) return nodes;

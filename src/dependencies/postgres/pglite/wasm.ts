@@ -94,7 +94,7 @@ export const kinds = { function: 0, table: 1, global: 3 };
 export function parse(bytes: Uint8Array): Wasm {
   const file = new Reader(bytes);
   const sections: [number, Uint8Array][] = [];
-  for (file.at = 8; file.at < bytes.length; ) sections.push([file.byte(), file.sized()]);
+  for (file.at = 8; file.at < bytes.length;) sections.push([file.byte(), file.sized()]);
   const entries = <T>(id: number, read: (reader: Reader) => T): T[] =>
     new Reader(sections.find((one) => one[0] === id)?.[1]).list(read);
   const types = entries(section.types, (r) => ({

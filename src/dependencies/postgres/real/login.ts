@@ -48,7 +48,7 @@ function responseTo(challenge: Message, user: string, password: string): Message
 /** Throws LoginError, or SqlError if the server rejects the connection for another reason. */
 export async function logIn(line: OwnLine, login: ServerLogin): Promise<void> {
   const { user = 'postgres', database = 'postgres', password } = login;
-  for (let request = startUpPacket({ user, database, application_name: 'ordeal' }); ; ) {
+  for (let request = startUpPacket({ user, database, application_name: 'ordeal' }); ;) {
     const messages = await line.exchange(request, nextStep);
     const error = errorOf(messages);
     if (error) throw error.code === invalidPassword ? new LoginError(login, error.message) : error;

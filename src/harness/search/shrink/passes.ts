@@ -22,7 +22,7 @@ export const whole =
   <P>(pass: Pass<P>): Pass<P> =>
   async (failing, attempts) => {
     let best = failing;
-    for (let before: Failing<P> | null = null; before !== best; ) {
+    for (let before: Failing<P> | null = null; before !== best;) {
       before = best;
       best = await pass(best, attempts);
     }

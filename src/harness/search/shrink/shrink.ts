@@ -16,7 +16,7 @@ export async function shrink(
 ): Promise<Failing> {
   let best = failing;
   const others = onlyOthers(attempts, failing.plan);
-  for (let before: Failing | null = null; before !== best; ) {
+  for (let before: Failing | null = null; before !== best;) {
     before = best;
     for (const { about, pass } of passes) {
       onPass(about, best);

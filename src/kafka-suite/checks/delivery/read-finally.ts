@@ -48,7 +48,7 @@ export async function readFinally(experiment: ClusterSetting): Promise<boolean> 
   });
   world.addMachine('final').start(reader);
   // On a slow network small segments come one by one: it may take long, as long as it gets on.
-  for (let before = -1; done === undefined && history.consumed > before; ) {
+  for (let before = -1; done === undefined && history.consumed > before;) {
     before = history.consumed;
     await experiment.runWhile(() => done === undefined, world.now + getsOnWithinUs);
   }

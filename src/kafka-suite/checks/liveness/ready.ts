@@ -77,7 +77,7 @@ export function fetchReady(
 /** Of the last batch that has a complete header. */
 function lastOffsetOf(records: Uint8Array): number {
   let last = -1;
-  for (let at = 0; at + batch.batchHeaderSize <= records.length; ) {
+  for (let at = 0; at + batch.batchHeaderSize <= records.length;) {
     last = Math.max(last, batch.lastOffset(records, at));
     at += Math.max(batch.batchHeaderSize, batch.sizeInBytes(records, at));
   }

@@ -13,11 +13,7 @@ import type { Now, TimerEffect, TimerInput } from '../machine.ts';
 import type { ClassicRules } from './rules.ts';
 
 export type ClassicState =
-  | 'Empty'
-  | 'PreparingRebalance'
-  | 'CompletingRebalance'
-  | 'Stable'
-  | 'Dead';
+  'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 
 /** Settings of the broker, by Kafka's names. */
 export interface ClassicSettings {

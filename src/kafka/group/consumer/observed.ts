@@ -5,11 +5,7 @@ import type { ConsumerRecord, Held, Partitions, Subscription } from './contract.
 import { each } from './partitions.ts';
 
 type Kinds =
-  | 'group-epoch'
-  | 'member-subscribed'
-  | 'member-target'
-  | 'targets-set'
-  | 'member-assigned';
+  'group-epoch' | 'member-subscribed' | 'member-target' | 'targets-set' | 'member-assigned';
 type Told<O> = O extends unknown
   ? Omit<O, 'node' | 'coordinator' | 'leaderEpoch' | 'at' | 'group' | 'found'>
   : never;

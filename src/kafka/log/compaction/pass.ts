@@ -61,8 +61,7 @@ export interface CompactionWork {
 
 /** `done`: all up to `to` is compacted; `void`: the log was cut, or went. */
 export type CompactionResult =
-  | { readonly outcome: 'done'; readonly to: Offset }
-  | { readonly outcome: 'void' };
+  { readonly outcome: 'done'; readonly to: Offset } | { readonly outcome: 'void' };
 
 /** Rejects with a KafkaError where the log cannot be compacted, and with a DiskError. */
 export async function compact(work: CompactionWork, dirt: Dirt): Promise<CompactionResult> {
@@ -232,7 +231,7 @@ class Pass {
   ): Promise<void> {
     const { pause, pieceBytes } = this.#work.pace;
     let next = segment.baseOffset;
-    for (let at = 0; at < segment.size && !this.isVoid; ) {
+    for (let at = 0; at < segment.size && !this.isVoid;) {
       const from = at;
       let isFull = false;
       at = segment.scan(

@@ -62,7 +62,7 @@ export class Cleaner {
 
   /** Until nothing is due any more, or a log was cut meanwhile, or the disk is full. */
   async #compactDue(): Promise<void> {
-    for (let goesOn = true; goesOn && !this.#isStopped; ) {
+    for (let goesOn = true; goesOn && !this.#isStopped;) {
       const due = this.#choose();
       goesOn = due !== null && (await this.#compact(due.partition, due.dirt));
     }

@@ -26,7 +26,7 @@ export function mergeBatches(stored: Batches, updates: Batches, start: Offset): 
 
 function overlay(left: Batches, right: Batches, start: Offset): Batches {
   const merged: StateBatch[] = [];
-  for (let at = start, l = 0, r = 0; ; ) {
+  for (let at = start, l = 0, r = 0; ;) {
     while (l < left.length && left[l]!.lastOffset < at) l++;
     while (r < right.length && right[r]!.lastOffset < at) r++;
     const heads = [left[l], right[r]].filter((batch) => batch !== undefined);

@@ -77,8 +77,7 @@ export interface ShareState extends ShareProgress {
 
 /** A snapshot of null deletes the state. */
 export type StateChange =
-  | { readonly snapshot: ShareState | null }
-  | { readonly update: Omit<ShareState, 'stateEpoch'> };
+  { readonly snapshot: ShareState | null } | { readonly update: Omit<ShareState, 'stateEpoch'> };
 
 export type ShareStateRecord = StateChange & { readonly key: ShareKey };
 

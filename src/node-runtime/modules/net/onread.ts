@@ -11,7 +11,7 @@ export interface OnRead {
 export function applyOnRead(socket: Duplex, { buffer, callback }: Partial<OnRead>): void {
   if (!buffer || typeof callback !== 'function') return;
   const deliver = (bytes: Uint8Array): void => {
-    for (let at = 0; at < bytes.length && !socket.destroyed; ) {
+    for (let at = 0; at < bytes.length && !socket.destroyed;) {
       if (socket.isPaused()) {
         socket.unshift(bytes.subarray(at));
         return;

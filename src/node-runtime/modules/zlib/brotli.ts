@@ -26,7 +26,7 @@ function drain(
   call: (rest: Uint8Array) => Wasm.BrotliStreamResult,
   emit: Emit,
 ): { consumed: number; isDone: boolean } {
-  for (let consumed = 0; ; ) {
+  for (let consumed = 0; ;) {
     const result = call(bytes.subarray(consumed));
     const { buf, code, input_offset } = result;
     result.free();

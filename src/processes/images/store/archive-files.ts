@@ -2,7 +2,7 @@
 
 import * as fs from 'node:fs';
 import { join, posix } from 'node:path';
-import { forEachEntry, nameOf } from './tar-file.ts';
+import { entriesOf, nameOf } from './tar-file.ts';
 
 export interface ArchiveFiles {
   has(name: string): boolean;
@@ -39,7 +39,7 @@ function filesOfTar(path: string): ArchiveFiles {
   /** `docker save` stores a repeated layer as a link. */
   const links = new Map<string, string>();
   let bytes = 0;
-  forEachEntry(path, (entry) => {
+  for (const entry of entriesOf(path)) {
     const [name, { type, linkpath = '' }] = [nameOf(entry.path), entry];
     if (type === 'SymbolicLink') links.set(name, posix.resolve(name, '..', linkpath));
     if (type === 'Link') links.set(name, nameOf(linkpath));
@@ -48,15 +48,14 @@ function filesOfTar(path: string): ArchiveFiles {
     bytes += name.length + linkpath.length;
     if (bytes > mostBytesInAll || files.size + links.size > mostEntries)
       throw new Error('it has too many files for an image archive');
-    if (entry.size > mostJsonBytes) return;
-    let isJson: boolean | undefined;
-    entry.on('data', (piece) => {
-      isJson ??= /^\s*[[{]/.test(piece.toString('latin1', 0, 64));
-      if (!isJson) return;
+    if (entry.size > mostJsonBytes) continue;
+    for (const piece of entry.body) {
+      if (pieces.length === 0 && !/^\s*[[{]/.test(String.fromCharCode(...piece.subarray(0, 64))))
+        break;
       pieces.push(Buffer.from(piece));
       bytes += piece.length;
-    });
-  });
+    }
+  }
   const targetOf = (name: string): string => links.get(nameOf(name)) ?? nameOf(name);
   return {
     has: (name) => files.has(targetOf(name)),
@@ -67,12 +66,12 @@ function filesOfTar(path: string): ArchiveFiles {
     },
     extract(names, folder) {
       const targets = names.map(targetOf);
-      forEachEntry(path, (entry) => {
+      for (const entry of entriesOf(path)) {
         const at = targets.indexOf(nameOf(entry.path));
-        if (at < 0 || entry.type !== 'File') return;
+        if (at < 0 || entry.type !== 'File') continue;
         fs.writeFileSync(join(folder, `layer-${at}`), '');
-        entry.on('data', (piece) => fs.appendFileSync(join(folder, `layer-${at}`), piece));
-      });
+        for (const piece of entry.body) fs.appendFileSync(join(folder, `layer-${at}`), piece);
+      }
       return targets.map((one) => join(folder, `layer-${targets.indexOf(one)}`));
     },
   };

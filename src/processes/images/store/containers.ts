@@ -31,7 +31,7 @@ export function exportImage(engine: string, id: string, draft: string, root: str
 export function loadImage(engine: string, id: string, draft: string, layout: string): string {
   if (inspect(engine, id)) return id;
   const file = join(draft, 'load.tar');
-  tar().create({ file, cwd: layout, sync: true, follow: true }, ['manifest.json', 'blobs']);
+  tar().createSync({ file, cwd: layout, follow: true }, ['manifest.json', 'blobs']);
   removeLater(draft, engine, id);
   const { output } = demand(engine, ['load', '--quiet', '--input', file]);
   fs.rmSync(file);

@@ -5,20 +5,24 @@
 
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { ReadEntry } from 'tar';
-import { feed, forEachEntry, nameOf, tar } from './tar-file.ts';
+import type { EntryData } from 'tar';
+import { entriesOf, inputOf, nameOf, tar } from './tar-file.ts';
 import { run } from './tools.ts';
 import { statOf, storeOwners } from './tree.ts';
 
 export function extractExport(file: string, root: string): void {
   fs.mkdirSync(root);
-  const filter = (_: string, entry: unknown): boolean => {
-    const one = entry as ReadEntry;
-    one.path = `.${nameOf(one.path)}`;
-    return one.type === 'File' || one.type === 'Directory';
+  const filter = (_: string, entry: EntryData): boolean => {
+    entry.path = `.${nameOf(entry.path)}`;
+    return entry.type === 'File' || entry.type === 'Directory';
   };
-  const options = { cwd: root, sync: true, strict: true, preserveOwner: false, filter };
-  feed(file, new (tar().UnpackSync)(options));
+  tar().extractSync({
+    input: inputOf(file),
+    cwd: root,
+    strict: true,
+    preserveOwner: false,
+    filter,
+  });
   /** Their modes may forbid changes, so they are completed last. */
   const folders: { path: string; mode: number; mtime: Date }[] = [];
   let owners = '';
@@ -27,18 +31,18 @@ export function extractExport(file: string, root: string): void {
     if (!ok) throw new Error(problem);
     owners = '';
   };
-  forEachEntry(file, (entry) => {
+  for (const entry of entriesOf(file)) {
     const { type, uid = 0, gid = 0, mode = 0, mtime = new Date(0) } = entry;
     const path = placeOf(root, entry.path);
     if (type !== 'File' && type !== 'Directory') addSpecial(root, path, entry);
-    if (type === 'Link') return;
+    if (type === 'Link') continue;
     // The library does not notice a partial write.
     if (type === 'File' && statOf(path)!.size !== entry.size) throw new Error('no space left');
     if (uid !== 0 || gid !== 0) owners += `${uid} ${gid} ${path}\0`;
     if (owners.length > 2 ** 20) flushOwners();
     if (type === 'Directory') folders.push({ path, mode, mtime });
     else complete(path, mode, mtime);
-  });
+  }
   flushOwners();
   folders.sort((a, b) => b.path.length - a.path.length);
   for (const { path, mode, mtime } of folders) complete(path, mode, mtime);
@@ -52,7 +56,7 @@ function placeOf(root: string, name: string): string {
   return path;
 }
 
-function addSpecial(root: string, path: string, { type, linkpath = '' }: ReadEntry): void {
+function addSpecial(root: string, path: string, { type, linkpath = '' }: EntryData): void {
   if (type === 'SymbolicLink') fs.symlinkSync(linkpath, path);
   else if (type === 'Link') {
     const target = placeOf(root, linkpath);

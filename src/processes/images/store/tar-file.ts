@@ -3,6 +3,7 @@
 import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { posix } from 'node:path';
+import { Inflate } from 'pako';
 import type * as Tar from 'tar';
 
 let loaded: typeof Tar | undefined;
@@ -13,37 +14,43 @@ export function tar(): typeof Tar {
   return loaded!;
 }
 
-/** Each piece is valid until the next one is read. */
-export function* piecesOf(path: string): Iterable<Uint8Array> {
-  const [file, piece] = [fs.openSync(path, 'r'), Buffer.allocUnsafe(1 << 16)];
+export function* piecesOf(path: string): Generator<Buffer> {
+  const file = fs.openSync(path, 'r');
   try {
-    for (let length = fs.readSync(file, piece); length > 0; length = fs.readSync(file, piece))
+    for (;;) {
+      const piece = Buffer.allocUnsafe(1 << 16);
+      const length = fs.readSync(file, piece);
+      if (length === 0) return;
       yield piece.subarray(0, length);
+    }
   } finally {
     fs.closeSync(file);
   }
 }
 
-/** Throws the parser's first error. */
-export function feed(path: string, parser: Tar.Parser): void {
-  let [problem, isComplete]: [unknown, boolean] = [undefined, false];
-  parser.on('error', (error) => (problem ??= error)).on('eof', () => (isComplete = true));
-  for (const piece of piecesOf(path)) {
-    parser.write(piece as Buffer);
-    if (problem) throw problem;
+/** The synchronous functions of tar and zlib would hold the whole archive in memory. */
+function* inflated(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
+  const inflate = new Inflate();
+  const output: Uint8Array[] = [];
+  inflate.onData = (piece) => output.push(piece);
+  for (const piece of pieces) {
+    inflate.push(piece);
+    if (inflate.err) throw new Error(inflate.msg);
+    yield* output.splice(0);
   }
-  parser.end();
-  if (problem || !isComplete) throw problem ?? new Error('it is truncated, or is no tar file');
 }
 
-/** To get an entry's content, `visit` listens for its `data`. */
-export function forEachEntry(path: string, visit: (entry: Tar.ReadEntry) => void): void {
-  const onReadEntry = (entry: Tar.ReadEntry): void => {
-    visit(entry);
-    entry.resume();
-  };
-  feed(path, new (tar().Parser)({ strict: true, maxDecompressionRatio: Infinity, onReadEntry }));
+/** The input for a reader, which stops at the archive's end marker. */
+export function* inputOf(path: string): Generator<Uint8Array> {
+  const [first] = piecesOf(path);
+  const magic = first?.toString('hex', 0, 2);
+  yield* magic === '1f8b' ? inflated(piecesOf(path)) : piecesOf(path);
+  // The library decompresses zstd, and for that it reads all input first.
+  if (magic !== '28b5') throw new Error('it is truncated, or is no tar file');
 }
+
+export const entriesOf = (path: string): Iterable<Tar.ReadEntrySync> =>
+  tar().entriesSync(inputOf(path), { strict: true });
 
 /** An entry's name as an absolute path, with the archive as the root. */
 export const nameOf = (path: string): string => posix.resolve('/', path);

@@ -119,7 +119,7 @@ export class Script {
 
   /** Time passes, in which the coordinator serves fetches. */
   wait(ms: number): this {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs;) {
       this.nowMs += 100;
       this.fetched([]);
     }

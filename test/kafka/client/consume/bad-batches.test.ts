@@ -99,7 +99,7 @@ describe('a batch that cannot be read', () => {
     const bad = fc.constantFrom(...Object.keys(badBatches));
     const logs = fc.array(fc.oneof(good, bad), { maxLength: 8 });
     await fc.assert(
-      fc.asyncProperty(logs, fc.boolean(), async (plan, polls) => {
+      fc.property(logs, fc.boolean(), async (plan, polls) => {
         const expected: Seen = { offsets: [], bad: [] };
         let next = 0;
         const batches = plan.map((each) => {

@@ -101,8 +101,8 @@ describe.each(assignorNames)('%s', (name) => {
     expect(shares).toEqual([[4], [2, 2], [2, 1, 1], [1, 1, 1, 1], [1, 1, 1, 1, 0]]);
   });
 
-  it('gives each partition one owner that subscribed to it, whatever members say', () => {
-    fc.assert(
+  it('gives each partition one owner that subscribed to it, whatever members say', async () => {
+    await fc.assert(
       fc.property(drawnCounts, drawnMembers, (counts, group) => {
         const { assignments } = settled(assignor, counts, group);
         const owners = new Map<string, string[]>();
@@ -126,8 +126,8 @@ describe.each(assignorNames)('%s', (name) => {
     );
   });
 
-  it('gives the same whatever the order of members', () => {
-    fc.assert(
+  it('gives the same whatever the order of members', async () => {
+    await fc.assert(
       fc.property(drawnCounts, drawnMembers, (counts, group) => {
         const sorted = (found: Assignments) => [...found].sort(([x], [y]) => (x < y ? -1 : 1));
         const reversed = [...group].reverse();
@@ -157,8 +157,8 @@ describe.each(assignorNames)('%s', (name) => {
 });
 
 describe.each(['roundrobin', 'sticky', 'cooperative-sticky'] as const)('%s', (name) => {
-  it('never gives one member two partitions more than another of the same subscription', () => {
-    fc.assert(
+  it('never gives one member two partitions more than another of the same subscription', async () => {
+    await fc.assert(
       fc.property(drawnCounts, drawnMembers, (counts, drawn) => {
         const group = drawn.map((each) => ({ ...each, topics: topicNames }));
         const found = sizes(settled(assignorOf(name), counts, group).assignments);
@@ -204,8 +204,8 @@ describe.each(['sticky', 'cooperative-sticky'] as const)('%s moves only what mus
     );
   }
 
-  it('a new member takes its share and nothing else moves', () => {
-    fc.assert(
+  it('a new member takes its share and nothing else moves', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.nat({ max: 40 }), (count, partitions) => {
         const counts = { a: partitions };
         const group = members(count);
@@ -219,8 +219,8 @@ describe.each(['sticky', 'cooperative-sticky'] as const)('%s moves only what mus
     );
   });
 
-  it('when a member goes only its own move', () => {
-    fc.assert(
+  it('when a member goes only its own move', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 9 }), fc.nat({ max: 40 }), (count, partitions) => {
         const counts = { a: partitions };
         const group = members(count);
@@ -256,8 +256,8 @@ describe.each(['sticky', 'cooperative-sticky'] as const)('%s moves only what mus
 describe('cooperative-sticky', () => {
   const { 'cooperative-sticky': assignor } = assignors;
 
-  it('gives nobody what another still claims, of whatever generation', () => {
-    fc.assert(
+  it('gives nobody what another still claims, of whatever generation', async () => {
+    await fc.assert(
       fc.property(drawnCounts, drawnMembers, (counts, group) => {
         const found = assign(assignor, counts, group);
         for (const { memberId, owned } of group) {
@@ -321,13 +321,13 @@ describe('who gets what', () => {
     expect([...found.values()].map(textOf)).toEqual(expected);
   });
 
-  it('goes by instance, then by id, and members without an instance come last', () => {
+  it('goes by instance, then by id, and members without an instance come last', async () => {
     const instances = { d: 'i1', b: 'i2', c: 'i2', a: null, e: null };
     const group = Object.entries(instances).map(([id, instanceId]) => ({
       ...member(id),
       instanceId,
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(group, { minLength: 5 }), (shuffled) => {
         expect(sortedMembers(shuffled)).toEqual(group);
       }),

@@ -97,8 +97,8 @@ describe('the formats between members', () => {
     expect(hex(encodeAssignment({ partitions, userData: empty }, 0))).toBe(hex(assigned));
   });
 
-  it('ends on any bytes with a result or a malformed error', () => {
-    fc.assert(
+  it('ends on any bytes with a result or a malformed error', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (any) => {
         for (const decode of [decodeSubscription, decodeAssignment]) {
           try {

@@ -13,6 +13,7 @@ import { initProducerIdApi } from '../../../../src/kafka/protocol/apis/22-init-p
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import type { Request } from '../../../../src/kafka/rpc/contract.ts';
 import { isRequestOf } from '../../../../src/kafka/rpc/request.ts';
+import { runDetails } from '../../../run-details.ts';
 import { cases } from '../../../seed.ts';
 import type { FakeCluster } from '../fake-cluster.ts';
 import { ProducerLab } from './producer-lab.ts';
@@ -114,7 +115,7 @@ function giveLastEpochs(cluster: FakeCluster): void {
 }
 
 const keepsItsPromise = (rules: ClientRules) =>
-  fc.asyncProperty(schedules, async (schedule) => {
+  fc.property(schedules, async (schedule) => {
     const { outcomes, values } = await outcomesUnder(schedule, rules);
     const sent = ['warm', ...schedule.gapsMs.map((_, at) => `v${at}`), 'last'];
     expect(outcomes).not.toContain('pending');
@@ -146,7 +147,7 @@ describe('an idempotent producer, whatever its leader does,', () => {
     ['takes each error for a refusal', { attemptOutcome: () => 'not-written' }],
     ['takes no answer for a refusal', { outcomeWithoutAnswer: () => 'not-written' }],
   ])('does not where it %s', async (_what, wrong) => {
-    const details = await fc.check(keepsItsPromise({ ...clientRules, ...wrong }), {
+    const details = await runDetails(keepsItsPromise({ ...clientRules, ...wrong }), {
       numRuns: 1000,
       endOnFailure: true,
       seed: 1,

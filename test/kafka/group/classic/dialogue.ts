@@ -295,11 +295,11 @@ class Dialogue {
 export function play(
   rules: Partial<ClassicRules>,
   parameters: fc.Parameters<[Action[]]>,
-): fc.RunDetails<[Action[]]> {
+): Promise<void> {
   const dialogue = fc.property(fc.array(action, { maxLength: 80, size: 'max' }), (actions) => {
     const run = new Dialogue(rules);
     for (const next of actions) run.perform(next);
     run.finish();
   });
-  return fc.check(dialogue, { seed: 7, ...parameters });
+  return fc.assert(dialogue, { seed: 7, ...parameters });
 }

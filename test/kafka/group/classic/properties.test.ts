@@ -1,4 +1,3 @@
-import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { countReached } from '../../../../src/base/mark.ts';
 import type { JoinAnswer, JoinRequest } from '../../../../src/kafka/group/classic/contract.ts';
@@ -10,14 +9,10 @@ import { play } from './dialogue.ts';
 import { Lab } from './lab.ts';
 
 describe('a classic group, whatever comes', () => {
-  it('keeps what it promises', { timeout: 60_000 }, () => {
+  it('keeps what it promises', { timeout: 60_000 }, async () => {
     const reached = new Set<string>();
     const stop = countReached((_, name) => reached.add(name));
-    const found = play({}, { seed: testSeed, numRuns: cases(1500) });
-    stop();
-    if (found.failed) {
-      throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
-    }
+    await play({}, { seed: testSeed, numRuns: cases(1500) }).finally(stop);
     const ofMembers = /^(group-(leader|members|waits)|static-member-(fenced|replaced))/;
     const rare = Object.keys(marks).filter(
       (name) =>
@@ -44,9 +39,9 @@ describe('a classic group, whatever comes', () => {
       /of this generation|what is told is stored/,
     ],
   ];
-  it.each(wrong)('does not where %s', { timeout: 60_000 }, (_, rules, message) => {
+  it.each(wrong)('does not where %s', { timeout: 60_000 }, async (_, rules, message) => {
     const found = play(rules, { numRuns: 2000, endOnFailure: true });
-    expect(String(found.errorInstance)).toMatch(message);
+    await expect(found).rejects.toHaveProperty('cause.message', expect.stringMatching(message));
   });
 });
 

@@ -72,8 +72,8 @@ function isWhole({ members, partitionCounts }: AssignmentQuestion, assignment: A
 }
 
 describe.each([uniformAssignor, rangeAssignor])('assignor $name', (assignor: Assignor) => {
-  it('gives each partition to one member that subscribes to it', () => {
-    fc.assert(
+  it('gives each partition to one member that subscribes to it', async () => {
+    await fc.assert(
       fc.property(drawn, drawn, (one, other) => {
         const first = question(one, null);
         const assignment = assignor.assign(first);
@@ -85,8 +85,8 @@ describe.each([uniformAssignor, rangeAssignor])('assignor $name', (assignor: Ass
     );
   });
 
-  it('moves nothing where nothing has changed, and goes by no order of members', () => {
-    fc.assert(
+  it('moves nothing where nothing has changed, and goes by no order of members', async () => {
+    await fc.assert(
       fc.property(drawn, (one) => {
         const assignment = assignor.assign(question(one, null));
         const again = question(one, assignment);
@@ -129,8 +129,8 @@ describe('uniform', () => {
     members: members.map((member) => ({ ...member, topics: counts.map((_, index) => index) })),
   }));
 
-  it('gives members of one subscription as much as the others, but for one', () => {
-    fc.assert(
+  it('gives members of one subscription as much as the others, but for one', async () => {
+    await fc.assert(
       fc.property(same, same, (one, other) => {
         const before = uniformAssignor.assign(question(one, null));
         const assignment = uniformAssignor.assign(question(other, before));
@@ -140,8 +140,8 @@ describe('uniform', () => {
     );
   });
 
-  it('leaves nobody two more than somebody who could take one of them', () => {
-    fc.assert(
+  it('leaves nobody two more than somebody who could take one of them', async () => {
+    await fc.assert(
       fc.property(drawn, drawn, (one, other) => {
         const asked = question(other, uniformAssignor.assign(question(one, null)));
         const assignment = uniformAssignor.assign(asked);
@@ -157,8 +157,8 @@ describe('uniform', () => {
     );
   });
 
-  it('moves no more than evenness takes when a member comes or goes', () => {
-    fc.assert(
+  it('moves no more than evenness takes when a member comes or goes', async () => {
+    await fc.assert(
       fc.property(same, ({ counts, members }) => {
         const before = uniformAssignor.assign(question({ counts, members }, null));
         const more = [...members, members[0]!];

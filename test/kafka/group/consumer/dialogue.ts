@@ -387,5 +387,5 @@ export function play(
     for (const each of actions) dialogue.perform(each);
     dialogue.finish();
   });
-  return fc.check(property, { seed: 848, ...parameters });
+  return fc.assert(property, { seed: 848, ...parameters });
 }

@@ -1,4 +1,3 @@
-import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { except, merged } from '../../../../src/kafka/group/consumer/partitions.ts';
 import {
@@ -10,18 +9,12 @@ import { cases, testSeed } from '../../../seed.ts';
 import { play } from './dialogue.ts';
 
 describe('a consumer group, whatever comes', () => {
-  it('keeps what it promises', { timeout: 120_000 }, () => {
-    const found = play({}, { seed: testSeed, numRuns: cases(250) });
-    if (found.failed) {
-      throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
-    }
+  it('keeps what it promises', { timeout: 120_000 }, async () => {
+    await play({}, { seed: testSeed, numRuns: cases(250) });
   });
 
-  it('keeps it with members of the classic protocol too', { timeout: 120_000 }, () => {
-    const found = play({}, { seed: testSeed, numRuns: cases(250) }, true);
-    if (found.failed) {
-      throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
-    }
+  it('keeps it with members of the classic protocol too', { timeout: 120_000 }, async () => {
+    await play({}, { seed: testSeed, numRuns: cases(250) }, true);
   });
 
   const wrong: [string, Partial<ConsumerRules>, RegExp][] = [
@@ -70,8 +63,8 @@ describe('a consumer group, whatever comes', () => {
     ],
     ['commits are not judged', { judgeCommit: () => errorCode.none }, /late commit/],
   ];
-  it.each(wrong)('does not where %s', { timeout: 120_000 }, (_, rules, message) => {
+  it.each(wrong)('does not where %s', { timeout: 120_000 }, async (_, rules, message) => {
     const found = play(rules, { numRuns: 600, endOnFailure: true });
-    expect(String(found.errorInstance)).toMatch(message);
+    await expect(found).rejects.toHaveProperty('cause.message', expect.stringMatching(message));
   });
 });

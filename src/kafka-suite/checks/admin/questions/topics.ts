@@ -135,7 +135,7 @@ export const whoMayLead: Question = async (asker, { view }) => {
 type Cursor = { readonly topicName: string; readonly partitionIndex: number };
 
 async function* pages({ ask }: Asker, broker: NodeId, limit: number) {
-  for (let cursor: Cursor | null = null; ; ) {
+  for (let cursor: Cursor | null = null; ;) {
     const body = { topics: [], responsePartitionLimit: limit, cursor };
     const page: ResponseOf<typeof describeTopicPartitionsApi> = await ask(
       broker,
