@@ -70,7 +70,7 @@ function buildSupervisors() {
     const options = { cwd: root, stdio: 'inherit', env: { ...process.env, CC } };
     const hasCompiler = spawnSync('sh', ['-c', '$CC --version'], { env: options.env }).status === 0;
     if (hasCompiler && spawnSync('sh', ['native/build.sh', path], options).status === 0) continue;
-    const lack = `The package has no supervisor for ${name}: building one needs ${CC}.`;
+    const lack = `The package has no supervisor for ${name}: building one needs ${CC}, from GCC 14 or later.`;
     if (isRelease) throw new Error(`${lack} A release must have both programs.`);
     console.error(`${lack} It will be compiled on first use.`);
   }

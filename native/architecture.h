@@ -36,7 +36,7 @@ extern const char caller_start[] HIDDEN, caller_end[] HIDDEN;
 
 /* processor.c */
 /* Call it before execve. It makes reads of the time counter stop. Returns false on an error. */
-bool trap_counter(void);
+bool trap_counter();
 /* Call it after execve, with the address of a SYSCALL. It turns off what cannot be repeated. */
 void limit_processor(Thread *t, u64 site);
 /* The value that a program sees for an entry of its auxiliary vector. */
@@ -44,6 +44,6 @@ u64 visible_auxiliary(u64 type, u64 value);
 /* Completes a trapped instruction in the thread's `regs`. Returns false for any other. */
 bool complete_instruction(Thread *t);
 /* Call it before a thread runs. It may give the supervisor the program's traps, for speed. */
-void share_traps(void);
+void share_traps();
 /* Call it in a child that runs a program of the host, which would inherit the traps and crash. */
-void drop_traps(void);
+void drop_traps();

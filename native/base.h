@@ -5,7 +5,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -24,7 +23,7 @@ typedef uint64_t u64;
 #define LEAST(a, b) ((a) < (b) ? (a) : (b))
 
 /* Reports a failure of the supervisor, with errno, and ends it and all its processes. */
-_Noreturn void fail(const char *what);
+[[noreturn]] void fail(const char *what);
 
 static inline void *resize(void *memory, size_t size) {
   void *resized = realloc(memory, size ? size : 1);
@@ -32,7 +31,7 @@ static inline void *resize(void *memory, size_t size) {
   return resized;
 }
 
-#define NEW(type) ((type *)memset(resize(NULL, sizeof(type)), 0, sizeof(type)))
+#define NEW(type) ((type *)memset(resize(nullptr, sizeof(type)), 0, sizeof(type)))
 
 /* A variable that is part of an image: see snapshot/snapshot.h. It must hold no pointer. */
 #define KEPT __attribute__((section("kept")))
@@ -41,7 +40,7 @@ static inline void *resize(void *memory, size_t size) {
 #define HIDDEN __attribute__((visibility("hidden")))
 
 static inline char *copy_text(const char *text) {
-  return memcpy(resize(NULL, strlen(text) + 1), text, strlen(text) + 1);
+  return memcpy(resize(nullptr, strlen(text) + 1), text, strlen(text) + 1);
 }
 
 static inline bool starts_with(const char *text, const char *start) {

@@ -11,20 +11,20 @@ static cpu_set_t allowed;
 static int core = -1;
 static Nanos chosen_at;
 
-static Nanos real_time(void) {
+static Nanos real_time() {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
   return now.tv_sec * SECOND + now.tv_nsec;
 }
 
 static void pin(pid_t tid) {
-  cpu_set_t one = {0};
+  cpu_set_t one = {};
   CPU_SET(core, &one);
   sched_setaffinity(tid, sizeof one, &one);
 }
 
 /* Call it before a wait. The kernel can then wake the supervisor on a core with less work. */
-void release_core(void) {
+void release_core() {
   if (core < 0 || real_time() - chosen_at < KEPT_FOR) return;
   sched_setaffinity(0, sizeof allowed, &allowed);
   core = -1;

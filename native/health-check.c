@@ -14,13 +14,13 @@ void start_health_check(const char *texts, size_t length, char **variables) {
     if (kill(latest->pid, SIGKILL) == 0) notice_signals(latest, 0);
     return;
   }
-  Buffer words = {0};
+  Buffer words = {};
   for (const char *word = texts; word < texts + length; word += strlen(word) + 1)
     append(&words, &word, sizeof word);
-  append(&words, &(char *){NULL}, sizeof(char *));
+  append(&words, &(char *){nullptr}, sizeof(char *));
   SCOPED_FD output = open(OUTPUT, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND, 0666);
   if (output < 0) fail(OUTPUT);
-  latest = launch_writing_to(output, (char **)words.bytes, variables, NULL);
+  latest = launch_writing_to(output, (char **)words.bytes, variables, nullptr);
   free(words.bytes);
 }
 

@@ -10,12 +10,12 @@ extern const char vdso_start[] HIDDEN, vdso_end[] HIDDEN;
 
 Page *page;
 
-void create_page(void) {
+void create_page() {
   SCOPED_FD fd = open(PAGE_FILE, O_RDWR | O_CREAT, 0666);
   if (fchmod(fd, 0666) || ftruncate(fd, (off_t)PAGE_BYTES)) fail(PAGE_FILE);
-  page = mmap(NULL, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  page = mmap(nullptr, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   if (page == MAP_FAILED) fail(PAGE_FILE);
-  *page = (Page){0};
+  *page = (Page){};
 }
 
 static long require(long result) {
@@ -72,7 +72,7 @@ void prepare_image(Thread *t) {
 }
 
 /* The address of a syscall instruction that every process has. */
-u64 syscall_site(void) {
+u64 syscall_site() {
   const char *instruction = memmem(vdso_start, VDSO_BYTES, SYSCALL, sizeof SYSCALL - 1);
   return VDSO_ADDRESS + (instruction - vdso_start);
 }
@@ -90,7 +90,7 @@ static void restore_segv_action(Thread *t) {
 }
 
 /* What the processor's time counter shows. */
-Nanos read_counter(void) {
+Nanos read_counter() {
   page->now += US;
   return page->now + UPTIME;
 }

@@ -70,7 +70,9 @@ static bool enter_user_namespace(int kinds) {
   return true;
 }
 
-static bool make_mounts_private(void) { return !mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL); }
+static bool make_mounts_private() {
+  return !mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr);
+}
 
 /* src/processes/user-namespace.ts has the same three capabilities. */
 void unshare_with_power(int kinds) {
@@ -80,7 +82,7 @@ void unshare_with_power(int kinds) {
   if (needs_map || !has_power || unshare(kinds)) {
     /* A user namespace gets a /proc only if it sees a whole one, which a container may hide. */
     if (has_capability(CAP_SYS_ADMIN) && !unshare(CLONE_NEWNS) && make_mounts_private())
-      mount("proc", "/proc", "proc", 0, NULL);
+      mount("proc", "/proc", "proc", 0, nullptr);
     /* Where user namespaces are turned off, root's own capabilities may suffice. */
     bool may_stay = !needs_map && has_capability(CAP_SYS_ADMIN);
     if (!enter_user_namespace(kinds) && (!may_stay || unshare(kinds))) fail("unshare");
@@ -89,7 +91,7 @@ void unshare_with_power(int kinds) {
 }
 
 /* Returns in process 1 of a new PID namespace. When that ends, the kernel kills all others. */
-void enter_namespaces(void) {
+void enter_namespaces() {
   unshare_with_power(CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWUTS | CLONE_NEWIPC);
   umask(022);
   pid_t child = fork();
@@ -97,7 +99,7 @@ void enter_namespaces(void) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (child == 0) return;
   close_link();
-  waitpid(child, NULL, 0);
+  waitpid(child, nullptr, 0);
   _exit(0);
 }
 
@@ -120,9 +122,9 @@ void add_mount(const char *source, const char *target, const char *type, const c
   if (*type && mount(source, target, type, 0, options) == 0) return;
   if (*type && !(flags & MAY_BIND)) fail(what);
   if (*type) create_mount_point(if_refused, false);
-  if (mount(source, target, NULL, MS_BIND | MS_REC, NULL) && !(flags & MAY_BIND)) fail(what);
+  if (mount(source, target, nullptr, MS_BIND | MS_REC, nullptr) && !(flags & MAY_BIND)) fail(what);
   const long read_only = MS_REMOUNT | MS_BIND | MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC;
-  if (flags & IS_READ_ONLY && mount(NULL, target, NULL, read_only, NULL)) fail(what);
+  if (flags & IS_READ_ONLY && mount(nullptr, target, nullptr, read_only, nullptr)) fail(what);
 }
 
 void enter_root(const char *root, const char *directory, const char *host_name) {
@@ -131,7 +133,7 @@ void enter_root(const char *root, const char *directory, const char *host_name) 
 }
 
 /* Limits what the next execve grants. src/processes/capabilities.ts has the same list, and why. */
-bool drop_capabilities(void) {
+bool drop_capabilities() {
   const u64 kept = 1UL << CAP_CHOWN | 1UL << CAP_DAC_OVERRIDE | 1UL << CAP_FOWNER |
                    1UL << CAP_FSETID | 1UL << CAP_KILL | 1UL << CAP_SETGID | 1UL << CAP_SETUID |
                    1UL << CAP_SETPCAP | 1UL << CAP_NET_BIND_SERVICE | 1UL << CAP_NET_RAW |

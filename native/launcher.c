@@ -6,14 +6,14 @@
 #include "supervisor.h"
 
 /* Returns in each new supervisor, with its own link open. */
-void serve_as_launcher(void) {
+void serve_as_launcher() {
   Message m;
   for (const char *input; (input = read_message(&m));) {
-    while (waitpid(-1, NULL, WNOHANG) > 0) continue;
-    const char *output = m.length ? input + strlen(input) + 1 : NULL;
+    while (waitpid(-1, nullptr, WNOHANG) > 0) continue;
+    const char *output = m.length ? input + strlen(input) + 1 : nullptr;
     if (m.type == M_FIFOS && output && (mkfifo(input, 0600) || mkfifo(output, 0600))) fail(input);
     if (m.type == M_FLUSH) {
-      emit(M_IDLE, 0, 0, NULL, 0);
+      emit(M_IDLE, 0, 0, nullptr, 0);
       flush_link();
     }
     pid_t child = m.type == M_FORK && output ? fork() : 1;
@@ -27,6 +27,6 @@ void serve_as_launcher(void) {
    */
   close_link();
   alarm(1);
-  while (wait(NULL) > 0) continue;
+  while (wait(nullptr) > 0) continue;
   _exit(0);
 }

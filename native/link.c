@@ -13,7 +13,7 @@ void open_link(const char *input_path, const char *output_path) {
   if (!input || output < 0 || fcntl(fd, F_SETFL, 0)) fail("open the link");
 }
 
-void close_link(void) {
+void close_link() {
   fclose(input);
   close(output);
 }
@@ -28,9 +28,9 @@ static bool read_all(void *to, size_t length) {
 
 const char *read_message(Message *message) {
   static char *bytes;
-  if (!read_all(message, sizeof *message)) return NULL;
+  if (!read_all(message, sizeof *message)) return nullptr;
   bytes = resize(bytes, message->length);
-  return read_all(bytes, message->length) ? bytes : NULL;
+  return read_all(bytes, message->length) ? bytes : nullptr;
 }
 
 void emit(MessageType type, int id, long value, const void *bytes, size_t length) {
@@ -38,7 +38,7 @@ void emit(MessageType type, int id, long value, const void *bytes, size_t length
   append(&outbox, bytes, length);
 }
 
-size_t emitted_bytes(void) { return outbox.length; }
+size_t emitted_bytes() { return outbox.length; }
 
 static void write_all(const void *bytes, size_t length) {
   for (size_t done = 0; done < length;) {
@@ -49,20 +49,20 @@ static void write_all(const void *bytes, size_t length) {
 }
 
 /* The supervisor stops being a reader of its own output, so it cannot wait for ever at its end. */
-void flush_last(void) {
+void flush_last() {
   char link[32];
   snprintf(link, sizeof link, "/proc/self/fd/%d", output);
   SCOPED_FD writer = open(link, O_WRONLY);
   if (dup2(writer, output) >= 0) flush_link();
 }
 
-void flush_link(void) {
+void flush_link() {
   write_all(outbox.bytes, outbox.length);
   outbox.length = 0;
 }
 
 /* It allocates nothing, and reads on so that the simulation can finish what it is writing. */
-static _Noreturn void give_up(MessageType type, long value, const char *text) {
+[[noreturn]] static void give_up(MessageType type, long value, const char *text) {
   flush_link();
   write_all(&(Message){type, 0, (double)value, strlen(text)}, sizeof(Message));
   write_all(text, strlen(text));

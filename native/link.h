@@ -83,11 +83,12 @@ typedef struct {
 } Message;
 
 void open_link(const char *input, const char *output);
-void close_link(void);
-/* Returns the bytes, valid until the next call, or NULL if the simulation has closed the link. */
+void close_link();
+/* Returns the bytes, valid until the next call, or nullptr if the simulation has closed the link.
+ */
 const char *read_message(Message *message);
 void emit(MessageType type, int id, long value, const void *bytes, size_t length);
-size_t emitted_bytes(void);
-void flush_link(void);
-void flush_last(void);
-_Noreturn void unsupported(long is_call, const char *name);
+size_t emitted_bytes();
+void flush_link();
+void flush_last();
+[[noreturn]] void unsupported(long is_call, const char *name);

@@ -18,13 +18,13 @@ static const char *text_at(const char *texts, int index) {
 }
 
 static void add_text(Buffer *list, const char *text) {
-  char *copy = text ? copy_text(text) : NULL;
+  char *copy = text ? copy_text(text) : nullptr;
   append(list, &copy, sizeof copy);
 }
 
 static Buffer variables;
 
-static void set_up(void) {
+static void set_up() {
   static Buffer words;
   Message m;
   const char *texts = read_message(&m);
@@ -33,7 +33,7 @@ static void set_up(void) {
     texts = read_message(&m);
   }
   enter_namespaces();
-  sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
+  sigprocmask(SIG_SETMASK, &(sigset_t){}, nullptr);
   for (; texts && m.type != M_START; texts = read_message(&m)) {
     if (m.type == M_MOUNT)
       add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), text_at(texts, 4),
@@ -45,17 +45,17 @@ static void set_up(void) {
     else if (!(trace = fopen(texts, "we"))) fail(texts);
   }
   if (!texts) _exit(0);
-  add_text(&words, NULL);
-  add_text(&variables, NULL);
+  add_text(&words, nullptr);
+  add_text(&variables, nullptr);
   open_bytecode_cache(text_at(texts, 4));
   enter_root(texts, text_at(texts, 1), text_at(texts, 2));
   seed_scheduler(m.id);
   seed_entropy(~(u64)m.id);
-  set_trial_start((Nanos)m.value * US, strtol(text_at(texts, 3), NULL, 10) * US);
+  set_trial_start((Nanos)m.value * US, strtol(text_at(texts, 3), nullptr, 10) * US);
   create_page();
   open_udp();
   if (is_starting_up()) await_launch((char **)words.bytes, (char **)variables.bytes);
-  else launch((char **)words.bytes, (char **)variables.bytes, NULL);
+  else launch((char **)words.bytes, (char **)variables.bytes, nullptr);
 }
 
 /* Returns when the program next has work, in whole microseconds. */
@@ -69,7 +69,7 @@ static Nanos run_once(Nanos from) {
   Nanos next = run_until(from + LEAD);
   report_closed_listeners();
   report_touched();
-  if (exit_code >= 0) emit(M_EXIT, 0, exit_code, NULL, 0);
+  if (exit_code >= 0) emit(M_EXIT, 0, exit_code, nullptr, 0);
   return next == NEVER ? NEVER : (next + US - 1) / US * US;
 }
 
@@ -77,7 +77,7 @@ static Nanos run_once(Nanos from) {
 static void run(Nanos from, Nanos quiet_until) {
   Nanos next = run_once(from);
   while (emitted_bytes() == 0 && next < quiet_until) next = run_once(next);
-  emit(M_IDLE, (int)((page->now - from) / US), next == NEVER ? -1 : next / US, NULL, 0);
+  emit(M_IDLE, (int)((page->now - from) / US), next == NEVER ? -1 : next / US, nullptr, 0);
   if (trace) fflush(trace);
   release_core();
   flush_link();
@@ -112,7 +112,7 @@ int main(int count, char **words) {
     case M_RUN: run((Nanos)m.value * US, ((Nanos)m.value + m.id) * US); break;
     case M_WALL: set_wall_offset((Nanos)m.value * US); break;
     case M_DNS: respond_to_query(&m, bytes); break;
-    case M_ACCEPT: accept_from_simulation(m.id, (int)m.value, m.length ? bytes : NULL); break;
+    case M_ACCEPT: accept_from_simulation(m.id, (int)m.value, m.length ? bytes : nullptr); break;
     case M_SIGNAL: send_signal(m.id ? m.id : FIRST_PROCESS, (int)m.value); break;
     case M_MAPPING: report_mappings(); break;
     case M_EXECUTE: execute_in(m.id, bytes, m.length); break;
@@ -127,7 +127,7 @@ int main(int count, char **words) {
     case M_RELEASE:
     case M_VERSION: start_up_message(&m, bytes); break;
     case M_FLUSH:
-      emit(M_IDLE, 0, 0, NULL, 0);
+      emit(M_IDLE, 0, 0, nullptr, 0);
       flush_link();
       break;
     default:
@@ -137,7 +137,7 @@ int main(int count, char **words) {
   }
   /* The link closes only when all processes of this PID namespace have released their locks. */
   if (getpid() == 1) kill(-1, SIGKILL);
-  while (TEMP_FAILURE_RETRY(waitpid(-1, NULL, __WALL)) > 0) continue;
+  while (TEMP_FAILURE_RETRY(waitpid(-1, nullptr, __WALL)) > 0) continue;
   for (Thread *t = threads; t; t = t->next) release_awaited(t);
   restore_mapped_times();
   report_all_stores();

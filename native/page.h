@@ -1,7 +1,6 @@
 /* The virtual clock: a page that the supervisor shares with every supervised process. */
 #pragma once
 #include "program.h"
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

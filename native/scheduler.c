@@ -28,7 +28,7 @@ void seed_scheduler(u64 seed) { choices = seed; }
 void prefer(Thread *t) { preferred = t; }
 
 /* No further thread runs before the simulation has seen the messages so far. */
-void yield_to_simulation(void) { is_yielding = true; }
+void yield_to_simulation() { is_yielding = true; }
 
 static void handle_call(Thread *t) {
   static int free_calls;
@@ -90,7 +90,7 @@ static void run_slice(Thread *t) {
 }
 
 /* Relays bytes, and wakes the threads whose descriptors are ready. One poll serves all. */
-static void poll_descriptors(void) {
+static void poll_descriptors() {
   static Buffer all;
   flush_last_write();
   for (bool has_relayed = true; has_relayed;) {
@@ -126,7 +126,7 @@ static Thread *choose(int ready) {
   /* Two threads that wake each other must not starve the others. */
   static int streak;
   Thread *t = preferred;
-  preferred = NULL;
+  preferred = nullptr;
   if (t && can_run(t) && (++streak < MOST_PREFERRED || t->is_signalled)) return t;
   streak = 0;
   u64 skipped = random_next(&choices) % ready;
@@ -135,7 +135,7 @@ static Thread *choose(int ready) {
 }
 
 /* Runs one slice. No deadline and no descriptor wakes a thread. Returns false if none is ready. */
-bool run_ready_thread(void) {
+bool run_ready_thread() {
   int ready = 0;
   for (const Thread *t = threads; t; t = t->next) ready += can_run(t);
   if (ready > 0) run_slice(choose(ready));

@@ -14,10 +14,10 @@ static bool is_holding;
 Thread *thread_of_process(pid_t pid) {
   for (Thread *t = threads; t; t = t->next)
     if (t->process->pid == pid && t->state != GONE) return t;
-  return NULL;
+  return nullptr;
 }
 
-void report_mappings(void) {
+void report_mappings() {
   for (const Thread *t = threads; t; t = t->next) {
     if (t != thread_of_process(t->process->pid)) continue;
     char line[MAPS_LINE];
@@ -44,13 +44,13 @@ void execute_in(pid_t pid, const void *arguments, size_t length) {
   t->regs.PC = address;
   t->regs.SP = (t->regs.SP - RED_ZONE) / STACK_ALIGNMENT * STACK_ALIGNMENT;
   set_registers(t, &t->regs);
-  t->call = (Call){0};
+  t->call = (Call){};
   t->state = READY;
   prefer(t);
 }
 
 /* Lets each held thread make its write, and holds the next ones. */
-void hold_writes(void) {
+void hold_writes() {
   is_holding = true;
   for (Thread *t = threads; t; t = t->next) {
     if (!t->call.is_held || t->state == GONE) continue;

@@ -22,6 +22,6 @@ bool begins_stall(Thread *t) {
   if (*stalls.name && !starts_with(read_proc(t, "comm"), stalls.name)) return false;
   Nanos length = stalls.longest - (Nanos)(random_next(&choices) % (stalls.longest / 2));
   t->stalled_until = LEAST(page->now + length, stalls.until);
-  emit(M_STALL, t->tid, 0, NULL, 0);
+  emit(M_STALL, t->tid, 0, nullptr, 0);
   return true;
 }

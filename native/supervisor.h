@@ -110,23 +110,23 @@ extern Page *page;
 
 /* isolate.c */
 void unshare_with_power(int kinds);
-void enter_namespaces(void);
+void enter_namespaces();
 void add_mount(const char *source, const char *target, const char *type, const char *options,
                const char *if_refused, MountFlags flags);
 void enter_root(const char *root, const char *directory, const char *host_name);
-bool drop_capabilities(void);
+bool drop_capabilities();
 
 /* layers.c */
 int try_layers(const char *folder);
 
 /* launcher.c */
-void serve_as_launcher(void);
+void serve_as_launcher();
 
 /* launch.c */
 void set_user(uid_t user, gid_t group);
-void raise_descriptor_limit(void);
-Process *launch_writing_to(int output, char **words, char **variables, void (*inherit)(void));
-Process *launch(char **words, char **variables, void (*inherit)(void));
+void raise_descriptor_limit();
+Process *launch_writing_to(int output, char **words, char **variables, void (*inherit)());
+Process *launch(char **words, char **variables, void (*inherit)());
 
 /* health-check.c */
 void start_health_check(const char *texts, size_t length, char **variables);
@@ -148,10 +148,10 @@ extern Thread *threads;
 extern int exit_code;
 Thread *add_thread(pid_t tid, Process *process);
 Thread *add_process(pid_t pid, Process *parent);
-void forget_gone_threads(void);
+void forget_gone_threads();
 void release_awaited(Thread *t);
 void await_end(Process *p);
-void after_ends(void);
+void after_ends();
 void on_clone(Thread *t, int event);
 void on_exec(Thread *t);
 #define ENDED (-1)
@@ -161,8 +161,8 @@ int next_stop(Thread *t, enum __ptrace_request request);
 extern FILE *trace;
 void seed_scheduler(u64 seed);
 void prefer(Thread *t);
-void yield_to_simulation(void);
-bool run_ready_thread(void);
+void yield_to_simulation();
+bool run_ready_thread();
 Nanos run_until(Nanos limit);
 
 /* stalls.c */
@@ -177,14 +177,14 @@ bool begins_stall(Thread *t);
 
 /* stacks.c */
 Thread *thread_of_process(pid_t pid);
-void report_mappings(void);
+void report_mappings();
 void execute_in(pid_t pid, const void *arguments, size_t length);
-void hold_writes(void);
+void hold_writes();
 bool must_hold(const Thread *t);
 
 /* watchdog.c */
-void start_watchdog(void);
-void reset_watchdog(void);
+void start_watchdog();
+void reset_watchdog();
 bool needs_inspection(Thread *t);
 int inspect(Thread *t);
 
@@ -192,7 +192,7 @@ int inspect(Thread *t);
 bool is_spinning(Thread *t, int *stop);
 
 /* cores.c */
-void release_core(void);
+void release_core();
 void share_core(Thread *t);
 
 /* tracee.c */
@@ -216,8 +216,8 @@ long attempt(Thread *t, Request request);
 long inject(Thread *t, u64 site, Request request);
 
 /* image.c */
-void create_page(void);
-u64 syscall_site(void);
+void create_page();
+u64 syscall_site();
 void prepare_image(Thread *t);
-Nanos read_counter(void);
+Nanos read_counter();
 bool emulate_instruction(Thread *t);

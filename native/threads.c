@@ -37,7 +37,7 @@ static void end_thread(Thread *t) {
   release_awaited(t);
 }
 
-void forget_gone_threads(void) {
+void forget_gone_threads() {
   for (Thread **at = &threads; *at;) {
     if ((*at)->state == GONE) *at = (*at)->next;
     else at = &(*at)->next;
@@ -46,7 +46,7 @@ void forget_gone_threads(void) {
 
 static void release_vforker(Process *p) {
   if (p->vforker && p->vforker->state == BLOCKED) p->vforker->state = READY;
-  p->vforker = NULL;
+  p->vforker = nullptr;
 }
 
 static void on_end(pid_t tid, int status) {
@@ -73,7 +73,7 @@ void await_end(Process *p) {
 }
 
 /* When a thread ends, the kernel frees its robust mutexes and sends parent-death signals. */
-void after_ends(void) {
+void after_ends() {
   while (has_new_ends) {
     has_new_ends = false;
     for (Thread *t = threads; t; t = t->next) {
@@ -123,7 +123,7 @@ void on_clone(Thread *t, int event) {
   ptrace(PTRACE_GETEVENTMSG, t->tid, 0, &message);
   get_registers(t, &t->regs);
   pid_t tid = (pid_t)message;
-  if (tid != early_child) TEMP_FAILURE_RETRY(waitpid(tid, NULL, __WALL));
+  if (tid != early_child) TEMP_FAILURE_RETRY(waitpid(tid, nullptr, __WALL));
   early_child = 0;
   u64 flags = number_of(t) == SYS_clone ? arg(t, 0) : 0;
   Thread *child = flags & CLONE_THREAD ? add_thread(tid, t->process) : add_process(tid, t->process);

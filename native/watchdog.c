@@ -15,21 +15,21 @@
 static struct { Nanos from, inspected_after, asleep; } watch;
 static bool has_parked, has_preempted;
 
-static void on_tick(int signal) { (void)signal; }
+static void on_tick(int) {}
 
 /* Each tick interrupts the wait for a stop. */
-void start_watchdog(void) {
-  sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_tick}, NULL);
-  setitimer(ITIMER_REAL, &(struct itimerval){{0, TICK / US}, {0, TICK / US}}, NULL);
+void start_watchdog() {
+  sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_tick}, nullptr);
+  setitimer(ITIMER_REAL, &(struct itimerval){{0, TICK / US}, {0, TICK / US}}, nullptr);
 }
 
-void reset_watchdog(void) { memset(&watch, 0, sizeof watch); }
+void reset_watchdog() { memset(&watch, 0, sizeof watch); }
 
 /* Call it at each tick. */
 bool needs_inspection(Thread *t) {
   watch.asleep = strstr(read_proc(t, "status"), "State:\tS") ? watch.asleep + TICK : 0;
   if (watch.asleep > LONGEST_SLEEP)
-    unsupported(1, call_name(strtol(read_proc(t, "syscall"), NULL, 10)));
+    unsupported(1, call_name(strtol(read_proc(t, "syscall"), nullptr, 10)));
   clockid_t clock;
   struct timespec cpu;
   if (clock_getcpuclockid(t->process->pid, &clock) || clock_gettime(clock, &cpu)) return false;
@@ -60,7 +60,7 @@ int inspect(Thread *t) {
     return 0;
   }
   if (stop || watch.inspected_after < LONGEST_RUN) return stop;
-  emit(M_PREEMPTED, 0, 0, NULL, 0);
+  emit(M_PREEMPTED, 0, 0, nullptr, 0);
   has_preempted = true;
   park(t);
   return 0;

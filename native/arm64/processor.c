@@ -23,7 +23,7 @@
 #define ZERO_REGISTER 31
 
 /* Here execve removes the trap, so `limit_processor` sets it. */
-bool trap_counter(void) { return true; }
+bool trap_counter() { return true; }
 
 void limit_processor(Thread *t, u64 site) {
   /* This fails before Linux 6.12, and src/processes/virtual warns of that. */
@@ -54,6 +54,6 @@ bool complete_instruction(Thread *t) {
 }
 
 /* A switch to a program with the trap costs little here, so the supervisor has none. */
-void share_traps(void) {}
+void share_traps() {}
 
-void drop_traps(void) {}
+void drop_traps() {}

@@ -33,7 +33,7 @@ void set_registers(const Thread *t, const Registers *r) {
 
 bool is_64_bit(const Thread *t) {
   const size_t whole = offsetof(Registers, call);
-  return transfer(t, PTRACE_GETREGSET, NT_PRSTATUS, &(Registers){0}, whole) == whole;
+  return transfer(t, PTRACE_GETREGSET, NT_PRSTATUS, &(Registers){}, whole) == whole;
 }
 
 /* Unlike `poke`, a write to this file updates the processor's cache of instructions. */
@@ -60,7 +60,7 @@ static bool store_exclusively(const Thread *t, Registers *r, uint32_t code) {
   /* A pair of smaller values encodes CASP. */
   if ((code & 0x3fc00000) != 0x08000000 || (is_pair && size < sizeof(uint32_t))) return false;
   const unsigned sources[] = {code & 31, code >> 10 & 31};
-  char bytes[2 * sizeof(u64)] = {0};
+  char bytes[2 * sizeof(u64)] = {};
   size_t length = 0;
   for (int i = 0; i <= is_pair; i++, length += size)
     if (sources[i] != NO_REGISTER) memcpy(bytes + length, &r->x[sources[i]], size);

@@ -14,13 +14,13 @@ typedef struct {
 extern const SystemCall system_calls[MOST_CALLS];
 
 /* filter.c */
-bool install_filter(void);
+bool install_filter();
 
 /* dispatch.c */
 Handler dispatch, refuse;
 Handler *handler_of(long number);
 const char *call_name(long number);
-void print_calls(void);
+void print_calls();
 Progress respond(Thread *t, long result);
 Progress respond_with(Thread *t, u64 address, const void *value, size_t size);
 
@@ -66,12 +66,12 @@ void set_wall_offset(Nanos offset);
 Handler on_alarm, on_itimer, on_timerfd_create, on_timerfd, on_timer_create, on_timer;
 Progress read_timer(Thread *t, int own, struct Timer *timer);
 void delete_posix_timers(const Process *p);
-Nanos fire_timers(void);
+Nanos fire_timers();
 
 /* futex.c */
 Handler on_futex;
 int wake_futex(const Process *p, u64 address, uint32_t bits, int most);
-void wake_abandoned_waiters(void);
+void wake_abandoned_waiters();
 
 /* poll.c */
 Handler on_epoll_wait, on_poll, on_select;
@@ -103,5 +103,5 @@ Handler on_getgroups, on_setgroups, on_peer_credentials;
 Handler on_getrandom, on_getaffinity, on_getcpu, on_getrusage, on_times, on_sysinfo, on_uname;
 void seed_entropy(u64 seed);
 void stir_entropy(const void *bytes, size_t length);
-u64 next_entropy(void);
+u64 next_entropy();
 long fill_randomly(Thread *t, u64 address, size_t length);

@@ -2,7 +2,7 @@
 #include "../snapshot/snapshot.h"
 
 static SystemCall call_of(long number) {
-  return number >= 0 && number < MOST_CALLS ? system_calls[number] : (SystemCall){0};
+  return number >= 0 && number < MOST_CALLS ? system_calls[number] : (SystemCall){};
 }
 
 /* The text is valid until the next call. */
@@ -13,7 +13,7 @@ const char *call_name(long number) {
 }
 
 Handler *handler_of(long number) {
-  return call_of(number).class == PASSED && !has_emulated_ids ? NULL : call_of(number).handler;
+  return call_of(number).class == PASSED && !has_emulated_ids ? nullptr : call_of(number).handler;
 }
 
 Progress refuse(Thread *t) {
@@ -33,7 +33,7 @@ Progress dispatch(Thread *t) {
   return call.class == PASSED ? DONE : refuse(t);
 }
 
-void print_calls(void) {
+void print_calls() {
   static const char *const classes[] = {"", "emulated", "passed", "skipped", "absent", "refused"};
   for (int number = 0; number < MOST_CALLS; number++) {
     SystemCall call = call_of(number);

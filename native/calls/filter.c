@@ -29,7 +29,7 @@ static unsigned action_of(unsigned number) {
 }
 
 /* Call it after `drop_capabilities`. */
-bool install_filter(void) {
+bool install_filter() {
   static Buffer code;
   /* The calls of 32-bit code have other numbers. */
   const struct sock_filter first[] = {

@@ -3,7 +3,7 @@
 #include <linux/futex.h>
 
 static Thread *first_waiter(const Process *p, u64 address, uint32_t bits) {
-  Thread *first = NULL;
+  Thread *first = nullptr;
   for (Thread *t = threads; t; t = t->next) {
     if (t->call.futex.address != address || t->process != p || t->state == GONE) continue;
     if (t->call.futex.bits & bits && (!first || t->call.futex.turn < first->call.futex.turn))
@@ -13,7 +13,7 @@ static Thread *first_waiter(const Process *p, u64 address, uint32_t bits) {
 }
 
 static void wake(Thread *t) {
-  t->call.futex = (typeof(t->call.futex)){0};
+  t->call.futex = (typeof(t->call.futex)){};
   t->state = READY;
 }
 
@@ -43,7 +43,7 @@ static int wake_other_processes(const Process *p, u64 address) {
 }
 
 /* Wakes the threads that wait for a robust mutex whose owner has ended. */
-void wake_abandoned_waiters(void) {
+void wake_abandoned_waiters() {
   for (Thread *t = threads; t; t = t->next) {
     uint32_t word = 0;
     if (t->state == GONE || !t->call.futex.is_shared) continue;

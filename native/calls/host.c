@@ -16,7 +16,7 @@ void seed_entropy(u64 seed) { entropy = seed; }
 /* Two start-ups that have read different bytes then draw different values, despite their seed. */
 void stir_entropy(const void *bytes, size_t length) { add_to_hash(&entropy, bytes, length); }
 
-u64 next_entropy(void) { return random_next(&entropy); }
+u64 next_entropy() { return random_next(&entropy); }
 
 /* Returns the result of a read. */
 long fill_randomly(Thread *t, u64 address, size_t length) {

@@ -12,7 +12,7 @@ Ids first_ids;
 
 /* `numbers` has the user, the group, and then the supplementary groups. */
 void emulate_ids(const char *numbers, size_t length) {
-  unsigned all[2 + MOST_GROUPS] = {0};
+  unsigned all[2 + MOST_GROUPS] = {};
   memcpy(all, numbers, LEAST(length, sizeof all));
   has_emulated_ids = true;
   first_ids = (Ids){.users = {all[0], all[0], all[0]}, .groups = {all[1], all[1], all[1]}};
@@ -109,7 +109,7 @@ Progress on_setgroups(Thread *t) {
 /* The peer of a Unix socket has the ids that its process has now. */
 Progress on_peer_credentials(Thread *t) {
   struct ucred peer;
-  if (perform(t, NULL) != 0 || !peek(t, arg(t, 3), &peer, sizeof peer)) return DONE;
+  if (perform(t, nullptr) != 0 || !peek(t, arg(t, 3), &peer, sizeof peer)) return DONE;
   const Thread *other = thread_of_process(peer.pid);
   Owner owner = owner_of_thread(other ? other : t);
   poke(t, arg(t, 3), &(struct ucred){peer.pid, owner.user, owner.group}, sizeof peer);

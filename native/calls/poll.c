@@ -28,7 +28,7 @@ bool is_blocking(const Thread *t, int own) {
 
 /* Only a socket can have one. */
 Nanos timeout_of(int own, short events) {
-  struct timeval time = {0};
+  struct timeval time = {};
   int option = events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO;
   getsockopt(own, SOL_SOCKET, option, &time, &(socklen_t){sizeof time});
   Nanos timeout = LEAST(time.tv_sec, INT_MAX) * SECOND + time.tv_usec * US;

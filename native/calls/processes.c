@@ -10,12 +10,12 @@ Progress on_wait(Thread *t) {
   request.args[options] |= WNOHANG;
   if (!is_wait4 && !arg(t, 2)) request.args[2] = SCRATCH_ADDRESS;
   long result = attempt(t, request);
-  siginfo_t info = {0};
+  siginfo_t info = {};
   if (!is_wait4) peek(t, request.args[2], &info, sizeof info);
   if (result == 0 && info.si_pid == 0 && !(arg(t, options) & WNOHANG))
     return is_interrupted(t, 0) ? DONE : WAITS;
   u64 usage = arg(t, options + 1);
-  if (usage) poke(t, usage, &(struct rusage){0}, sizeof(struct rusage));
+  if (usage) poke(t, usage, &(struct rusage){}, sizeof(struct rusage));
   return respond(t, result);
 }
 

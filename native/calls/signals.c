@@ -18,7 +18,7 @@ typedef struct {
 
 static u64 field(const char *status, const char *name) {
   const char *line = strstr(status, name);
-  return line ? strtoull(line + strlen(name), NULL, 16) : 0;
+  return line ? strtoull(line + strlen(name), nullptr, 16) : 0;
 }
 
 static Signals signals_of(const Thread *t) {
@@ -73,7 +73,7 @@ Progress on_kill(Thread *t) {
   int at = number == SYS_tgkill || number == SYS_rt_tgsigqueueinfo ? 2 : 1;
   pid_t tid = at == 2 || number == SYS_tkill ? (pid_t)arg(t, at - 1) : 0;
   int signal = (int)arg(t, at);
-  if (signal == 0 || perform(t, NULL) < 0) return DONE;
+  if (signal == 0 || perform(t, nullptr) < 0) return DONE;
   for (Thread *other = threads; other; other = other->next) {
     if (other->process->has_ended || !is_target(t, other, tid)) continue;
     if (signal == SIGKILL) await_end(other->process);
@@ -106,7 +106,7 @@ Progress on_signalfd(Thread *t) {
     respond(t, (int)arg(t, 0));
   } else {
     int end;
-    Inode *inode = (int)arg(t, 0) == -1 ? open_emulated(t, arg(t, 3), &end) : NULL;
+    Inode *inode = (int)arg(t, 0) == -1 ? open_emulated(t, arg(t, 3), &end) : nullptr;
     if (!inode) return DONE;
     file = inode->signals = NEW(SignalFile);
     *file = (SignalFile){.next = files, .process = t->process, .end = end};

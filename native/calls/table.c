@@ -5,16 +5,16 @@
 /* The thread stops, and the handler decides. */
 #define EMULATE(name, handler) [SYS_##name] = {EMULATED, #name, handler}
 /* The kernel runs it. */
-#define PASS(name) [SYS_##name] = {PASSED, #name, NULL}
+#define PASS(name) [SYS_##name] = {PASSED, #name, nullptr}
 /* The kernel runs it, unless the ids are emulated. */
 #define OF_IDS(name, handler) [SYS_##name] = {PASSED, #name, handler}
 /* It succeeds without effect. */
-#define SKIP(name) [SYS_##name] = {SKIPPED, #name, NULL}
+#define SKIP(name) [SYS_##name] = {SKIPPED, #name, nullptr}
 /* It fails with ENOSYS, as on a kernel without it. */
-#define LACK(name) [SYS_##name] = {ABSENT, #name, NULL}
-#define NEWER(name, number) [number] = {ABSENT, #name, NULL}
+#define LACK(name) [SYS_##name] = {ABSENT, #name, nullptr}
+#define NEWER(name, number) [number] = {ABSENT, #name, nullptr}
 /* It fails with EPERM, and the result names it. */
-#define REFUSE(name) [SYS_##name] = {REFUSED, #name, NULL}
+#define REFUSE(name) [SYS_##name] = {REFUSED, #name, nullptr}
 
 /* clang-format off */
 const SystemCall system_calls[MOST_CALLS] = {

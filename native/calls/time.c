@@ -7,7 +7,7 @@
 #define SHORT_WAIT (200 * US)
 #define RETRY_INTERVAL (5 * MS)
 
-/* Reads a timespec (unit 1) or a timeval (unit US). NULL gives NEVER, and an invalid one -1. */
+/* Reads a timespec (unit 1) or a timeval (unit US). nullptr gives NEVER, and an invalid one -1. */
 Nanos read_time(Thread *t, u64 address, Nanos unit) {
   long time[2];
   if (!address) return NEVER;

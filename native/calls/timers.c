@@ -13,7 +13,7 @@ typedef struct Timer {
   const Process *process;
   int id;
   struct sigevent event;
-  /* Of a timerfd, whose `process` is NULL: see `open_emulated`. */
+  /* Of a timerfd, whose `process` is nullptr: see `open_emulated`. */
   int end;
   u64 expirations;
 } Timer;
@@ -69,7 +69,7 @@ static void expire(Timer *timer) {
 }
 
 /* Returns when the next timer is due. */
-Nanos fire_timers(void) {
+Nanos fire_timers() {
   Nanos next = NEVER;
   for (Timer *timer = timers; timer; timer = timer->next) {
     if (timer->at <= page->now) expire(timer);
@@ -125,7 +125,7 @@ Progress on_itimer(Thread *t) {
 /* The kernel's timer only supplies the id, and is never armed. */
 Progress on_timer_create(Thread *t) {
   Timer timer = {.process = t->process, .clock = (int)arg(t, 0), .event.sigev_signo = SIGALRM};
-  if (perform(t, NULL) < 0) return DONE;
+  if (perform(t, nullptr) < 0) return DONE;
   if (arg(t, 1)) peek(t, arg(t, 1), &timer.event, sizeof timer.event);
   peek(t, arg(t, 2), &timer.id, sizeof timer.id);
   add_timer(timer);
@@ -143,7 +143,7 @@ Progress on_timer(Thread *t) {
 
 Progress on_timerfd_create(Thread *t) {
   int end;
-  delete_posix_timers(NULL);
+  delete_posix_timers(nullptr);
   Inode *inode = open_emulated(t, arg(t, 1), &end);
   if (inode) inode->timer = add_timer((Timer){.clock = (int)arg(t, 0), .end = end});
   return DONE;

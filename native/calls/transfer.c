@@ -48,7 +48,7 @@ static Request continuation(const Thread *t, struct iovec next) {
 
 /* A blocking call that moves all its bytes could block halfway, so it is made in pieces. */
 static Progress move_all(Thread *t, int own, short events) {
-  struct iovec next = {0};
+  struct iovec next = {};
   long result = 1;
   while (result > 0 && left_of(t, &next) > 0) {
     result = attempt_without_blocking(t, own, continuation(t, next));
@@ -80,7 +80,7 @@ static Progress receive_without_address(Thread *t, int own) {
   if (number_of(t) == SYS_recvmsg) length_at = arg(t, 1) + offsetof(struct msghdr, msg_namelen);
   if (!length_at || !is_ready(own, POLLIN)) return when_ready(t, own, POLLIN);
   poke(t, length_at, &(socklen_t){0}, sizeof(socklen_t));
-  perform(t, NULL);
+  perform(t, nullptr);
   poke(t, length_at, &(socklen_t){0}, sizeof(socklen_t));
   return DONE;
 }

@@ -61,7 +61,7 @@ static FileCall planned_change(const Thread *t, int own) {
 /* Call it before a change of that range. */
 void report_replaced(int own, off_t from, off_t end) {
   report_stores(own, from, end);
-  emit(M_BEGIN, 0, 0, NULL, 0);
+  emit(M_BEGIN, 0, 0, nullptr, 0);
   report_bytes(M_OLD, own, from, end);
 }
 
@@ -83,7 +83,7 @@ Progress change_content(Thread *t, int own) {
   bool is_reported = is_on_disk(&call, path), moves_bytes = call.kind == D_WRITE && !allocates;
   off_t end = call.kind == D_WRITE ? call.position + call.length : call.size;
   if (is_reported) report_replaced(own, call.position, LEAST(end, call.size));
-  long result = perform(t, NULL);
+  long result = perform(t, nullptr);
   if (result < 0 || (result == 0 && moves_bytes)) return DONE;
   touch_content(own);
   if (!is_reported) return DONE;

@@ -65,7 +65,7 @@ void report_replaced(int own, off_t from, off_t end);
 void add_shadow(int own);
 int shadowed_file(const Inode *inode);
 void report_stores(int own, off_t from, off_t end);
-void report_all_stores(void);
+void report_all_stores();
 void update_shadow(int own, off_t from, off_t end);
 
 /* edits.c */

@@ -5,8 +5,7 @@
 
 #define OPEN_FOLDERS 16
 
-static int remove_one(const char *path, const struct stat *file, int type, struct FTW *place) {
-  (void)file, (void)type, (void)place;
+static int remove_one(const char *path, const struct stat *, int, struct FTW *) {
   return remove(path);
 }
 

@@ -19,7 +19,7 @@ void set_disk_mode(int mode) {
 }
 
 FileCall file_call(FileCallKind kind, int own) {
-  struct stat file = {0};
+  struct stat file = {};
   stat_with_owner(own, &file);
   return (FileCall){.kind = kind,
                     .size = file.st_size,

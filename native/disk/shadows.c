@@ -19,7 +19,7 @@ static Shadow *shadows;
 /* Call it after a change that the simulation knows. */
 void update_shadow(int own, off_t from, off_t end) {
   static char piece[PIECE_BYTES];
-  const Shadow *s = shadows ? inode_of(own)->shadow : NULL;
+  const Shadow *s = shadows ? inode_of(own)->shadow : nullptr;
   if (!s) return;
   if (ftruncate(s->copy, lseek(s->file, 0, SEEK_END))) fail("resize the copy of a mapped file");
   for (off_t at = from; at < end; at += PIECE_BYTES) {
@@ -47,7 +47,7 @@ int shadowed_file(const Inode *inode) { return inode->shadow->file; }
 
 /* One write, from the first byte of the page that differs to the last. */
 static void compare_page(const Shadow *s, off_t at) {
-  char now[COMPARED_BYTES], known[COMPARED_BYTES] = {0}, path[PATH_MAX];
+  char now[COMPARED_BYTES], known[COMPARED_BYTES] = {}, path[PATH_MAX];
   long first = 0, end = pread(s->file, now, COMPARED_BYTES, at);
   if (end <= 0 || pread(s->copy, known, end, at) < 0 || memcmp(now, known, end) == 0) return;
   while (now[first] == known[first]) first++;
@@ -57,14 +57,14 @@ static void compare_page(const Shadow *s, off_t at) {
   call.position = at + first;
   call.length = end - first;
   name_of(s->file, path);
-  emit(M_BEGIN, 0, 0, NULL, 0);
+  emit(M_BEGIN, 0, 0, nullptr, 0);
   emit(M_OLD, 0, call.position, known + first, call.length);
   emit(M_NEW, 0, call.position, now + first, call.length);
   report_change(0, &call, path, "");
 }
 
 void report_stores(int own, off_t from, off_t end) {
-  const Shadow *s = shadows ? inode_of(own)->shadow : NULL;
+  const Shadow *s = shadows ? inode_of(own)->shadow : nullptr;
   for (off_t at = from; s && (at = next_data(s->file, at, end)) < end; at += COMPARED_BYTES) {
     at -= at % COMPARED_BYTES;
     compare_page(s, at);
@@ -72,7 +72,7 @@ void report_stores(int own, off_t from, off_t end) {
 }
 
 /* Also frees the shadows of removed files. */
-void report_all_stores(void) {
+void report_all_stores() {
   for (Shadow **at = &shadows; *at;) {
     Shadow *s = *at;
     FileCall call = file_call(D_WRITE, s->file);
@@ -82,7 +82,7 @@ void report_all_stores(void) {
       continue;
     }
     *at = s->next;
-    s->inode->shadow = NULL;
+    s->inode->shadow = nullptr;
     close(s->file);
     close(s->copy);
     free(s);

@@ -16,7 +16,7 @@ static long look_up(Thread *t, int folder_at, int text_at, Path *path) {
   /* The kernel may leave out the times and links that the program does not ask for. */
   bool is_statx = request.number == SYS_statx;
   if (is_statx) request.args[3] |= STATX_BASIC_STATS;
-  long result = perform(t, other || is_statx ? &request : NULL);
+  long result = perform(t, other || is_statx ? &request : nullptr);
   if (result == -ENOENT) record_missing(path);
   return result;
 }
@@ -30,9 +30,9 @@ Progress on_access(Thread *t) {
 
 /* A link, a socket or a pipe belongs to whoever asks. */
 static void show_owner(const Thread *t, struct stat *file, const Path *path) {
-  Owner owner = S_ISCHR(file->st_mode) ? (Owner){0} : owner_of_thread(t);
+  Owner owner = S_ISCHR(file->st_mode) ? (Owner){} : owner_of_thread(t);
   if (can_have_owner(file->st_mode)) {
-    struct stat found = {0};
+    struct stat found = {};
     SCOPED_FD own = number_of(t) == SYS_fstat ? borrow(t, arg(t, 0)) : find_file(t, path, 0);
     stat_with_owner(own, &found);
     if (!starts_with(path->text, "/proc/")) owner = (Owner){found.st_uid, found.st_gid};
@@ -114,10 +114,10 @@ Progress on_statx(Thread *t) {
 Progress on_statfs(Thread *t) {
   struct statfs disk;
   t->call.is_free = true;
-  if (perform(t, NULL) != 0 || !peek(t, arg(t, 1), &disk, sizeof disk)) return DONE;
+  if (perform(t, nullptr) != 0 || !peek(t, arg(t, 1), &disk, sizeof disk)) return DONE;
   disk.f_blocks = disk.f_files = 1 << 25;
   disk.f_bfree = disk.f_bavail = disk.f_ffree = 1 << 24;
-  disk.f_fsid = (fsid_t){0};
+  disk.f_fsid = (fsid_t){};
   poke(t, arg(t, 1), &disk, sizeof disk);
   return DONE;
 }

@@ -47,7 +47,7 @@ static u64 key_of(const char *path, const struct stat *python, int source) {
   return hash;
 }
 
-static long fork_unnoticed(void) {
+static long fork_unnoticed() {
   for (pid_t wanted = COMPILER_PID; wanted > COMPILER_PID - COMPILER_PIDS; wanted--) {
     struct clone_args how = {.exit_signal = SIGCHLD, .set_tid = (u64)&wanted, .set_tid_size = 1};
     long pid = syscall(SYS_clone3, &how, sizeof how);
@@ -58,7 +58,7 @@ static long fork_unnoticed(void) {
 
 /* The thread's variable that starts with `prefix`, or else only the prefix. */
 static char *variable_of(const Thread *t, const char *prefix) {
-  char path[64], *line = NULL;
+  char path[64], *line = nullptr;
   size_t room = 0;
   snprintf(path, sizeof path, "/proc/%d/environ", t->tid);
   FILE *file = fopen(path, "re");
@@ -79,7 +79,7 @@ static void compile(const Thread *t, char **words, int source, const char *targe
   long pid = fork_unnoticed();
   if (pid == 0) {
     char *variables[] = {"PYTHONHASHSEED=0", "PYTHONUTF8=1", variable_of(t, "PYTHONHOME="),
-                         variable_of(t, "LD_LIBRARY_PATH="), NULL};
+                         variable_of(t, "LD_LIBRARY_PATH="), nullptr};
     drop_traps();
     dup2(source, STDIN_FILENO);
     dup2(output, STDOUT_FILENO);
@@ -99,17 +99,17 @@ static void compile(const Thread *t, char **words, int source, const char *targe
   if (status == SIGKILL || WEXITSTATUS(status) == WRITE_FAILED) fail(task);
 }
 
-/* The file to open in place of `path`, or NULL. The text is valid until the next call. */
+/* The file to open in place of `path`, or nullptr. The text is valid until the next call. */
 const char *bytecode_for(const Thread *t, const Path *path) {
   static char cached[64];
   static regex_t pattern;
   enum { FOLDER = 1, MODULE, TAG, LEVEL = 5, GROUPS };
   regmatch_t groups[GROUPS];
-  if (!ends_with(path->text, ".pyc")) return NULL;
+  if (!ends_with(path->text, ".pyc")) return nullptr;
   if (pattern.re_nsub == 0)
     regcomp(&pattern, "^(.*)__pycache__/([^/]+)\\.(cpython-[0-9]+)(\\.opt-([12]))?\\.pyc$",
             REG_EXTENDED);
-  if (regexec(&pattern, path->text, GROUPS, groups, 0)) return NULL;
+  if (regexec(&pattern, path->text, GROUPS, groups, 0)) return nullptr;
 #define GROUP(n) (int)(groups[n].rm_eo - groups[n].rm_so), path->text + groups[n].rm_so
   Path module = {.folder = path->folder};
   char tag[32], level[2] = "", python[PATH_MAX], real[PATH_MAX];
@@ -125,11 +125,12 @@ const char *bytecode_for(const Thread *t, const Path *path) {
   name_of(found, real);
   SCOPED_FD source = open(real, O_RDONLY | O_NONBLOCK);
   /* A program that embeds Python cannot be used as its compiler. */
-  if (source < 0 || !starts_with(basename(python), "python") || fstat(program, &file)) return NULL;
+  if (source < 0 || !starts_with(basename(python), "python") || fstat(program, &file))
+    return nullptr;
   snprintf(cached, sizeof cached, CACHE "%016lx", key_of(path->text, &file, source));
-  char *words[] = {python, "-SsBc", script, module.text, tag, level, NULL};
+  char *words[] = {python, "-SsBc", script, module.text, tag, level, nullptr};
   if (access(cached, F_OK)) compile(t, words, source, cached + strlen(CACHE));
-  if (stat(cached, &file)) return NULL;
+  if (stat(cached, &file)) return nullptr;
   inode_for(&file)->is_library = true;
   return cached;
 }

@@ -74,8 +74,8 @@ static void set_times(const Thread *t, int own, u64 address) {
 /* `before` is the file that the entry had, or -1. Returns whether the call has succeeded. */
 static bool perform_on_entry(Thread *t, bool creates, const Path *path, int before) {
   struct stat file;
-  Inode *replaced = fstat(before, &file) ? NULL : inode_for(&file);
-  if (perform(t, NULL) != 0) return false;
+  Inode *replaced = fstat(before, &file) ? nullptr : inode_for(&file);
+  if (perform(t, nullptr) != 0) return false;
   touch_attributes(before);
   if (replaced) replaced->is_removed = fstat(before, &file) || file.st_nlink == 0;
   SCOPED_FD after = find_file(t, path, O_NOFOLLOW);
@@ -129,7 +129,7 @@ static Progress change_entry(Thread *t, const Change *change, const Path *path, 
 
 static long perform_on_attributes(Thread *t, const Change *change, int own) {
   if (!has_emulated_ids || own < 0 || !strstr(call_name(number_of(t)), "chown"))
-    return perform(t, NULL);
+    return perform(t, nullptr);
   int at = 1 + (change->text_at == NO_ARGUMENT ? change->folder_at : change->text_at);
   long result = change_owner(t, own, (Owner){arg(t, at), arg(t, at + 1)});
   respond(t, result);
@@ -152,7 +152,7 @@ Progress on_change(Thread *t) {
     if (perform_on_attributes(t, change, own) == 0) touch_attributes(own);
     break;
   case TIMES:
-    if (perform(t, NULL) == 0) set_times(t, own, arg(t, change->text_at + 1));
+    if (perform(t, nullptr) == 0) set_times(t, own, arg(t, change->text_at + 1));
     break;
   default: return change_entry(t, change, &path, own);
   }
@@ -161,7 +161,7 @@ Progress on_change(Thread *t) {
 
 /* The bind of a Unix socket to a path creates an entry. */
 Progress on_path_bind(Thread *t) {
-  struct sockaddr_un address = {0};
+  struct sockaddr_un address = {};
   Path path = {.folder = AT_FDCWD};
   peek(t, arg(t, 1), &address, LEAST((socklen_t)arg(t, 2), sizeof address));
   memcpy(path.text, address.sun_path, sizeof address.sun_path);

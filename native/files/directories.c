@@ -65,7 +65,7 @@ Progress on_getdents(Thread *t) {
   for (size_t i = 0; i < count && result.length + entries[i]->d_reclen <= room; i++) {
     Entry *entry = entries[i];
     /* In an overlay and at a mount point, the entry's own number is not that of its file. */
-    struct stat file = {0};
+    struct stat file = {};
     fstatat(own, entry->d_name, &file, AT_SYMLINK_NOFOLLOW);
     entry->d_ino = visible_number(inode_for(&file));
     position = entry->d_off = i + 1 < count ? entries[i + 1]->d_off : END_POSITION;

@@ -45,11 +45,11 @@ int stat_with_owner(int own, struct stat *file);
 bool set_owner(int own, Owner owner);
 void own_new_file(const Thread *t, int own);
 long change_owner(const Thread *t, int own, Owner wanted);
-int store_owners(void);
+int store_owners();
 
 /* mappings.c */
 Handler on_shared_mmap, on_mremap, on_msync;
-void restore_mapped_times(void);
+void restore_mapped_times();
 
 /* times.c */
 void set_trial_start(Nanos real_time, Nanos date);

@@ -25,7 +25,7 @@ Inode *inode_for(const struct stat *file) {
 
 /* An invalid descriptor gets an empty entry. */
 Inode *inode_of(int own) {
-  struct stat file = {0};
+  struct stat file = {};
   fstat(own, &file);
   return inode_for(&file);
 }

@@ -24,13 +24,14 @@ Progress on_shared_mmap(Thread *t) {
   if (!(arg(t, 2) & PROT_WRITE)) return DONE;
   SCOPED_FD own = borrow(t, arg(t, 4));
   if (fstat(own, &file) || !S_ISREG(file.st_mode) || file.st_nlink == 0) return DONE;
-  long address = perform(t, NULL);
+  long address = perform(t, nullptr);
   if (address < 0) return DONE;
   /* A cached step of a start-up would miss the writes through this mapping. */
   note_unrepeatable();
   touch_content(own);
   name_of(own, path);
-  Mapping mapping = {mappings, t->process, address, arg(t, 1), arg(t, 5), inode_for(&file), NULL};
+  Mapping mapping = {mappings,  t->process,       address, arg(t, 1),
+                     arg(t, 5), inode_for(&file), nullptr};
   mapping.path = copy_text(path);
   add_shadow(own);
   mappings = memcpy(NEW(Mapping), &mapping, sizeof mapping);
@@ -42,13 +43,13 @@ static const Mapping *mapping_at(const Process *p, u64 address) {
   for (; p; p = p->parent)
     for (const Mapping *m = mappings; m; m = m->next)
       if (m->process == p && address - m->address < m->length) return m;
-  return NULL;
+  return nullptr;
 }
 
 Progress on_mremap(Thread *t) {
   const Mapping *m = mapping_at(t->process, arg(t, 0));
   t->call.is_free = true;
-  long address = m ? perform(t, NULL) : -1;
+  long address = m ? perform(t, nullptr) : -1;
   if (address < 0) return DONE;
   u64 position = m->position + arg(t, 0) - m->address;
   Mapping moved = {mappings, t->process, address, arg(t, 2), position, m->inode, m->path};
@@ -70,7 +71,7 @@ Progress on_msync(Thread *t) {
 }
 
 /* Call it when all processes have ended. It renews the stamps that the kernel has overwritten. */
-void restore_mapped_times(void) {
+void restore_mapped_times() {
   for (const Mapping *m = mappings; m; m = m->next) {
     struct stat file;
     SCOPED_FD own = open(m->path, O_PATH);

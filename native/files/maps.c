@@ -41,13 +41,13 @@ static bool have_same_file(const char *a, const char *b) {
  * maps the file itself, and compares the resulting line of its own maps with `line`.
  */
 static bool is_file_of(const char *line, int fd) {
-  void *address = mmap(NULL, 1, PROT_NONE, MAP_PRIVATE, fd, 0);
+  void *address = mmap(nullptr, 1, PROT_NONE, MAP_PRIVATE, fd, 0);
   if (address == MAP_FAILED) return false;
   char own[MAPS_LINE];
   bool is_same = false;
   FILE *maps = open_maps(getpid());
   while (maps && !is_same && next_mapping(maps, own))
-    is_same = strtoul(own, NULL, 16) == (u64)address && have_same_file(own, line);
+    is_same = strtoul(own, nullptr, 16) == (u64)address && have_same_file(own, line);
   if (maps) fclose(maps);
   munmap(address, 1);
   return is_same;

@@ -25,7 +25,7 @@ void record_missing(const Path *path) {
 
 /* Call it at a connect. An overlay shows the host's sockets, but they refuse connections. */
 void record_socket(const Thread *t) {
-  struct sockaddr_un address = {0};
+  struct sockaddr_un address = {};
   struct stat file;
   peek(t, arg(t, 1), &address, LEAST(arg(t, 2), sizeof address - 1));
   if (address.sun_family != AF_UNIX || *address.sun_path != '/') return;

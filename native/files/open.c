@@ -51,7 +51,7 @@ static Progress open_changing(Thread *t, u64 flags, const Path *path, int before
   else name_of(before, real.text);
   if (!is_permitted(t, &call, real.text, "")) return wait_or_fail(t);
   if (!is_new && is_on_disk(&call, real.text)) report_replaced(before, 0, call.size);
-  long fd = perform(t, NULL);
+  long fd = perform(t, nullptr);
   if (fd == -ENOENT) record_missing(path);
   SCOPED_FD own = fd < 0 ? -1 : borrow(t, fd);
   if (fstat(own, &file) || !S_ISREG(file.st_mode)) return DONE;
@@ -89,7 +89,7 @@ Progress on_open(Thread *t) {
   if (trace) fprintf(trace, "  %s\n", path.text);
   /* openat2 can forbid a path outside its folder. */
   bool is_plain = number == SYS_open || number == SYS_openat;
-  const char *other = is_plain ? system_file_for(t, &path) : NULL;
+  const char *other = is_plain ? system_file_for(t, &path) : nullptr;
   if (is_plain && !other && (flags & O_ACCMODE) == O_RDONLY) other = bytecode_for(t, &path);
   if (other) {
     Request request = request_of(t);

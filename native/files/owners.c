@@ -15,7 +15,7 @@ bool can_have_owner(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode); }
 
 static Owner read_owner(const char *path) {
   unsigned char bytes[MOST_BYTES];
-  Owner owner = {0};
+  Owner owner = {};
   long length = getxattr(path, ATTRIBUTE, bytes, sizeof bytes);
   for (long at = 0; at < length;) {
     unsigned *id = bytes[at++] == FIELD(1) ? &owner.user : &owner.group;
@@ -51,7 +51,7 @@ static const char *path_of(int own) {
 int stat_with_owner(int own, struct stat *file) {
   if (fstat(own, file)) return -1;
   if (!has_emulated_ids) return 0;
-  Owner owner = can_have_owner(file->st_mode) ? read_owner(path_of(own)) : (Owner){0};
+  Owner owner = can_have_owner(file->st_mode) ? read_owner(path_of(own)) : (Owner){};
   file->st_uid = owner.user;
   file->st_gid = owner.group;
   return 0;
@@ -87,8 +87,8 @@ long change_owner(const Thread *t, int own, Owner wanted) {
 
 /* `supervisor --owners` reads records `USER GROUP PATH`, each ended by NUL. Returns its exit code.
  */
-int store_owners(void) {
-  char *record = NULL;
+int store_owners() {
+  char *record = nullptr;
   for (size_t room = 0; getdelim(&record, &room, 0, stdin) > 0;) {
     struct stat file;
     char *path;

@@ -57,7 +57,7 @@ void name_entry(const Thread *t, const Path *path, char name[PATH_MAX]) {
   if (*name) snprintf(name + length, PATH_MAX - length, "/%s", basename(copy.text));
 }
 
-/* Does nothing if `path` is NULL. */
+/* Does nothing if `path` is nullptr. */
 void replace_path(Request *request, int at, const char *path) {
   if (!path) return;
   snprintf(page->scratch, sizeof page->scratch, "%s", path);

@@ -94,17 +94,17 @@ static const char *proc_file_for(const Thread *t, char *rest) {
   else if (take_entry(&rest, "thread-self")) id = t->tid;
   else if (isdigit(*rest)) id = take_id(&rest);
   else if (strcmp(rest, "sys/kernel/random/uuid") == 0) return random_uuid(t);
-  else return *rest ? fixed("/proc/", rest) : NULL;
+  else return *rest ? fixed("/proc/", rest) : nullptr;
   if (take_entry(&rest, "task") && isdigit(*rest)) id = take_id(&rest);
-  if (!*rest || *rest == '.' || id <= 0 || kill(id, 0)) return NULL;
+  if (!*rest || *rest == '.' || id <= 0 || kill(id, 0)) return nullptr;
   if (strcmp(rest, "stat") == 0 || strcmp(rest, "status") == 0) return describe(t, id, rest);
   /* The first process is the supervisor, whose arguments and variables are the host's. */
   for (size_t i = 0; id != 1 && i < COUNT(stable); i++)
-    if (take_entry(&rest, stable[i])) return NULL;
+    if (take_entry(&rest, stable[i])) return nullptr;
   return fixed("/proc/self/", rest);
 }
 
-/* The file to use in place of `path`, or NULL. The text is valid until the next call. */
+/* The file to use in place of `path`, or nullptr. The text is valid until the next call. */
 const char *system_file_for(const Thread *t, const Path *path) {
   const char *text = path->text;
   char folder[PATH_MAX] = "", whole[2 * PATH_MAX];
@@ -122,5 +122,5 @@ const char *system_file_for(const Thread *t, const Path *path) {
     name_of(own, folder);
   }
   snprintf(whole, sizeof whole, "%s%s%s", folder, *folder ? "/" : "", text);
-  return starts_with(whole, "/proc/") ? proc_file_for(t, whole + strlen("/proc/")) : NULL;
+  return starts_with(whole, "/proc/") ? proc_file_for(t, whole + strlen("/proc/")) : nullptr;
 }

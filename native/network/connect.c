@@ -9,7 +9,7 @@ Progress on_socket(Thread *t) {
   bool is_tcp = type == SOCK_STREAM;
   if ((family != AF_INET && family != AF_INET6) || (!is_tcp && type != SOCK_DGRAM)) return DONE;
   if (is_tcp && protocol != 0 && protocol != IPPROTO_TCP) return respond(t, -EPROTONOSUPPORT);
-  long fd = perform(t, is_tcp ? &(Request){SYS_socket, {AF_UNIX, arg(t, 1)}} : NULL);
+  long fd = perform(t, is_tcp ? &(Request){SYS_socket, {AF_UNIX, arg(t, 1)}} : nullptr);
   if (fd < 0) return DONE;
   SCOPED_FD own = borrow(t, fd);
   Inode *inode = inode_of(own);

@@ -16,19 +16,19 @@ static bool is_on_loopback(const Socket *s) {
 }
 
 /* Also frees their ports. */
-void report_closed_listeners(void) {
+void report_closed_listeners() {
   for (Socket **at = &bound; *at;) {
     Socket *s = *at;
     if (is_bound(s->name)) {
       at = &s->next;
       continue;
     }
-    if (s->state == LISTENING) emit(M_UNLISTEN, is_on_loopback(s), s->own.port, NULL, 0);
+    if (s->state == LISTENING) emit(M_UNLISTEN, is_on_loopback(s), s->own.port, nullptr, 0);
     *at = s->next;
   }
 }
 
-int free_port(void) {
+int free_port() {
   static KEPT unsigned count;
   for (int left = FREE_PORTS; left > 0; left--) {
     int port = FIRST_FREE_PORT + (int)(count++ % FREE_PORTS);
@@ -99,7 +99,7 @@ Progress on_listen(Thread *t) {
   if (is_in_use(s)) return respond(t, -EADDRINUSE);
   if (listen(own, MOST_WAITING)) fail("listen");
   s->state = LISTENING;
-  emit(M_LISTEN, is_on_loopback(s), s->own.port, NULL, 0);
+  emit(M_LISTEN, is_on_loopback(s), s->own.port, nullptr, 0);
   return respond(t, 0);
 }
 
@@ -109,16 +109,16 @@ static void move_to_end(Socket *listener) {
   while (*at != listener) at = &(*at)->next;
   for (*at = listener->next; *at;) at = &(*at)->next;
   *at = listener;
-  listener->next = NULL;
+  listener->next = nullptr;
 }
 
-/* Connects `own` to the listener. Returns the socket that it will accept, or NULL. */
+/* Connects `own` to the listener. Returns the socket that it will accept, or nullptr. */
 static Socket *enqueue(Socket *listener, int own, Endpoint from, Endpoint to) {
-  if (listener->state != LISTENING || !covers(listener, &to)) return NULL;
+  if (listener->state != LISTENING || !covers(listener, &to)) return nullptr;
   Socket **last = &listener->backlog;
   int waiting = 0;
   for (; *last; last = &(*last)->next) waiting++;
-  if (waiting >= MOST_WAITING || !connect_unix(own, listener->name)) return NULL;
+  if (waiting >= MOST_WAITING || !connect_unix(own, listener->name)) return nullptr;
   Socket *s = *last = NEW(Socket);
   *s = (Socket){.family = listener->family, .state = CONNECTED, .own = to, .peer = from};
   memcpy(s->options, listener->options, sizeof s->options);
@@ -156,7 +156,7 @@ static bool is_listening_at(const Endpoint *to) {
 void accept_from_simulation(int id, int port, const void *peer_ip) {
   int end = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
   set_buffer_size(end);
-  Socket *s = NULL;
+  Socket *s = nullptr;
   bool can_show_peer = peer_ip && is_listening_at(&(Endpoint){from_ipv4(own_ip), port});
   for (Socket *listener = bound; listener && !s; listener = listener->next) {
     Endpoint to = {from_ipv4(peer_ip ? own_ip : INADDR_LOOPBACK), port};
@@ -173,7 +173,7 @@ void accept_from_simulation(int id, int port, const void *peer_ip) {
     report_timeouts(s);
   } else {
     close(end);
-    emit(M_CLOSE, id, ECONNRESET, NULL, 0);
+    emit(M_CLOSE, id, ECONNRESET, nullptr, 0);
   }
 }
 

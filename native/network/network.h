@@ -65,11 +65,11 @@ int transfer_error(Socket *s, int own, short direction);
 
 /* listen.c */
 Handler on_bind, on_listen, on_accept;
-int free_port(void);
+int free_port();
 void bind_again(Socket *s, int own);
 bool connect_inside(int own, Socket *client);
 void accept_from_simulation(int id, int port, const void *peer_ip);
-void report_closed_listeners(void);
+void report_closed_listeners();
 
 /* options.c */
 Handler on_getsockopt, on_setsockopt;
@@ -83,9 +83,9 @@ void report_timeouts(const Socket *s);
 int connection_of(const Socket *s);
 bool is_at_rest(const Socket *s);
 void join_relays(const Socket *a, const Socket *b);
-void serve_local_relays(void);
+void serve_local_relays();
 void before_write(const Inode *inode, int own);
-void flush_last_write(void);
+void flush_last_write();
 void add_relay(int id, int fd, Socket *socket, size_t filler);
 void list_relays(Buffer *fds);
 bool serve_relays(const struct pollfd *fds);
@@ -93,8 +93,8 @@ void relay_message(const Message *m, const char *bytes);
 
 /* udp.c */
 extern int name_server;
-void open_udp(void);
+void open_udp();
 void bind_udp(Inode *inode, int own);
 Progress on_udp_bind(Thread *t, Inode *inode, int own);
-void forward_queries(void);
+void forward_queries();
 void respond_to_query(const Message *m, const char *bytes);

@@ -50,7 +50,7 @@ static void report_change(const Socket *s, Timeouts before) {
 }
 
 /* Call it for a new connection. The simulated network sends the probes and keeps the timers. */
-void report_timeouts(const Socket *s) { report_change(s, (Timeouts){0}); }
+void report_timeouts(const Socket *s) { report_change(s, (Timeouts){}); }
 
 static void remember(Socket *s, Option option) {
   for (Option *one = s->options; one < s->options + COUNT(s->options); one++) {
@@ -69,7 +69,7 @@ Progress on_setsockopt(Thread *t) {
   SCOPED_FD own = borrow(t, arg(t, 0));
   Socket *s = inode_of(own)->socket;
   if (!s) return DONE;
-  int level = (int)arg(t, 1), name = (int)arg(t, 2), values[2] = {0};
+  int level = (int)arg(t, 1), name = (int)arg(t, 2), values[2] = {};
   if (!peek(t, arg(t, 3), values, LEAST((socklen_t)arg(t, 4), sizeof values)))
     return respond(t, -EFAULT);
   bool is_linger = level == SOL_SOCKET && name == SO_LINGER;

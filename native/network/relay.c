@@ -12,7 +12,7 @@ typedef struct Relay {
   int id;
   /* The supervisor's end; -1 once it is closed. */
   int fd;
-  /* The program's end; NULL for its output. */
+  /* The program's end; nullptr for its output. */
   Socket *socket;
   /* While it connects, the bytes that keep it unwritable. */
   size_t filler;
@@ -56,9 +56,9 @@ bool is_at_rest(const Socket *s) {
 static void close_relay(Relay *r) {
   close(r->fd);
   r->fd = -1;
-  if (r->socket) r->socket->relay = NULL;
-  if (r->partner) r->partner->partner = NULL;
-  if (last_written == r) last_written = NULL;
+  if (r->socket) r->socket->relay = nullptr;
+  if (r->partner) r->partner->partner = nullptr;
+  if (last_written == r) last_written = nullptr;
 }
 
 static void abort_relay(Relay *r, int error) {
@@ -97,7 +97,7 @@ static void write_unsent(Relay *r, bool was_paused) {
   if (sent > 0) memmove(unsent->bytes, unsent->bytes + sent, unsent->length -= sent);
   bool is_paused = unsent->length > 0;
   if (is_paused != was_paused && r->id != LOCAL_ID)
-    emit(is_paused ? M_PAUSE : M_RESUME, r->id, 0, NULL, 0);
+    emit(is_paused ? M_PAUSE : M_RESUME, r->id, 0, nullptr, 0);
   if (!is_paused && r->then == SHUT_DOWN) shutdown(r->fd, SHUT_WR);
   if (!is_paused && r->then == CLOSE) close_relay(r);
 }
@@ -145,7 +145,7 @@ static void serve_fully(Relay *r) {
 }
 
 /* Call it before a program looks at a socket. On loopback, bytes and closes arrive at once. */
-void serve_local_relays(void) {
+void serve_local_relays() {
   static Buffer all;
   all.length = 0;
   for (const Relay *r = relays; r; r = r->next) {
@@ -158,14 +158,14 @@ void serve_local_relays(void) {
     if (r->id == LOCAL_ID && fd++->revents) serve_fully(r);
 }
 
-void flush_last_write(void) {
+void flush_last_write() {
   if (last_written) serve_fully(last_written);
-  last_written = NULL;
+  last_written = nullptr;
 }
 
 void before_write(const Inode *inode, int own) {
   if (inode->socket) serve_local_relays();
-  Relay *r = inode->socket ? inode->socket->relay : NULL;
+  Relay *r = inode->socket ? inode->socket->relay : nullptr;
   if (inode->is_output && relays && relays->id == OUTPUT_ID) r = relays;
   if (!r) return;
   if (r != last_written || !is_ready(own, POLLOUT)) flush_last_write();

@@ -17,7 +17,7 @@ static struct sockaddr address_of(uint32_t ip, int port) {
   return plain;
 }
 
-void open_udp(void) {
+void open_udp() {
   name_server = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
   struct sockaddr any = address_of(INADDR_ANY, 0), own = address_of(INADDR_LOOPBACK, DNS_PORT);
   struct ifreq up = {.ifr_name = "lo", .ifr_flags = IFF_UP};
@@ -41,22 +41,22 @@ static int bind_to_free_port(Inode *inode, int own, struct sockaddr_in6 *address
 
 /* Call it before a call that would bind the socket implicitly. */
 void bind_udp(Inode *inode, int own) {
-  struct sockaddr_in6 address = {0};
+  struct sockaddr_in6 address = {};
   socklen_t size = sizeof address;
   if (inode->is_unbound_udp && getsockname(own, (struct sockaddr *)&address, &size) == 0)
     bind_to_free_port(inode, own, &address, size);
 }
 
 Progress on_udp_bind(Thread *t, Inode *inode, int own) {
-  struct sockaddr_in6 address = {0};
+  struct sockaddr_in6 address = {};
   socklen_t size = LEAST((socklen_t)arg(t, 2), sizeof address);
   if (!peek(t, arg(t, 1), &address, size)) return DONE;
   return respond(t, bind_to_free_port(inode, own, &address, size));
 }
 
-void forward_queries(void) {
+void forward_queries() {
   char query[512];
-  struct sockaddr_in from = {0};
+  struct sockaddr_in from = {};
   socklen_t size = sizeof from;
   for (long length; (length = recvfrom(name_server, query, sizeof query, 0,
                                        (struct sockaddr *)&from, &size)) >= 0;)

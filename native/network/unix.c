@@ -45,7 +45,7 @@ int connect_to_supervisor(int own) {
     name = bind_unix(listener);
     listen(listener, 1);
   }
-  int end = connect_unix(own, name) ? accept4(listener, NULL, NULL, SOCK_NONBLOCK) : -1;
+  int end = connect_unix(own, name) ? accept4(listener, nullptr, nullptr, SOCK_NONBLOCK) : -1;
   if (end < 0) fail("connect to the supervisor");
   set_buffer_size(end);
   return end;
@@ -53,11 +53,11 @@ int connect_to_supervisor(int own) {
 
 /*
  * Completes the call with a socket in place of a timerfd or signalfd. It carries only readiness,
- * and the handler of read supplies the data. Returns NULL if the call has failed.
+ * and the handler of read supplies the data. Returns nullptr if the call has failed.
  */
 Inode *open_emulated(Thread *t, u64 flags, int *end) {
   long fd = perform(t, &(Request){SYS_socket, {AF_UNIX, SOCK_STREAM | flags}});
-  if (fd < 0) return NULL;
+  if (fd < 0) return nullptr;
   SCOPED_FD own = borrow(t, fd);
   *end = connect_to_supervisor(own);
   return inode_of(own);

@@ -25,7 +25,7 @@ static int count;
 
 static u64 field(const char *text, const char *name, int base) {
   const char *found = strstr(text, name);
-  return found ? strtoul(found + strlen(name), NULL, base) : 0;
+  return found ? strtoul(found + strlen(name), nullptr, base) : 0;
 }
 
 static int flags_of(const Descriptor *d) { return (int)field(d->info, "flags:", 8); }
@@ -81,7 +81,7 @@ static const char *save_descriptor(const Thread *t, int fd) {
   put(d, offsetof(Descriptor, path));
   put_text(path);
   put_text(info);
-  return d->kind == TCP ? save_socket(d->inode.socket, own) : NULL;
+  return d->kind == TCP ? save_socket(d->inode.socket, own) : nullptr;
 }
 
 const char *save_descriptors(const Thread *t) {
@@ -91,13 +91,13 @@ const char *save_descriptors(const Thread *t) {
   if (!folder) return "its descriptors cannot be read";
   count = 0;
   for (const struct dirent *entry; (entry = readdir(folder));) {
-    int fd = (int)strtol(entry->d_name, NULL, 10);
+    int fd = (int)strtol(entry->d_name, nullptr, 10);
     if (fd >= count) count = fd + 1;
   }
   closedir(folder);
   if (count > MOST_DESCRIPTORS) return "it has too many descriptors";
   put(&count, sizeof count);
-  const char *why_not = NULL;
+  const char *why_not = nullptr;
   for (int fd = 0; fd < count && !why_not; fd++) why_not = save_descriptor(t, fd);
   return why_not;
 }
@@ -132,7 +132,7 @@ static int create(const Descriptor *d) {
   return ends[0];
 }
 
-void create_descriptors(void) {
+void create_descriptors() {
   get(&count, sizeof count);
   for (Descriptor *d = all; d < all + count; d++) {
     get(d, offsetof(Descriptor, path));
@@ -157,7 +157,7 @@ static void add_watches(int epoll, const char *info) {
 }
 
 /* Runs in the new process, before its execve. */
-void inherit_descriptors(void) {
+void inherit_descriptors() {
   int output = fcntl(STDOUT_FILENO, F_DUPFD, count);
   for (int fd = 0; fd < count; fd++) {
     const Descriptor *d = &all[fd];
@@ -174,8 +174,9 @@ static void restore_lock(Thread *t, int fd, const char *line) {
   char kind[16] = "", mode[16] = "", first[32] = "", last[32] = "";
   sscanf(line, "lock: %*s %15s %*s %15s %*s %*s %31s %31s", kind, mode, first, last);
   bool is_write = strcmp(mode, "WRITE") == 0;
-  struct flock lock = {.l_type = is_write ? F_WRLCK : F_RDLCK, .l_start = strtol(first, NULL, 10)};
-  if (*last != 'E') lock.l_len = strtol(last, NULL, 10) - lock.l_start + 1;
+  struct flock lock = {.l_type = is_write ? F_WRLCK : F_RDLCK,
+                       .l_start = strtol(first, nullptr, 10)};
+  if (*last != 'E') lock.l_len = strtol(last, nullptr, 10) - lock.l_start + 1;
   if (strcmp(kind, "FLOCK") == 0) RUN(t, flock, fd, LOCK_NB | (is_write ? LOCK_EX : LOCK_SH));
   else RUN(t, fcntl, fd, *kind == 'P' ? F_SETLK : F_OFD_SETLK, in_scratch(&lock, sizeof lock));
 }

@@ -93,7 +93,7 @@ const char *save_memory(const Thread *t) {
   snprintf(path, sizeof path, "/proc/%d/mem", t->tid);
   SCOPED_FD memory = open(path, O_RDONLY);
   if (page_table < 0 || memory < 0) return "its memory cannot be read";
-  const char *why_not = NULL;
+  const char *why_not = nullptr;
   Region r;
   for (FILE *maps = open_regions(t); next_region(maps, &r);) {
     struct stat file;
@@ -106,9 +106,9 @@ const char *save_memory(const Thread *t) {
     put(&r, offsetof(Region, path));
     put_text(r.path);
     if (!r.is_shared) save_pages(&r, r.is_lost, page_table, memory);
-    put(&(Run){0}, sizeof(Run));
+    put(&(Run){}, sizeof(Run));
   }
-  put(&(Region){0}, offsetof(Region, path));
+  put(&(Region){}, offsetof(Region, path));
   return why_not;
 }
 
@@ -140,7 +140,7 @@ void restore_memory(Thread *t) {
   struct stat file;
   Region r;
   if (fstat(fileno(image), &file)) fail("read the image");
-  char *whole = mmap(NULL, file.st_size, PROT_READ, MAP_SHARED | MAP_POPULATE, fileno(image), 0);
+  char *whole = mmap(nullptr, file.st_size, PROT_READ, MAP_SHARED | MAP_POPULATE, fileno(image), 0);
   if (whole == MAP_FAILED) fail("map the image");
   for (FILE *maps = open_regions(t); next_region(maps, &r);)
     if (*r.path != '[') RUN(t, munmap, r.from, r.to - r.from);

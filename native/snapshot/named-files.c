@@ -133,8 +133,7 @@ void note_call(Thread *t) {
   if (is_starting_up()) read_path(t, at == 1 ? 0 : NO_ARGUMENT, at, &path);
 }
 
-static void save_entry(const void *node, VISIT visit, int depth) {
-  (void)depth;
+static void save_entry(const void *node, VISIT visit, int) {
   if (visit != postorder && visit != leaf) return;
   const char *entry = *(const char *const *)node;
   SCOPED_FD own = open(entry + 1, O_PATH);
@@ -142,7 +141,7 @@ static void save_entry(const void *node, VISIT visit, int depth) {
   put(inode_of(own), sizeof(Inode));
 }
 
-void save_named_files(void) {
+void save_named_files() {
   twalk(entries, save_entry);
   put_text("");
 }
@@ -159,7 +158,7 @@ void restore_inode(int own, const Inode *saved) {
   inode->is_written = saved->is_written;
 }
 
-void restore_named_files(void) {
+void restore_named_files() {
   char *entry;
   for (Inode saved; *(entry = get_text()); free(entry)) {
     Path path = {.folder = AT_FDCWD};

@@ -31,7 +31,7 @@ typedef struct {
   stack_t signal_stack;
 } SavedThread;
 
-static const char *check_threads(void) {
+static const char *check_threads() {
   if (!threads || threads->tid != threads->process->pid) return "its first thread has ended";
   if (fire_timers() != NEVER) return "it has a timer";
   for (const Thread *t = threads; t; t = t->next) {
@@ -76,7 +76,7 @@ static void save_header(Thread *first) {
 }
 
 /* The process can go on afterwards. */
-const char *save_process(void) {
+const char *save_process() {
   forget_gone_threads();
   const char *why_not = check_threads();
   if (why_not) return why_not;
@@ -86,7 +86,7 @@ const char *save_process(void) {
   save_named_files();
   put(page, sizeof *page);
   put(__start_kept, (u64)__stop_kept - (u64)__start_kept);
-  return NULL;
+  return nullptr;
 }
 
 /* Ids rise by one in a PID namespace, so no privilege is needed to choose the next. */
@@ -94,10 +94,10 @@ static Thread *create_thread(Thread *first, pid_t last, pid_t tid) {
   while (++last < tid) {
     pid_t unused = fork();
     if (unused == 0) _exit(0);
-    waitpid(unused, NULL, 0);
+    waitpid(unused, nullptr, 0);
   }
   if (RUN(first, clone, THREAD_FLAGS, first->regs.SP) != tid) fail("give a thread its id");
-  waitpid(tid, NULL, __WALL);
+  waitpid(tid, nullptr, __WALL);
   return add_thread(tid, first->process);
 }
 
@@ -119,7 +119,7 @@ static void restore_thread(Thread *t, SavedThread *saved) {
   ptrace(PTRACE_SETSIGMASK, t->tid, sizeof saved->mask, &saved->mask);
   /* Its handler runs again, and borrows the new descriptors. */
   if (old->awaited.length > 0) old->state = READY;
-  old->awaited = (Buffer){0};
+  old->awaited = (Buffer){};
   old->process = t->process;
   old->next = t->next;
   old->core = t->core;

@@ -20,18 +20,18 @@ const char *save_socket(const Socket *s, int own) {
   for (size_t i = 0; i < COUNT(timeout_options); i++)
     getsockopt(own, SOL_SOCKET, timeout_options[i], &saved.timeouts[i],
                &(socklen_t){sizeof(struct timeval)});
-  char *unread = resize(NULL, saved.unread_bytes);
+  char *unread = resize(nullptr, saved.unread_bytes);
   if (saved.unread_bytes > 0 && recv(own, unread, saved.unread_bytes, MSG_PEEK) < 0) fail("recv");
   put(&saved, sizeof saved);
   put(unread, saved.unread_bytes);
   free(unread);
-  return NULL;
+  return nullptr;
 }
 
-SavedSocket *read_socket(void) {
+SavedSocket *read_socket() {
   SavedSocket *saved = NEW(SavedSocket);
   get(saved, sizeof *saved);
-  saved->unread = resize(NULL, saved->unread_bytes);
+  saved->unread = resize(nullptr, saved->unread_bytes);
   get(saved->unread, saved->unread_bytes);
   return saved;
 }
@@ -50,8 +50,8 @@ static void reconnect(SavedSocket *saved, int own) {
 /* `own` is a new Unix socket. */
 Socket *restore_socket(SavedSocket *saved, int own) {
   Socket *s = &saved->socket;
-  s->relay = NULL;
-  s->next = NULL;
+  s->relay = nullptr;
+  s->next = nullptr;
   set_buffer_size(own);
   for (size_t i = 0; i < COUNT(timeout_options); i++)
     setsockopt(own, SOL_SOCKET, timeout_options[i], &saved->timeouts[i], sizeof(struct timeval));

@@ -30,7 +30,7 @@ void defer_launch(const char *texts) {
   phase = STARTING_UP;
 }
 
-bool is_starting_up(void) { return phase == STARTING_UP; }
+bool is_starting_up() { return phase == STARTING_UP; }
 
 void await_launch(char **words, char **variables) {
   SCOPED_FD file = open(AGENT_FILE, O_WRONLY | O_CREAT | O_TRUNC, 0644);
@@ -61,7 +61,7 @@ const char *check_settings(const Thread *t) {
   if (!first_settings) return "it has not loaded Ordeal's agent";
   /* An entry script may have set it before the agent started. */
   if (!strstr(read_proc(t, "status"), "Umask:\t0022")) return "it has changed its umask";
-  return settings_of(t) == first_settings ? NULL : "it has changed its user, root or limits";
+  return settings_of(t) == first_settings ? nullptr : "it has changed its user, root or limits";
 }
 
 bool is_agent_call(const Thread *t) {
@@ -73,11 +73,11 @@ Progress on_agent_call(Thread *t) {
   if (request == HAS_RESEEDED) phase = ORDINARY;
   if (phase == ORDINARY || (phase == RESEEDING && request == AWAIT_NEW_SEED)) return respond(t, 0);
   if (request == AWAIT_NEW_SEED && !first_settings) first_settings = settings_of(t);
-  if (request == AWAIT_CLOCK && !t->call.is_retry) emit(M_CLIENT, 0, 0, NULL, 0);
+  if (request == AWAIT_CLOCK && !t->call.is_retry) emit(M_CLIENT, 0, 0, nullptr, 0);
   return WAITS;
 }
 
-static void wake_agent_calls(void) {
+static void wake_agent_calls() {
   for (Thread *t = threads; t; t = t->next)
     if (t->state == BLOCKED && t->call.is_open && is_agent_call(t)) t->state = READY;
 }
@@ -99,8 +99,8 @@ static void release(int seed, Nanos wall_offset) {
 
 static void save(int folder, const char *name) {
   int fd = openat(folder, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  image = fd < 0 ? NULL : fdopen(fd, "w");
-  const char *why_not = image ? save_process() : NULL;
+  image = fd < 0 ? nullptr : fdopen(fd, "w");
+  const char *why_not = image ? save_process() : nullptr;
   bool is_written = image && !ferror(image);
   if (image && fclose(image)) is_written = false;
   SaveResult result = why_not ? DECLINED : is_written ? SAVED : NOT_WRITTEN;
@@ -118,13 +118,13 @@ static void restore(int folder, const char *name) {
 void start_up_message(const Message *m, const char *bytes) {
   if (m->type == M_VERSION) report_version(bytes, m->id);
   else if (m->type == M_RELEASE) release(m->id, (Nanos)m->value * US);
-  else if (m->type == M_LAUNCH && !*bytes) launch(own_words, own_variables, NULL);
+  else if (m->type == M_LAUNCH && !*bytes) launch(own_words, own_variables, nullptr);
   else {
     /* A tick of the watchdog would interrupt the waits for new threads. */
-    sigset_t tick = {0}, before;
+    sigset_t tick = {}, before;
     sigaddset(&tick, SIGALRM);
     sigprocmask(SIG_BLOCK, &tick, &before);
     (m->type == M_SAVE ? save : restore)(folders[m->id != 0], bytes);
-    sigprocmask(SIG_SETMASK, &before, NULL);
+    sigprocmask(SIG_SETMASK, &before, nullptr);
   }
 }

@@ -19,10 +19,10 @@ void put_text(const char *text) {
 }
 
 /* The caller frees it. */
-char *get_text(void) {
+char *get_text() {
   size_t length = 0;
   get(&length, sizeof length);
-  char *text = resize(NULL, length);
+  char *text = resize(nullptr, length);
   *text = 0;
   get(text, length);
   return text;

@@ -8,8 +8,8 @@
 static Buffer touched;
 
 /* Call it for a change that no edit can repeat. */
-void note_unrepeatable(void) {
-  if (is_starting_up()) emit(M_UNREPEATABLE, 0, 0, NULL, 0);
+void note_unrepeatable() {
+  if (is_starting_up()) emit(M_UNREPEATABLE, 0, 0, nullptr, 0);
 }
 
 void note_touched(int own) {
@@ -20,7 +20,7 @@ void note_touched(int own) {
   append(&touched, path, strlen(path) + 1);
 }
 
-void report_touched(void) {
+void report_touched() {
   for (size_t at = 0; at < touched.length; at += strlen(touched.bytes + at) + 1) {
     const char *path = touched.bytes + at;
     struct stat file;

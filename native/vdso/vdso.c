@@ -16,15 +16,15 @@ static int read_clock(int clock, struct timespec *out) {
 int VDSO(clock_gettime)(int clock, struct timespec *out) { return read_clock(clock, out); }
 
 int VDSO(gettimeofday)(struct timeval *out, struct timezone *zone) {
-  struct timespec time = {0};
+  struct timespec time = {};
   read_clock(CLOCK_REALTIME, &time);
   if (out) *out = (struct timeval){time.tv_sec, time.tv_nsec / US};
-  if (zone) *zone = (struct timezone){0};
+  if (zone) *zone = (struct timezone){};
   return 0;
 }
 
 time_t VDSO(time)(time_t *out) {
-  struct timespec time = {0};
+  struct timespec time = {};
   read_clock(CLOCK_REALTIME, &time);
   if (out) *out = time.tv_sec;
   return time.tv_sec;

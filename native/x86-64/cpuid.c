@@ -29,7 +29,7 @@ static const Leaf caches[] = {{0x121, 0x01c0003f, 0x3f, 0},
 
 /* A feature that the host lacks stays off. */
 static Leaf leaf_of(unsigned number, unsigned part) {
-  Leaf host = {0}, leaf = {0};
+  Leaf host = {}, leaf = {};
   __get_cpuid_count(number, part, &host.a, &host.b, &host.c, &host.d);
   switch (number) {
   case 0: return (Leaf){LAST_LEAF, signature_INTEL_ebx, signature_INTEL_ecx, signature_INTEL_edx};

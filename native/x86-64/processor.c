@@ -10,7 +10,7 @@
 
 static volatile sig_atomic_t has_traps;
 
-bool trap_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0; }
+bool trap_counter() { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0; }
 
 /* Where the processor cannot trap CPUID, this fails, and the program can find RDRAND. */
 void limit_processor(Thread *t, u64 site) {
@@ -18,13 +18,10 @@ void limit_processor(Thread *t, u64 site) {
 }
 
 /* Programs use CPUID instead. */
-u64 visible_auxiliary(u64 type, u64 value) {
-  (void)type;
-  return value;
-}
+u64 visible_auxiliary(u64, u64 value) { return value; }
 
 bool complete_instruction(Thread *t) {
-  char code[3] = {0};
+  char code[3] = {};
   Registers *r = &t->regs;
   peek(t, r->rip, code, sizeof code);
   bool is_rdtscp = memcmp(code, RDTSCP, 3) == 0;
@@ -48,21 +45,18 @@ static void set_traps(bool is_on) {
   has_traps = is_on;
 }
 
-void drop_traps(void) { set_traps(false); }
+void drop_traps() { set_traps(false); }
 
 /* The instruction runs again without the traps. Any other fault recurs, and ends the supervisor. */
-static void on_own_trap(int signal) {
-  (void)signal;
-  set_traps(false);
-}
+static void on_own_trap(int) { set_traps(false); }
 
 /*
  * The program runs with traps for RDTSC and CPUID. Unless the supervisor has them too, each switch
  * writes two control registers, which in a virtual machine makes it five times as expensive.
  */
-void share_traps(void) {
+void share_traps() {
   if (has_traps) return;
   struct sigaction once = {.sa_handler = on_own_trap, .sa_flags = SA_RESETHAND};
-  sigaction(SIGSEGV, &once, NULL);
+  sigaction(SIGSEGV, &once, nullptr);
   set_traps(true);
 }

@@ -45,6 +45,6 @@ use_archives
 chown -R 65534:65534 "$work/a-colleague"
 cp -al "$checkout"/node_modules/* "$copy/node_modules" 2>/dev/null || cp -an "$checkout"/node_modules/* "$copy/node_modules"
 setpriv --reuid=65534 --regid=65534 --clear-groups env -i HOME="$work/a-colleague" PATH=/usr/bin:/bin \
-  "$copy/node" "$copy/bin/ordeal.js" run --seed 1
+  CC="$(command -v cc)" "$copy/node" "$copy/bin/ordeal.js" run --seed 1
 echo "root: $digest, nobody: $(first_digest)"
 [ "$(first_digest)" = "$digest" ]

@@ -57,7 +57,7 @@ run=("$work/node/node" bin/ordeal.js run "${arguments[@]}")
   digests empty env -i PATH="$work/first/bin:/usr/bin:/bin" "${run[@]}" "${first[@]}"
   digests german env LANG=de_DE.UTF-8 LC_ALL=de_DE.UTF-8 TZ=Asia/Tokyo PATH="$work/extra:$work/first/bin:$PATH" "${run[@]}" "${first[@]}"
   cd "$copy"
-  digests moved "${as_other[@]}" env -i HOME="$work/a-colleague" USER=nobody PATH="$other/bin:/usr/bin:/bin" "${run[@]}" "${moved[@]}"
+  digests moved "${as_other[@]}" env -i HOME="$work/a-colleague" USER=nobody CC="$(command -v cc)" PATH="$other/bin:/usr/bin:/bin" "${run[@]}" "${moved[@]}"
 } >"$work/digests"
 sed "s/^/$name: /" "$work/digests"
 [ "$(sort -u "$work/digests" | wc -l)" = 1 ] && grep -Eqx '[0-9a-f ]+' "$work/digests"

@@ -32,6 +32,7 @@ const namespaceSettings = [
   ['user.max_user_namespaces', /^0$/, 15_000],
 ] as const;
 const ptraceSetting = ['kernel.yama.ptrace_scope', /^[23]$/, 1] as const;
+const compiler = 'GCC 14 or later (as `cc`, or named by CC)';
 const packages: Readonly<Record<string, string>> = { ip: 'iproute2', mkdir: 'coreutils' };
 
 /** Only with CAP_SETFCAP may root be root in a new user namespace. The kernel's error omits that. */
@@ -58,7 +59,9 @@ export function remedyFor(failure: string, host: HostLimits = hostLimits()): str
   }
   if (/does not compile.*(Permission denied|Read-only)/s.test(failure))
     return 'make node_modules/.cache writable';
-  if (/C compiler|does not compile/.test(failure)) return installing('gcc and libc6-dev', host);
+  if (failure.includes('too old for C23')) return installing(compiler, host);
+  if (/C compiler|does not compile/.test(failure))
+    return installing(`libc6-dev and ${compiler}`, host);
   if (failure.includes('mkfifo')) return installing('coreutils', host);
   if (failure.includes('cannot be executed'))
     return 'unset ORDEAL_SUPERVISOR, or install Ordeal on a disk that can run programs';

@@ -52,9 +52,9 @@ describe('the remedy', () => {
     ['it needs Linux on x86-64 or arm64', { platform: 'linux s390x' }, 'or arm64 processor'],
     ['turn off pointer authentication, which needs Linux 5.13', {}, 'use Linux 5.13'],
     ['ptrace: Function not implemented', { ...docker, isEmulated: true }, 'emulated container'],
-    ['it has no supervisor for x86-64, and no C compiler', {}, 'install gcc'],
+    ['it has no supervisor for x86-64, and no C compiler', {}, 'install libc6-dev and GCC 14'],
     ['no C compiler', { ...docker, isOwn: true }, 'image that ORDEAL_CONTAINER_IMAGE names'],
-    ['it must be compiled once, and no C compiler is on the PATH as cc', {}, 'install gcc'],
+    ['it must be compiled once, and no C compiler is on the PATH as cc', {}, 'install libc6-dev and GCC 14'],
   ])('for "%s" on %o names "%s"', (failure, limits, part) => {
     expect(remedyFor(failure, host(limits))).toContain(part);
   });

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: run.sh [PART...]. Tests the supervisor on an arm64 machine that QEMU emulates. It needs an
-# x86-64 host with Debian's qemu-system-arm, gcc-aarch64-linux-gnu, libc6-dev-arm64-cross,
-# mmdebstrap, e2fsprogs and cpio, and with Go and a JDK. Without a part, it runs all but `quick`.
+# x86-64 host with Debian's qemu-system-arm, mmdebstrap, e2fsprogs and cpio, and with Go, JDK 25 and
+# aarch64-linux-gnu-gcc 14 or later. Without a part, it runs all but `quick`.
 # ARM64_MACHINE names a folder that keeps the machine between runs.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -72,7 +72,7 @@ python-example() {
 # Seed 1 restores the JVM from a snapshot, and seed 10 starts it anew.
 java-client() {
   local tests=test/processes/snapshots
-  javac --release 17 -d "$added/probe" $tests/{Probe,NetworkClient}.java
+  javac --release 25 -d "$added/probe" $tests/{Probe,NetworkClient}.java
   echo "import { probeScenario } from './$tests/probe.ts';
     export default probeScenario('/checkout/probe', { acceptGaps: ['loss-not-checked'] }).scenario;" \
     >"$added/probe.ts"
