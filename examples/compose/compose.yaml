@@ -2,7 +2,7 @@ name: shop
 
 services:
   kafka:
-    image: apache/kafka:4.0.0
+    image: apache/kafka:4.4.0
     ports:
       - "29092:29092"
     environment:

@@ -3,7 +3,7 @@ services:
     image: redpandadata/redpanda:v24.2.7
     command: redpanda start --mode dev-container --kafka-addr 0.0.0.0:29092 --advertise-kafka-addr kafka:29092
   postgres:
-    image: postgres:17
+    image: postgres:18
     environment:
       POSTGRES_USER: shop
       POSTGRES_PASSWORD: local-only-password

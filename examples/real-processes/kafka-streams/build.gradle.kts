@@ -4,11 +4,11 @@ plugins { java }
 repositories { mavenCentral() }
 
 dependencies {
-  implementation("org.apache.kafka:kafka-streams:3.9.1")
-  implementation("org.slf4j:slf4j-simple:1.7.36")
+  implementation("org.apache.kafka:kafka-streams:4.4.0")
+  implementation("org.slf4j:slf4j-simple:2.0.20")
 }
 
-tasks.compileJava { options.release = 17 }
+tasks.compileJava { options.release = 25 }
 
 tasks.jar {
   // Where the scenario expects it.
