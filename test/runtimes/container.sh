@@ -25,7 +25,9 @@ cp -r "$work"/checkout/examples/real-processes/{go,billing.ts} .
 (cd "$source" && node --import tsx test/runtimes/pack-example.ts "$work/app/go" "$work/app/go/go.tar")
 sed "s#command: .*#image: './go.tar',#; s/go-billing/from-image/" go/go-billing.ts >go/from-image.ts
 snapshots=$source/test/processes/snapshots
-javac -d probe "$snapshots"/*.java
+# The container has only the host's system folders, so the JDK must come from those.
+path=$work/node:/usr/local/bin:/usr/bin
+PATH=$path javac -d probe "$snapshots"/*.java
 cp "$snapshots/probe.ts" probe
 echo "import { probeScenario } from './probe/probe.ts'; export default probeScenario('probe').scenario;" >probe.ts
 test -f node_modules/ordeal/templates/container/Dockerfile
@@ -65,7 +67,7 @@ expect 0 "\"podman\":\"$(documented Podman)\"" "${ordeal[@]}" doctor --json
 for id in 0 4321; do
   rm -rf reports node_modules/.cache
   chown -R "$id:$id" .
-  as_user=(setpriv --reuid="$id" --regid="$id" --clear-groups env -i HOME=/ PATH="$work/node:/usr/bin")
+  as_user=(setpriv --reuid="$id" --regid="$id" --clear-groups env -i HOME=/ PATH="$path")
   expected=$(digest "${as_user[@]}")
 
   remedy="start the container with \`$flags\`"
@@ -87,7 +89,7 @@ same_digest 'an image, as root' $flags
 same_digest 'an image, with capabilities' $capabilities
 
 example=(run probe.ts --seed 1 --workers 1 --no-shrink)
-expected=$(digest env -i HOME="$work" PATH="$work/node:/usr/bin")
+expected=$(digest env -i HOME="$work" PATH="$path")
 mkdir "$work/cache"
 same_digest 'a JVM' $flags -v "$work/cache:/root/.cache"
 find "$work/cache/ordeal/snapshots" -size +1M | grep -q .
