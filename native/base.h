@@ -51,6 +51,13 @@ static inline bool ends_with(const char *text, const char *end) {
   return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
+/* The target is empty if the link cannot be read. */
+static inline void read_link(const char *link, char target[PATH_MAX]) {
+  long length = readlink(link, target, PATH_MAX - 1);
+  /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): the length is at most the given size. */
+  target[length < 0 ? 0 : length] = 0;
+}
+
 static inline void close_scoped(const int *fd) {
   if (*fd >= 0) close(*fd);
 }

@@ -6,7 +6,7 @@
 
 __asm__(".section .rodata\nvdso_start: .incbin \"vdso.so\"\nvdso_end:\n.previous");
 extern const char vdso_start[] HIDDEN, vdso_end[] HIDDEN;
-#define VDSO_BYTES ((size_t)(vdso_end - vdso_start))
+#define VDSO_BYTES ((u64)vdso_end - (u64)vdso_start)
 
 Page *page;
 

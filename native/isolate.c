@@ -29,7 +29,7 @@ static bool map_all_ids(int process, const char *own_map, const char *name) {
   size_t length = 0;
   FILE *own = fopen(own_map, "re");
   for (unsigned long first, outside, count; own && length < sizeof text - 64;) {
-    /* NOLINTNEXTLINE(cert-err34-c): the kernel writes these numbers. */
+    /* NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the kernel writes them. */
     if (fscanf(own, "%lu %lu %lu", &first, &outside, &count) != 3) break;
     length += snprintf(text + length, sizeof text - length, "%lu %lu %lu\n", first, first, count);
   }
@@ -128,7 +128,7 @@ void add_mount(const char *source, const char *target, const char *type, const c
 }
 
 void enter_root(const char *root, const char *directory, const char *host_name) {
-  if (chroot(root) || chdir(directory)) fail(directory);
+  if (chroot(root) || chdir("/") || chdir(directory)) fail(directory);
   if (sethostname(host_name, strlen(host_name))) fail("sethostname");
 }
 

@@ -154,7 +154,10 @@ Progress on_change(Thread *t) {
   case TIMES:
     if (perform(t, nullptr) == 0) set_times(t, own, arg(t, change->text_at + 1));
     break;
-  default: return change_entry(t, change, &path, own);
+  case CREATE:
+  case LINK:
+  case REMOVE:
+  case RENAME: return change_entry(t, change, &path, own);
   }
   return DONE;
 }

@@ -15,6 +15,7 @@ FILE *open_maps(pid_t pid) {
 bool next_mapping(FILE *maps, char line[MAPS_LINE]) {
   if (!fgets(line, MAPS_LINE, maps)) return false;
   size_t length = strcspn(line, "\n");
+  /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): fgets has ended the line with NUL. */
   for (int next = (unsigned char)line[length]; next != '\n' && next != EOF;) next = getc(maps);
   line[length] = 0;
   return true;

@@ -89,18 +89,22 @@ long change_owner(const Thread *t, int own, Owner wanted) {
  */
 int store_owners() {
   char *record = nullptr;
-  for (size_t room = 0; getdelim(&record, &room, 0, stdin) > 0;) {
+  int code = 0;
+  for (size_t room = 0; code == 0 && getdelim(&record, &room, 0, stdin) > 0;) {
     struct stat file;
     char *path;
     Owner owner = {.user = strtoul(record, &path, 10)};
     owner.group = strtoul(path, &path, 10);
-    if (!*path++ || lstat(path, &file) || !can_have_owner(file.st_mode)) continue;
+    if (!*path) continue;
+    path++;
+    if (lstat(path, &file) || !can_have_owner(file.st_mode)) continue;
     /* An ordinary user needs the permission to write. */
     if (chmod(path, file.st_mode | S_IWUSR) || !write_owner(path, owner) ||
         chmod(path, file.st_mode)) {
       perror(path);
-      return 1;
+      code = 1;
     }
   }
-  return 0;
+  free(record);
+  return code;
 }

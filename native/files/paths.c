@@ -44,8 +44,7 @@ int find_parent(const Thread *t, const Path *path) {
 void name_of(int own, char name[PATH_MAX]) {
   char link[32];
   snprintf(link, sizeof link, "/proc/self/fd/%d", own);
-  long length = readlink(link, name, PATH_MAX - 1);
-  name[length < 0 ? 0 : length] = 0;
+  read_link(link, name);
 }
 
 /* The same for an entry that need not exist. It is empty if its folder does not. */

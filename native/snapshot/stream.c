@@ -31,8 +31,7 @@ char *get_text() {
 void read_proc_link(const Thread *t, const char *name, char target[PATH_MAX]) {
   char link[64];
   snprintf(link, sizeof link, "/proc/%d/%s", t->tid, name);
-  long length = readlink(link, target, PATH_MAX - 1);
-  target[length < 0 ? 0 : length] = 0;
+  read_link(link, target);
 }
 
 long run_call(Thread *t, Request request) {

@@ -5,6 +5,7 @@
 
 static int read_clock(int clock, struct timespec *out) {
   volatile Page *page = (Page *)PAGE_ADDRESS;
+  /* NOLINTNEXTLINE(clang-analyzer-core.FixedAddressDereference): the supervisor maps it there. */
   page->now += page->read_cost;
   if (is_cpu_clock(clock) || page->now >= page->slice_end)
     return (int)raw_call(__NR_clock_gettime, clock, (long)out);

@@ -63,6 +63,7 @@ static void closed_peer(void) {
   open_pair();
   close(server);
   SHOW(await(client, POLLIN));
+  /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): only a few descriptors are open. */
   FD_SET(client, &exceptions);
   long from = now_ms();
   SHOW(select(client + 1, NULL, NULL, &exceptions, &(struct timeval){0, 20000}) == 0 &&

@@ -33,7 +33,7 @@ int main(int count, char **words) {
   if (strcmp(name, "processor") == 0) return show_processor() < 0;
   if (strcmp(name, "compute") == 0) {
     static long left;
-    left = atol(words[1]);
+    left = strtol(words[1], NULL, 10);
     unsigned long long before = counter();
     count_down(&left);
     return dprintf(1, "%llu\n", counter() - before) < 0;
