@@ -3,10 +3,10 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hasSupervisor } from '../kit.ts';
-import { bin, newFolder, writeScenario } from './kit.ts';
+import { bin, newFolder, shell, writeScenario } from './kit.ts';
 
-const ordeal = (top, words, env) =>
-  spawnSync(process.execPath, [bin, ...words], {
+const ordeal = (top, words, env, program = bin) =>
+  spawnSync(process.execPath, [program, ...words], {
     cwd: join(top, 'project'),
     env: { ...process.env, ...env },
     encoding: 'utf8',
@@ -38,6 +38,31 @@ describe.runIf(hasSupervisor())('ordeal doctor', () => {
     expect(stdout).toMatch(/^✗ virtual-clock +ORDEAL_REAL_TIME is set$/m);
     expect(stdout).toMatch(/^For virtual-clock.*:\n {2}unset ORDEAL_REAL_TIME$/m);
     expect(status).toBe(2);
+  });
+
+  it('names a compiler that is too old, as does a run that needs the supervisor', () => {
+    const top = newFolder();
+    const compiler = join(top, 'old-cc');
+    const script = 'case "$*" in *-std=gnu23*) exit 1 ;; --version) echo "gcc 12.2.0" ;; esac';
+    fs.writeFileSync(compiler, `#!/bin/sh\n${script}`, { mode: 0o755 });
+    // No cache has a supervisor that was compiled from the sources of this copy.
+    const [checkout, copy] = [join(bin, '../..'), join(top, 'ordeal')];
+    expect(ordeal(top, ['--version'], {}).status).toBe(0);
+    for (const name of ['bin', 'dist', 'native', 'package.json'])
+      fs.cpSync(join(checkout, name), join(copy, name), {
+        recursive: true,
+        filter: (path) => !/dist\/supervisor|\.d\.ts$/.test(path),
+      });
+    fs.symlinkSync(join(checkout, 'node_modules'), join(copy, 'node_modules'));
+    fs.appendFileSync(join(copy, 'native/base.h'), '\n');
+    const run = (...words) => ordeal(top, words, { CC: compiler }, join(copy, 'bin/ordeal.js'));
+
+    const [found, remedy] = ['too old for C23: gcc 12.2.0', 'install GCC 14 or later'];
+    const { stdout, status } = run('doctor');
+    expect(stdout).toMatch(new RegExp(`^✗ virtual-clock .*${found}$`, 'm'));
+    expect([stdout, status]).toEqual([expect.stringContaining(remedy), 2]);
+    writeScenario(top, { one: shell('true') });
+    expect(run('run', 'look.ts', '--verify').stderr).toMatch(new RegExp(`${found}.*${remedy}`));
   });
 
   it('gives the remedy that other commands give when they fall back to real time', () => {

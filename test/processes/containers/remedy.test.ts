@@ -54,7 +54,11 @@ describe('the remedy', () => {
     ['ptrace: Function not implemented', { ...docker, isEmulated: true }, 'emulated container'],
     ['it has no supervisor for x86-64, and no C compiler', {}, 'install libc6-dev and GCC 14'],
     ['no C compiler', { ...docker, isOwn: true }, 'image that ORDEAL_CONTAINER_IMAGE names'],
-    ['it must be compiled once, and no C compiler is on the PATH as cc', {}, 'install libc6-dev and GCC 14'],
+    [
+      'it must be compiled once, and no C compiler is on the PATH as cc',
+      {},
+      'install libc6-dev and GCC 14',
+    ],
   ])('for "%s" on %o names "%s"', (failure, limits, part) => {
     expect(remedyFor(failure, host(limits))).toContain(part);
   });
