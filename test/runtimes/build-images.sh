@@ -59,7 +59,7 @@ memcached() {
     "Env": ["PATH='$path'"], "ExposedPorts": {"11211/tcp": {}}'
 }
 
-# It follows billing/Dockerfile.
+# It follows billing/Dockerfile, but with Debian's Python and libraries.
 billing() {
   extract app 1000 python3,python3-confluent-kafka,python3-psycopg2,python3-pymemcache
   root/usr/bin/python3 -IB -m compileall -q -f --invalidation-mode unchecked-hash -s root -p / \

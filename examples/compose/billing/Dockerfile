@@ -1,8 +1,5 @@
-FROM debian:bookworm-slim
-RUN apt-get update \
-    && apt-get install -y --no-install-recommends \
-        python3 python3-confluent-kafka python3-psycopg2 python3-pymemcache \
-    && rm -rf /var/lib/apt/lists/* \
+FROM python:3.15-slim
+RUN pip install --no-cache-dir confluent-kafka==2.16.2 psycopg2-binary==2.9.13 pymemcache==4.0.0 \
     && useradd --uid 1000 app
 ENV PYTHONUNBUFFERED=1
 WORKDIR /app
