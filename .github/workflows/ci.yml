@@ -16,9 +16,16 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 20 }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
+      - uses: actions/setup-java@v6
+        with: { distribution: temurin, java-version: 25 }
+      - uses: actions/setup-python@v7
+        with: { python-version: "3.15" }
+      - uses: actions/setup-go@v7
+        with: { go-version: "1.27", cache: false }
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run
 
   # Every stock scenario on more seeds than one machine has time for.
@@ -30,9 +37,9 @@ jobs:
       fail-fast: false
       matrix: { shard: [1, 2, 3, 4] }
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - run: >-
           npx ordeal run --strict --runs 40 --shard ${{ matrix.shard }}/4
@@ -46,9 +53,9 @@ jobs:
     if: always() && github.event_name != 'schedule'
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - uses: actions/download-artifact@v8
         with: { path: blobs, merge-multiple: true }
@@ -65,9 +72,16 @@ jobs:
     env:
       TEST_SEED: ${{ github.run_number }}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 20 }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
+      - uses: actions/setup-java@v6
+        with: { distribution: temurin, java-version: 25 }
+      - uses: actions/setup-python@v7
+        with: { python-version: "3.15" }
+      - uses: actions/setup-go@v7
+        with: { go-version: "1.27", cache: false }
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run
 
   # Each night begins with the plans of the nights before.
@@ -76,11 +90,11 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 130
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
       - run: npm ci
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: corpus
           key: corpus-${{ github.run_id }}

@@ -16,13 +16,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, ubuntu-24.04-arm, macos-latest, windows-latest]
+        os: [ubuntu-26.04, ubuntu-26.04-arm, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - run: npm start
       - run: npm test -- test/base/paths.test.ts
@@ -53,14 +53,14 @@ jobs:
 
   same-digests:
     needs: simulated
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     steps:
       - uses: actions/download-artifact@v8
         with: { pattern: digests-*, merge-multiple: true }
       - run: |
           digests() { jq --exit-status --raw-output '.runs[] | "\(.scenario) \(.digest)"' "$1.json"; }
-          digests ubuntu-24.04 | sort >expected.txt
-          for os in ubuntu-24.04-arm macos-latest windows-latest; do
+          digests ubuntu-26.04 | sort >expected.txt
+          for os in ubuntu-26.04-arm macos-latest windows-latest; do
             echo "$os"
             digests "$os" | sort | diff expected.txt -
           done
@@ -69,16 +69,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, ubuntu-24.04-arm]
+        os: [ubuntu-26.04, ubuntu-26.04-arm]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     env:
       NEEDS_SUPERVISOR: "1"
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
-      - uses: actions/setup-go@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
+      - uses: actions/setup-go@v7
         with:
           go-version-file: examples/real-processes/go/go.mod
           cache-dependency-path: examples/real-processes/go/go.sum
@@ -101,12 +101,12 @@ jobs:
           grep -x ' *examples/real-processes/go/main.go:42' output.txt
 
   package:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
       - run: |
           sudo apt-get update
           sudo apt-get install -y gcc-aarch64-linux-gnu libc6-dev-arm64-cross

@@ -35,14 +35,17 @@ it('installs each package with the manager of its lock file', () => {
     'b/member/package.json': '{}',
     'c/package.json': '{}',
     'd/bun.lock': '',
+    'e/package.json': '{ "packageManager": "yarn@4.1.0" }',
+    'e/yarn.lock': '\n__metadata:',
   });
-  expect(installs(project, ['src', 'a/src', 'b/member', 'c', join(project, 'd')])).toEqual([
+  expect(installs(project, ['src', 'a/src', 'b/member', 'c', join(project, 'd'), 'e'])).toEqual([
     'oven-sh/setup-bun@v2',
     'npm ci',
     'npx --yes pnpm@8 install --frozen-lockfile in a',
     'npx --yes yarn@1 install --frozen-lockfile in b',
     'npm install in c',
     'bun install --frozen-lockfile in d',
+    expect.stringContaining('--package @yarnpkg/cli-dist@4.1.0 yarn install --immutable in e'),
   ]);
 });
 
@@ -84,13 +87,13 @@ const go = {
   'worker/go.mod': 'module worker\nrequire github.com/twmb/franz-go v1.20.0',
   'worker/main.go': 'package main\nimport "github.com/twmb/franz-go/pkg/kgo"\nfunc main() {}',
 };
-const jdk = { '../jdk/bin/java': '', '../jdk/release': 'JAVA_VERSION="25.0.2"' };
+const jdk = { '../jdk/bin/java': '', '../jdk/release': 'JAVA_VERSION="21.0.2"' };
 const setUpJava = (version: number): object => ({
-  uses: 'actions/setup-java@v5',
+  uses: 'actions/setup-java@v6',
   with: { distribution: 'temurin', 'java-version': version },
 });
 const setUpPython = (version: string): object => ({
-  uses: 'actions/setup-python@v6',
+  uses: 'actions/setup-python@v7',
   with: { 'python-version': version },
 });
 const inRoot = (run: string): object => ({ run, 'working-directory': '.' });
@@ -99,18 +102,18 @@ it.each<[string, Record<string, string>, object[]]>([
   [
     'Maven',
     { ...java, ...jdk, 'pom.xml': 'kafka-clients' },
-    [setUpJava(25), inRoot('mvn -DskipTests package')],
+    [setUpJava(21), inRoot('mvn -DskipTests package')],
   ],
   [
     'Gradle',
     { ...java, 'build.gradle': 'kafka-clients', gradlew: '' },
-    [setUpJava(21), inRoot('./gradlew assemble')],
+    [setUpJava(25), inRoot('./gradlew assemble')],
   ],
   [
     'Go',
     go,
     [
-      { uses: 'actions/setup-go@v6', with: { 'go-version-file': 'worker/go.mod' } },
+      { uses: 'actions/setup-go@v7', with: { 'go-version-file': 'worker/go.mod' } },
       { run: 'go build -o bin/worker ./', 'working-directory': 'worker' },
     ],
   ],
@@ -148,7 +151,7 @@ it.each<[string, Record<string, string>, object[]]>([
   const [[, text]] = workflowFiles(project, [], draftOf(readProject(project)));
   const { trials, hunt } = parse(text).jobs;
   const steps = [
-    { uses: 'actions/setup-node@v6', with: { 'node-version': 24 } },
+    { uses: 'actions/setup-node@v7', with: { 'node-version': 26 } },
     { run: 'npm install --global ./.github/ordeal.tgz' },
     ...build,
     { run: 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0' },

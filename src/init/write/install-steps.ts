@@ -88,10 +88,10 @@ function installerOf(folder: string): Installer | null {
   const lockVersion = Number(
     /lockfileVersion: '?(\d+)/.exec(textOf(folder, 'pnpm-lock.yaml'))?.[1],
   );
-  const pnpm = `npx --yes pnpm@${declared === 'pnpm' ? version : ({ 5: 7, 6: 8 }[lockVersion] ?? 10)} install`;
+  const pnpm = `npx --yes pnpm@${declared === 'pnpm' ? version : ({ 5: 7, 6: 8 }[lockVersion] ?? 12)} install`;
   const yarn = textOf(folder, 'yarn.lock').includes('\n__metadata:')
     ? withFlags(
-        'YARN_NODE_LINKER=node-modules corepack yarn install',
+        `YARN_NODE_LINKER=node-modules npx --yes --package @yarnpkg/cli-dist@${declared === 'yarn' ? version : 4} yarn install`,
         '--immutable',
         '--no-immutable',
       )

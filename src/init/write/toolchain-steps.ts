@@ -6,8 +6,8 @@ import { join } from '../../base/paths.ts';
 import { findProgram } from '../../processes/launch.ts';
 import { attempt } from '../read/repository.ts';
 
-export const setUpJava = (version: string = '21'): string =>
-  `- uses: actions/setup-java@v5\n  with: { distribution: temurin, java-version: ${version} }`;
+export const setUpJava = (version: string = '25'): string =>
+  `- uses: actions/setup-java@v6\n  with: { distribution: temurin, java-version: ${version} }`;
 
 /**
  * Steps in YAML. `build` is the command that builds `program`, and `folder` is its place in the
@@ -22,7 +22,7 @@ export function toolchainSteps(
   const tool = /^(?:\.\/|\w+=\S+ )?(\S+)/.exec(build)![1]!;
   if (tool === 'go') {
     const file = JSON.stringify(posix.join(folder, 'go.mod'));
-    return [`- uses: actions/setup-go@v6\n  with: { go-version-file: ${file} }`];
+    return [`- uses: actions/setup-go@v7\n  with: { go-version-file: ${file} }`];
   }
   const path = findProgram(program, cwd) ?? '';
   if (/^(mvn|gradle)w?$/.test(tool)) {
@@ -33,7 +33,7 @@ export function toolchainSteps(
   const settings = attempt(() => readFileSync(join(path, '../../pyvenv.cfg'), 'utf8'));
   const version = /^version(?:_info)? = (\d+\.\d+)/m.exec(settings ?? '')?.[1] ?? '3.x';
   return [
-    `- uses: actions/setup-python@v6\n  with: { python-version: "${version}" }`,
+    `- uses: actions/setup-python@v7\n  with: { python-version: "${version}" }`,
     ...(tool === 'python3' ? [] : [`- run: pip install ${tool}`]),
   ];
 }

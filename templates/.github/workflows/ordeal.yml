@@ -14,9 +14,9 @@ jobs:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       # The scenarios in scenarios/ on 20 seeds or for 8 minutes, and each saved regression once.
       - run: npx ordeal run --runs 20 --budget 8m
@@ -29,11 +29,11 @@ jobs:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with: { node-version: 24, cache: npm }
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26, cache: npm }
       - run: npm ci
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: corpus
           key: ordeal-corpus-${{ github.run_id }}
