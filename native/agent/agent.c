@@ -76,14 +76,15 @@ static bool is_native(Table java, Handle generator) {
 
 static void reseed(Table tool, Table java) {
   const char *local = "java/util/concurrent/ThreadLocalRandom";
-  const char *splittable = "java/util/SplittableRandom";
+  const char *splittable = "java/util/SplittableRandom", *thread = "java/lang/Thread";
   Handle *all = NULL, random = find_class(java, "java/util/Random");
   int count = 0;
   reseed_source(java, "java/util/Random", "seedUniquifier");
   reseed_source(java, local, "seeder");
   reseed_source(java, splittable, "defaultGen");
-  ALL_THREADS(tool, &count, &all);
-  while (count-- > 0) reseed_field(java, all[count], "java/lang/Thread", "threadLocalRandomSeed");
+  /* JVMTI's own list of threads leaves out the virtual ones. */
+  for (count = instances_of(tool, find_class(java, thread), &all); count-- > 0;)
+    reseed_field(java, all[count], thread, "threadLocalRandomSeed");
   for (count = instances_of(tool, find_class(java, splittable), &all); count-- > 0;)
     reseed_field(java, all[count], splittable, "seed");
   for (count = instances_of(tool, random, &all); count-- > 0;) {

@@ -45,7 +45,6 @@ typedef int Visitor(int64_t class_tag, int64_t size, int64_t *tag, void *argumen
 
 #define SET_EVENT(tool, is_on, event)                                                              \
   CALL(tool, 1, int, (Table, int, int, Handle, ...), is_on, event, NULL)
-#define ALL_THREADS(tool, ...) CALL(tool, 3, int, (Table, int *, Handle **), __VA_ARGS__)
 #define RUN_THREAD(tool, ...)                                                                      \
   CALL(tool, 11, int, (Table, Handle, ThreadBody *, void *, int), __VA_ARGS__)
 #define DEALLOCATE(tool, memory) CALL(tool, 46, int, (Table, void *), memory)

@@ -5,7 +5,7 @@ import java.nio.channels.*;
 import java.nio.file.*;
 import java.security.SecureRandom;
 import java.util.*;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.*;
 
 /** Starts as a framework does, creates a Kafka client, and then tells the driver what it sees. */
 public class Probe {
@@ -26,6 +26,13 @@ public class Probe {
     return Files.readString(path);
   }
 
+  /** By reflection, because this file is also compiled for Java 17, which has platform threads only. */
+  static ThreadFactory virtualThreads() throws Exception {
+    if (Runtime.version().feature() < 21) return Executors.defaultThreadFactory();
+    Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
+    return (ThreadFactory) Class.forName("java.lang.Thread$Builder").getMethod("factory").invoke(builder);
+  }
+
   public static void main(String[] args) throws Exception {
     Map<String, Object> seen = new TreeMap<>();
     seen.put("drawnAtStart", UUID.randomUUID());
@@ -35,6 +42,9 @@ public class Probe {
     generators.values().forEach(Random::nextInt);
     SplittableRandom splittable = new SplittableRandom();
     if (!has("late")) Math.random();
+    // One virtual thread runs both tasks, and is parked between them.
+    ExecutorService virtual = Executors.newSingleThreadExecutor(virtualThreads());
+    virtual.submit(() -> ThreadLocalRandom.current().nextLong()).get();
 
     Path temporary = Files.createTempDirectory(Path.of("/tmp"), "probe");
     Files.writeString(temporary.resolve("note"), "abcdef");
@@ -67,6 +77,7 @@ public class Probe {
     seen.put("nowMs", System.currentTimeMillis());
     generators.forEach((name, one) -> seen.put(name, one.nextLong()));
     seen.put("splittable", splittable.nextLong());
+    seen.put("ofVirtualThread", virtual.submit(() -> ThreadLocalRandom.current().nextLong()).get());
     seen.put("math", Math.random());
     seen.put("uuid", UUID.randomUUID());
     Thread thread = new Thread(() -> seen.put("ofNewThread", ThreadLocalRandom.current().nextLong()));

@@ -58,8 +58,8 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     const { result, plan, seen, distinct } = await run();
     expect([result.verdict, plan.snapshots, seen.length]).toEqual(['pass', true, 4]);
     expect([distinct('drawnAtStart'), distinct('startedMs')]).toEqual([1, 1]);
-    for (const name of 'held secure drbg local splittable math uuid ofNewThread'.split(' '))
-      expect(distinct(name), name).toBe(4);
+    const drawn = 'held secure drbg local splittable math uuid ofNewThread ofVirtualThread';
+    for (const name of drawn.split(' ')) expect(distinct(name), name).toBe(4);
     for (const one of seen) {
       const same = { note: 'cdeftrue', hasInode: 'true', isLocked: 'true', selected: '1' };
       expect(one).toMatchObject({ ...same, hasTimedOut: 'false' });
