@@ -83,7 +83,8 @@ describe('the setting behind a cause', () => {
   });
 });
 
-describe('a commit during which the code waits in no commit call', () => {
+describe('a commit for which no stack shows a commit call', () => {
+  const unknown = 'whether its code or its client library makes this commit is unknown';
   const timed = [{ ...commit, everyMs: 5_000 }];
 
   it("is the library's if the project has no commit call", () => {
@@ -102,19 +103,19 @@ describe('a commit during which the code waits in no commit call', () => {
     'enable_auto_commit=False',
   ])('is not attributed to the library if the project has %s', (line) => {
     const [commit] = told('ended-before-output', timed, { 'app.py': line });
-    expect(commit).toContain('its code waits in no commit call then');
+    expect(commit).toContain(unknown);
   });
 
   it('is not attributed to the library if a source file was too large to search', () => {
     const large = `consumer.commit_async()\n${'x = 1\n'.repeat(50_000)}`;
     const [commit] = told('ended-before-output', timed, { 'app.py': 'run()', 'large.py': large });
-    expect(commit).toContain('its code waits in no commit call then');
+    expect(commit).toContain(unknown);
   });
 
   it('is not attributed to the library if the project has an asynchronous commit call', () => {
     const files = { 'app.py': 'enable_auto_commit=False\nconsumer.commit_async()' };
     expect(told('ended-before-output', timed, files)).toEqual([
-      expect.stringContaining('as it does every 5 s; its code waits in no commit call then'),
+      expect.stringContaining(`as it does every 5 s; ${unknown}`),
       'a search for calls that commit or mark an offset finds: consumer.commit_async() (app.py:2)',
     ]);
   });

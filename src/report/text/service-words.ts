@@ -33,7 +33,8 @@ function libraryCommitInWords(step: ServiceStep): string {
   const every = everyMs === undefined ? '' : `, as it does every ${seconds(everyMs)}`;
   if (by === 'library')
     return `${recordRelationOf(step)}; its client library makes this commit${every}`;
-  return `${every}; its code waits in no commit call then`;
+  // A dump can lack a thread or a task, and code can commit without waiting.
+  return `${every}; whether its code or its client library makes this commit is unknown`;
 }
 
 function recordRelationOf({ isMatch, batch, isOfOther, doneFor }: ServiceStep): string {
