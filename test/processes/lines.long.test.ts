@@ -53,6 +53,29 @@ createServer(async (request, response) => {
   await fetch('http://ledger/orders', { method: 'POST', body }); // guilty
   response.end();
 }).listen(3000);`,
+  'main.ts': `import { createServer, type IncomingMessage } from 'node:http';
+import { text } from 'node:stream/consumers';
+interface Order {
+  readonly id: string;
+}
+createServer(async (request: IncomingMessage, response): Promise<void> => {
+  const body = (await text(request)) as string;
+  await fetch('http://ledger/orders', { method: 'POST', body } satisfies RequestInit); // guilty
+  response.end();
+}).listen(3000);`,
+  'main.cts': `const http: typeof import('node:http') = require('node:http');
+http.createServer(async (request, response): Promise<void> => {
+  const body: string = await require('node:stream/consumers').text(request);
+  await fetch('http://ledger/orders', { method: 'POST', body }); // guilty
+  response.end();
+}).listen(3000);`,
+  'moves-lines.mjs': `import { registerHooks } from 'node:module';
+registerHooks({
+  load(url, context, next) {
+    const loaded = next(url, context);
+    return url.includes('/main.') ? { ...loaded, source: '\\n' + loaded.source } : loaded;
+  },
+});`,
   'Api.java': `package shop;
 import java.net.*;
 class Api {
@@ -109,9 +132,21 @@ supervised.each([
   ['Python with asyncio', ['python3', '-S', 'tasks.py']],
   ['Python below a shell', ['sh', '-c', '/usr/bin/python3 -S threads.py; true']],
   ['Node', ['node', 'main.mjs']],
+  ['TypeScript', ['node', 'main.ts']],
+  ['TypeScript with require', ['node', 'main.cts']],
 ])('names the line of a failed call in %s', async (_, command) => {
   expect(await run({ command })).toMatchObject(guilty);
 });
+
+supervised.each(['main.ts', 'main.mjs'])(
+  'names no line of %s if a loader moves it',
+  async (file) => {
+    expect(await run({ command: ['node', '--import', './moves-lines.mjs', file] })).toMatchObject({
+      line: undefined,
+      warned: expect.stringContaining(`a loader has moved the lines of ${file}`),
+    });
+  },
+);
 
 supervised('names the line in a Node whose path the kernel lists with an escape', async () => {
   const cwd = writePackage(files);

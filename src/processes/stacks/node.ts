@@ -3,18 +3,22 @@
  * has each such function, without its callers.
  */
 
-import { marker, printedStacks, type Runtime } from './runtime.ts';
+import { readFileSync } from 'node:fs';
+import { type Frame, marker, printedStacks, type Runtime } from './runtime.ts';
 
 const sigusr1 = 10;
 /** Below the id of every connection that the simulation has opened. */
 const firstConnection = -(2 ** 30);
+/** A line counts as unmoved if it and the lines before it are those of the file. */
+const comparedLines = 5;
+const mostColumns = 500;
 
 const script = `(async (require) => {
   const session = new (require('inspector').Session)();
   session.connect();
   const post = (name, given) =>
     new Promise((done) => session.post(name, given, (_, one) => done(one ?? {})));
-  const [urls, chunks, stacks] = [new Map(), [], [[]]];
+  const [urls, texts, chunks, stacks] = [new Map(), new Map(), [], new Map([['', []]])];
   session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
   session.on('HeapProfiler.addHeapSnapshotChunk', ({ params }) => chunks.push(params.chunk));
   await post('Debugger.enable');
@@ -27,11 +31,15 @@ const script = `(async (require) => {
     const field = (name) => internalProperties.find((one) => one.name === name)?.value.value;
     const place = field('[[GeneratorState]]') === 'suspended' && field('[[GeneratorLocation]]');
     const url = urls.get(place?.scriptId) ?? '';
-    // A loader has moved the lines of a TypeScript file.
-    if (/^file:.*\\.[cm]?js$/.test(url))
-      stacks.push([{ name: '', path: require('url').fileURLToPath(url), line: place.lineNumber + 1 }]);
+    if (!url.startsWith('file:') && !url.startsWith('/')) continue;
+    const [{ scriptId }, line] = [place, place.lineNumber + 1];
+    if (!texts.has(scriptId))
+      texts.set(scriptId, (await post('Debugger.getScriptSource', { scriptId })).scriptSource.split('\\n'));
+    const path = url.startsWith('/') ? url : require('url').fileURLToPath(url);
+    const running = texts.get(scriptId).slice(Math.max(0, line - ${comparedLines}), line).map((one) => one.slice(0, ${mostColumns}));
+    stacks.set(scriptId + ':' + line, [{ name: '', path, line, running }]);
   }
-  process._rawDebug('${marker}' + JSON.stringify(stacks));
+  process._rawDebug('${marker}' + JSON.stringify([...stacks.values()]));
 })(require)`;
 
 /** A text frame of RFC 6455, with a 16-bit length and a mask of zeros. */
@@ -63,5 +71,24 @@ export const node: Runtime = {
     return printedStacks(program);
   },
 
-  fileOf: ({ path }, sources) => sources.at(path),
+  fileOf(frame, sources) {
+    const file = sources.at(frame.path);
+    if (file === undefined || keepsLines(frame, readFileSync(file, 'utf8'))) return file;
+    sources.rewritten ??= frame.path;
+    return undefined;
+  },
 };
+
+/**
+ * Whether the code that ran has the lines of its file. Node's type stripping only removes words
+ * from a line. A loader such as tsx prints the code anew, and so moves words to other lines.
+ */
+export function keepsLines({ line, running = [] }: Frame, source: string): boolean {
+  const written = source.split('\n').slice(line - running.length, line);
+  const wordsOf = (text: string): string[] => text.match(/[\w$]+/g) ?? [];
+  return running.every((text, at) => {
+    const rest = wordsOf(written[at]?.slice(0, mostColumns) ?? '');
+    // Each word must be found after the last one.
+    return wordsOf(text).every((word) => rest.splice(0, rest.indexOf(word) + 1).length > 0);
+  });
+}

@@ -1,6 +1,7 @@
 /** Makes the processes of a command print their stacks, and finds the project's lines in them. */
 
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { Stacks, UserStack } from '../../services/commands/stacks.ts';
@@ -70,6 +71,10 @@ export function readStacks(
     [
       sources.outdated !== undefined && own.length === 0,
       `its image has another version of ${sources.outdated}: build the image again`,
+    ],
+    [
+      sources.rewritten !== undefined && own.length === 0,
+      `a loader has moved the lines of ${basename(sources.rewritten ?? '')}: run it with node alone, which strips types in place`,
     ],
     [
       has(go) && own.length === 0,

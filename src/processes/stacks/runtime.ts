@@ -9,6 +9,8 @@ export interface Frame {
   readonly path: string;
   /** 0 if the program was built without lines. */
   readonly line: number;
+  /** For Node: the last lines up to `line`, as the engine got them from the file's loader. */
+  readonly running?: readonly string[];
 }
 
 export interface Target {

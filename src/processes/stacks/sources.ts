@@ -13,6 +13,8 @@ const mostEntries = 100_000;
 export class Sources {
   /** A file of an image that differs from each of the project's files of that name. */
   outdated: string | undefined;
+  /** A file of the project whose lines a loader has moved. */
+  rewritten: string | undefined;
   readonly #files: InstanceFiles | ImageFiles;
   #all: string[] | undefined;
 
