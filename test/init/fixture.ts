@@ -18,7 +18,9 @@ export function projectOf(files: Files, entry?: string): Project {
     mkdirSync(dirname(path), { recursive: true });
     if (typeof content === 'string' && content.startsWith('-> '))
       symlinkSync(content.slice(3), path);
-    else writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
+    else if (typeof content === 'string' || content instanceof Uint8Array)
+      writeFileSync(path, content);
+    else writeFileSync(path, JSON.stringify(content));
   }
   return readProject(join(folder, 'shop'), entry);
 }

@@ -1,5 +1,6 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { strToU8, zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
 import { readProject } from '../../src/init/read/read-project.ts';
 import { recordIn, requestsIn } from '../../src/init/samples/handlers.ts';
@@ -31,6 +32,12 @@ it.each([
 });
 
 describe('Java', () => {
+  const jar = (manifest, bytes = 0) =>
+    zipSync({
+      'META-INF/MANIFEST.MF': strToU8(`Manifest-Version: 1.0\r\n${manifest}\r\n`),
+      filling: [new Uint8Array(bytes), { level: 0 }],
+    });
+  const plain = 'Main-Class: shop.App\r\n';
   const module = (name, dependencies) => ({
     [`${name}/pom.xml`]: dependencies,
     [`${name}/src/main/java/com/example/App.java`]: '@SpringBootApplication class App {}',
@@ -40,8 +47,8 @@ describe('Java', () => {
     ...module('orders', 'spring-kafka org.postgresql flyway-core'),
     ...module('billing', 'spring-kafka org.postgresql'),
     ...module('gateway', 'spring-cloud-gateway'),
-    'orders/target/orders-1.jar': 'with its dependencies',
-    'orders/target/orders-1-sources.jar': 'the largest of all of these files',
+    'orders/target/orders-1.jar': jar(plain),
+    'orders/target/orders-1-sources.jar': jar(plain, 100),
     'orders/src/main/resources/db/migration/V1__init.sql': 'create table orders (id int)',
     'billing/schema.sql': 'create table bills (id int)',
     'docker/Dockerfile':
@@ -107,6 +114,72 @@ describe('Java', () => {
       'store/src/main/resources/db/migration/V1__init.sql': 'create table stock (id int)',
     });
     expect(loaded).toEqual([]);
+  });
+
+  const app = { 'pom.xml': 'kafka-clients', 'src/main/java/App.java': 'void main() {}' };
+  const jarsOf = (given) => read(given).services.map(({ command }) => command.at(-1));
+
+  it.each([
+    ['a plain class', plain],
+    ['a Kotlin file', 'Main-Class: shop.AppKt\r\n'],
+    ['a launcher', 'Main-Class: org.springframework.Launcher\r\nStart-Class: shop.App\r\n'],
+    ['a class on a continued line', 'Main-Class: \r\n shop.App\r\n'],
+    ['a class in other spelling', 'main-class: shop.App\n'],
+  ])('finds a jar whose manifest names %s', (_, manifest) => {
+    expect(jarsOf({ ...app, 'target/app.jar': jar(manifest) })).toEqual(['target/app.jar']);
+  });
+
+  it.each([
+    ['no main class', jar('')],
+    ['the header in the value of another', jar('Note: a\r\n Main-Class: shop.App\r\n')],
+    ['the header in the section of an entry', jar(`\r\nName: shop/\r\n${plain}`)],
+    ['a damaged archive', 'no archive'],
+  ])('reports a jar with %s, and starts nothing', (_, bytes) => {
+    const { services, obstacles } = read({ ...app, 'target/app.jar': bytes });
+    expect(services).toEqual([]);
+    expect(obstacles.map(({ problem }) => problem)).toEqual([
+      'target/app.jar has no manifest with a Main-Class, so java -jar cannot start it.',
+    ]);
+  });
+
+  it('gives the servers of a jar without a main class to the command that the user names', () => {
+    const { root } = projectOf({ ...app, 'target/app.jar': jar('') });
+    const { services, obstacles } = readProject(root, undefined, ['java', '-cp', 'lib/*', 'App']);
+    expect([services.map(({ uses }) => uses), obstacles]).toEqual([[['kafka']], []]);
+  });
+
+  it.each(['target/all.jar', 'target/quarkus-app/quarkus-run.jar', 'build/libs/all.jar'])(
+    'prefers %s to a smaller program and to a larger library',
+    (path) => {
+      const others = { 'target/thin.jar': jar(plain), 'target/library.jar': jar('', 900) };
+      expect(jarsOf({ ...app, ...others, [path]: jar(plain, 300) })).toEqual([path]);
+    },
+  );
+
+  it.each([
+    ['before the build', {}],
+    ['after the build', { 'api/target/api.jar': jar(plain), 'store/target/store.jar': jar('') }],
+  ])('leaves out a library, a parent and the code of the build %s', (_, built) => {
+    const project = read({
+      'pom.xml': 'kafka-clients <module>api</module><module>store</module>',
+      ...module('api', '<artifactId>store</artifactId>'),
+      ...module('store', ''),
+      ...module('buildSrc', ''),
+      ...built,
+    });
+    expect([project.services.map(({ name }) => name), project.obstacles]).toEqual([['api'], []]);
+  });
+
+  it('takes a module that is not built for a program, although its name begins that of a library', () => {
+    const { services } = read({
+      ...module('orders', 'kafka-clients'),
+      ...module('orders-api', 'kafka-clients'),
+      ...module('billing', 'kafka-clients project(":orders-api")'),
+    });
+    expect(services.map(({ name, build }) => [name, build.isDone])).toEqual([
+      ['billing', false],
+      ['orders', false],
+    ]);
   });
 
   it("names Gradle's wrapper", () => {

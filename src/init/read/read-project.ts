@@ -35,8 +35,9 @@ export function readProject(root: string, entry?: string, command?: string[]): P
     command!.some((word) => resolve(repository.root, word) === one.entry);
   if (command) realOnes.unshift(...findPrograms(repository, others).filter(isNamed));
   const found = [...simulated, ...(command ? programFor(repository, realOnes, command) : realOnes)];
+  const startable = found.filter(({ obstacle }) => command || !obstacle);
   const programs =
-    entry === undefined ? found : only(repository, found, real(resolve(root, entry)));
+    entry === undefined ? startable : only(repository, found, real(resolve(root, entry)));
   const takeName = uniqueNames();
   const named = (program: Program): Program => ({ ...program, name: takeName(program.name) });
   const running = programs.filter((one) => !one.isSetup).map((one) => wire(reading, named(one)));
@@ -48,6 +49,8 @@ export function readProject(root: string, entry?: string, command?: string[]): P
   for (const { program } of [...running, ...setups])
     if (!program.command) checkProgram(repository, program);
   if ((entry ?? command) === undefined) {
+    for (const { obstacle } of found)
+      if (obstacle) repository.report(obstacle.problem, obstacle.remedy);
     checkEntries(repository, others, found);
     checkOthers(
       repository,

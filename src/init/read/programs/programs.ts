@@ -4,7 +4,7 @@ import type { Env } from '../../../formats/shell.ts';
 import { isUserFile } from '../../../node-runtime/source/sites.ts';
 import type { Container } from '../containers/container.ts';
 import { readWorkloads, type Workload } from '../containers/kubernetes.ts';
-import type { ProjectService } from '../project.ts';
+import type { Obstacle, ProjectService } from '../project.ts';
 import { isInside, isPackage, type Repository, string, unique } from '../repository.ts';
 import { type Code, readCode } from './code.ts';
 import { type Launch, launchesOf, plainLaunch } from './commands.ts';
@@ -22,6 +22,7 @@ export interface Program extends Launch {
   /** Set for a real process. */
   readonly command?: readonly string[];
   readonly build?: ProjectService['build'];
+  readonly obstacle?: Pick<Obstacle, 'problem' | 'remedy'>;
 }
 
 export function findPrograms(repository: Repository, containers: readonly Container[]): Program[] {

@@ -1,23 +1,25 @@
-/** Maven and Gradle modules with a main class. Each runs from its jar. */
+/** Maven and Gradle modules whose jar has a main class, or that are not built yet. */
 
-import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from '../../../base/paths.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
-import { attempt, isInside, type Repository, unique } from '../repository.ts';
+import { isInside, type Repository, unique } from '../repository.ts';
+import { jarIn } from './jar.ts';
 import type { Language, RealLaunch } from './language.ts';
 import { likeliest } from './places.ts';
 
-const manifest = /\/(pom\.xml|build\.gradle(\.kts)?)$/;
-const entryPoint = /@SpringBootApplication|\bstatic\s+void\s+main\s*\(|^fun main\(/m;
+const buildFile = /\/(pom\.xml|build\.gradle(\.kts)?)$/;
+/** These modules hold the code of the build itself. */
+const ofGradle = /\/(buildSrc|build-logic(\/[^/]+)?)$/;
 /** Without the optimizing compiler, a JVM starts with much less CPU. */
 const java = ['java', '-XX:TieredStopAtLevel=1'];
 
 export const javaLanguage: Language = {
   programs(repository) {
-    const manifests = repository.find(manifest);
-    return unique(manifests.map((one) => dirname(one))).flatMap((folder) =>
-      programIn(repository, folder, manifests),
+    const files = repository.find(buildFile);
+    const modules = unique(files.map((one) => dirname(one))).map((folder) =>
+      moduleIn(repository, folder, files),
     );
+    return modules.flatMap((one) => programIn(repository, one, modules));
   },
 
   startedBy(repository, container, commands, programs) {
@@ -33,7 +35,9 @@ export const javaLanguage: Language = {
     );
     const options = words.filter((word) => /^-D[^$]+$/.test(word));
     const args = words.includes('-jar') ? words.slice(words.indexOf('-jar') + 2) : [];
-    return (copied.length === 1 ? copied : likeliest(container, programs)).map((one) => ({
+    const startable = programs.filter(({ obstacle }) => !obstacle);
+    const choices = [copied, likeliest(container, programs), likeliest(container, startable)];
+    return (choices.find(({ length }) => length === 1) ?? []).map((one) => ({
       ...one,
       command: [
         ...one.command.toSpliced(java.length, 0, ...options),
@@ -43,62 +47,68 @@ export const javaLanguage: Language = {
   },
 };
 
-function programIn(repository: Repository, cwd: string, manifests: string[]): RealLaunch[] {
+interface Module {
+  readonly folder: string;
+  readonly buildFiles: readonly string[];
+  /** The words of its build files that may name another module. */
+  readonly names: ReadonlySet<string>;
+  readonly sources: readonly string[];
+}
+
+function moduleIn(repository: Repository, folder: string, all: readonly string[]): Module {
+  const buildFiles = all.filter((one) => dirname(one) === folder);
   // A package may have any name, such as `example`, so `find` would leave files out.
-  const sourcesIn = (folder: string): string[] =>
-    repository.files.filter(
-      (file) =>
-        isInside(file, join(folder, 'src/main')) && /\.(java|kt|properties|ya?ml)$/.test(file),
-    );
-  const own = manifests.filter((one) => dirname(one) === cwd);
-  const text = own.map((one) => repository.text(one)).join('\n');
-  const sources = sourcesIn(cwd);
-  const entry =
-    sources.find((file) => entryPoint.test(repository.text(file))) ??
-    (text.includes('quarkus') ? sources[0] : undefined);
-  if (entry === undefined) return [];
-  const above = manifests.filter((one) => isInside(cwd, dirname(one)));
-  const modules = manifests
-    .map((one) => dirname(one))
-    .filter(
-      (one) =>
-        one !== cwd &&
-        [`>${basename(one)}<`, `:${basename(one)}`].some((name) => text.includes(name)),
-    );
+  const sources = repository.files.filter(
+    (file) =>
+      isInside(file, join(folder, 'src/main')) && /\.(java|kt|properties|ya?ml)$/.test(file),
+  );
+  const buildText = buildFiles.map((one) => repository.text(one)).join('\n');
+  // Maven names a module as in `<artifactId>store</artifactId>`, and Gradle as in `":store"`.
+  const names = new Set(buildText.match(/(?<=>)[\w.-]+(?=<)|(?<=:)[\w.-]+/g));
+  return { folder, buildFiles, names, sources };
+}
+
+const hasCode = ({ sources }: Module): boolean => sources.some((file) => /\.(java|kt)$/.test(file));
+
+const dependsOn = (user: Module, { folder }: Module): boolean =>
+  user.folder !== folder && user.names.has(basename(folder));
+
+function programIn(repository: Repository, module: Module, all: readonly Module[]): RealLaunch[] {
+  const { folder: cwd, buildFiles, sources } = module;
   const jar = jarIn(cwd);
-  const isMaven = basename(own[0]!) === 'pom.xml' || own.length > 1;
-  const folder = dirname(above[0]!);
+  // Without a jar that says so, a module may be a program unless it is a part of another.
+  const isPart = all.some(
+    (one) => hasCode(one) && dependsOn(one, module) && !dependsOn(module, one),
+  );
+  if (!jar?.hasMainClass && (!hasCode(module) || isPart || ofGradle.test(cwd))) return [];
+  const above = all.filter((one) => isInside(cwd, one.folder));
+  const used = all.filter((one) => dependsOn(module, one));
+  const isMaven = buildFiles.some((one) => basename(one) === 'pom.xml');
+  const { folder } = above[0]!;
   const wrapper = isMaven ? 'mvnw' : 'gradlew';
   const tool = isFile(join(folder, wrapper)) ? `./${wrapper}` : isMaven ? 'mvn' : 'gradle';
   const expected = join(cwd, isMaven ? 'target' : 'build/libs', `${basename(cwd)}.jar`);
   const command = `${tool} ${isMaven ? '-DskipTests package' : 'assemble'}`;
   return [
     {
-      entry,
+      entry: buildFiles[0]!,
       cwd,
       name: basename(cwd),
-      command: [...java, '-jar', relative(cwd, jar ?? expected)],
+      command: [...java, '-jar', relative(cwd, jar?.path ?? expected)],
       build: { command, folder, isDone: jar !== undefined },
       files: unique([
-        ...above,
+        ...above.flatMap((one) => one.buildFiles),
         ...sources,
-        ...modules.flatMap(sourcesIn),
-        ...manifests.filter((one) => modules.includes(dirname(one))),
+        ...used.flatMap((one) => one.sources),
+        ...used.flatMap((one) => one.buildFiles),
       ]),
+      ...(jar?.hasMainClass === false && { obstacle: lackOfMain(repository.relative(jar.path)) }),
     },
   ];
 }
 
-/** The largest, which is the one with the dependencies. */
-function jarIn(folder: string): string | undefined {
-  const quarkus = join(folder, 'target/quarkus-app/quarkus-run.jar');
-  if (isFile(quarkus)) return quarkus;
-  return ['target', 'build/libs']
-    .flatMap((output) =>
-      (attempt(() => readdirSync(join(folder, output))) ?? []).map((one) =>
-        join(folder, output, one),
-      ),
-    )
-    .filter((file) => /(?<!-(plain|sources|javadoc|tests))\.[jw]ar$/.test(file) && isFile(file))
-    .sort((a, b) => statSync(b).size - statSync(a).size)[0];
-}
+const lackOfMain = (jar: string): NonNullable<RealLaunch['obstacle']> => ({
+  problem: `${jar} has no manifest with a Main-Class, so java -jar cannot start it.`,
+  remedy:
+    "If it is a service, name its main class in the build and build it again, or run init --command 'java -cp … <class>'.",
+});

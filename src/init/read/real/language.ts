@@ -1,12 +1,12 @@
 /** What `init` must know of a language whose services run as real processes. */
 
 import type { Container } from '../containers/container.ts';
-import type { ProjectService } from '../project.ts';
+import type { Obstacle, ProjectService } from '../project.ts';
 import type { Repository } from '../repository.ts';
 
 /** One program of a build. */
 export interface RealLaunch {
-  /** The file that has its entry point. */
+  /** The file that has its entry point. For a jar, the build file of its module. */
   readonly entry: string;
   readonly cwd: string;
   readonly command: readonly string[];
@@ -18,6 +18,8 @@ export interface RealLaunch {
   readonly isSetup?: boolean;
   /** It may be a tool. */
   readonly isOptional?: boolean;
+  /** Why `command` cannot start it. The command of `init --command` still may. */
+  readonly obstacle?: Pick<Obstacle, 'problem' | 'remedy'>;
 }
 
 export interface Language {

@@ -69,9 +69,11 @@ export function findRealPrograms(
   const isNeeded = ({ code, isSetup }: Program): boolean =>
     isSetup || code.imported.size > 0 || code.text.includes('@EnableConfigServer');
   const needed = all.filter((one) => isNeeded(one) && one.container?.replicas !== 0);
+  const loose = needed.filter(({ container, obstacle }) => container === null && !obstacle);
   return [
     ...needed.filter(({ container }) => container !== null),
-    ...needed.filter(({ container }) => container === null).slice(0, mostLoosePrograms),
+    ...loose.slice(0, mostLoosePrograms),
+    ...needed.filter(({ container, obstacle }) => container === null && obstacle),
   ];
 }
 
@@ -91,7 +93,9 @@ export function programFor(
         [one.entry, ...(one.command ?? [])].some((own) => basename(own) === basename(word)),
     ),
   );
-  const [known] = named.length > 0 || services.length > 1 ? named : services;
+  const startable = services.filter(({ obstacle }) => !obstacle);
+  const likely = startable.length > 0 ? startable : services;
+  const [known] = named.length > 0 || likely.length > 1 ? named : likely;
   const plain = {
     entry: join(root, 'package.json'),
     cwd: root,
