@@ -25,10 +25,14 @@ describe('a service that catches its errors', () => {
     expect(allowed.verdict).toBe('fail');
   });
 
-  it('is not blamed for exits while a call is refused repeatedly, but is after one probe', async () => {
-    const repeated = await runApp(steps(['exec true', 'exec true', 'exit 1']));
+  it('is not blamed for exits after a call of its own was refused', async () => {
+    expect(await runApp(steps(['exec true', 'exit 1']))).toMatchObject(inconclusive('execSync'));
+  });
+
+  it("is not blamed for exits while a package's call is refused repeatedly, but is after one probe", async () => {
+    const repeated = await runApp(steps(['probe true', 'probe true', 'exit 1']));
     expect(repeated).toMatchObject(inconclusive('execSync'));
-    expect((await runApp(steps(['exec true', 'exit 1']))).verdict).toBe('fail');
+    expect((await runApp(steps(['probe true', 'exit 1']))).verdict).toBe('fail');
   });
 
   it('may call a server that does not listen yet', async () => {

@@ -88,6 +88,8 @@ export interface Refusal {
   readonly message: string;
   /** The nearest line of user code on the stack. */
   readonly site?: SourceSite;
+  /** Whether user code made the call itself, and not through a package. */
+  readonly isOwn?: boolean;
 }
 
 /** Options of `nodeProgram` that report on the user's code. */

@@ -6,7 +6,8 @@ import { bindCause } from '../probe/current-site.ts';
 import { factsOf } from '../probe/error-facts.ts';
 import type { CodeObservers, LiveHandle } from '../probe/probe.ts';
 import { ProcessProbe } from '../probe/process-probe.ts';
-import { siteOfCaller, siteOfError } from '../source/stacks.ts';
+import { isUserFile } from '../source/sites.ts';
+import { callerFile, siteOfCaller, siteOfError } from '../source/stacks.ts';
 import { PromiseAdditions } from './promise-additions.ts';
 import { spinning } from './spinning.ts';
 
@@ -90,7 +91,8 @@ export class Realm {
   readonly #onRefused = ({ call, message }: RefusedError): void => {
     if (this.#hasEnded || this.#observers.onRefusal === undefined) return;
     const site = siteOfCaller();
-    this.#observers.onRefusal(site === null ? { call, message } : { call, message, site });
+    const isOwn = site !== null && isUserFile(callerFile() ?? '');
+    this.#observers.onRefusal(site === null ? { call, message } : { call, message, site, isOwn });
   };
 
   constructor({ host, onOutput, observers }: RealmOptions) {

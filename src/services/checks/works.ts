@@ -47,8 +47,8 @@ const mayNotReach = ({ machines }: ServiceContext, service: string, address: str
 
 /**
  * What a service needed and the trial did not provide, each with its remedy. Another service that
- * never listened is not among them. A refused call counts if the service failed on it, or if it
- * recurred in one process: a package that probes for a feature does so once.
+ * never listened is not among them. A package's refused call counts if the service failed on it,
+ * or if it recurred in one process: a package that probes for a feature does so once.
  */
 function lacksOf(context: ServiceContext, service: string): string[] {
   const own = context.processes.all.filter((one) => one.service === service);
@@ -93,11 +93,13 @@ export function lacksOfServices(context: ServiceContext): Map<string, string> {
 export function noteRefusal(
   { findings, sourceRoot, machines }: ServiceContext,
   { service }: ServiceProcess,
-  { call, message, site }: Refusal,
+  { call, message, site, isOwn }: Refusal,
 ): void {
   const where = site ? ` at ${site.file.replace(`${sourceRoot}/`, '')}:${site.line}` : '';
   const hint = realProcessHint(message, machines[service]!, sourceRoot);
-  findings.warnings.add('refused-call', service, `${service}${where}: ${message}${hint}`, 1, call);
+  const text = `${service}${where}: ${message}${hint}`;
+  findings.warnings.add('refused-call', service, text, 1, call);
+  if (isOwn && !findings.lacks.has(service)) findings.lacks.set(service, text);
 }
 
 /** Addresses at which nothing has ever listened. A server that a fault took down is not one. */
