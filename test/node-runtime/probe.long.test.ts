@@ -196,6 +196,24 @@ log(new B().p().named.name, new A instanceof A, twice(), null?.a().b(), log.no?.
     ]);
   });
 
+  it('reports the disposal of `await using` as an await, and leaves a hung one open', async () => {
+    const source = `const closing = (then) => ({ [Symbol.asyncDispose]: () => new Promise(then) });
+      async function quick() { await using _ = closing((done) => done()); }
+      async function hung() { await using _ = closing(() => {}); }
+      quick().then(() => console.log('closed'));
+      hung();
+      for (const turn of [1, 2, 3, 4]) console.log(await turn);`;
+    const open = new Set();
+    const seen = [];
+    const awaits = ({ line }) => {
+      seen.push(line);
+      open.add(line);
+      return () => open.delete(line);
+    };
+    await probed(source, { awaits }, {}, 'main.mjs');
+    expect([seen.slice(0, 2), [...open]]).toEqual([[2, 3], [3]]);
+  });
+
   it('reports each error once, at its innermost line', async () => {
     const source = `import lib from 'lib';
       function read(order: any) {

@@ -210,6 +210,16 @@ export class Frame extends Attribution {
     return this.leave(iterable);
   }
 
+  /** The end of a block with `await using` is about to suspend the function. */
+  beforeDisposal(number: number): Disposable {
+    return { [Symbol.dispose]: () => void this.next(number) };
+  }
+
+  /** Nothing was disposed of if the declaration has thrown. */
+  afterDisposal(): Disposable {
+    return { [Symbol.dispose]: () => void (this.isWaiting && this.resumed()) };
+  }
+
   get isWaiting(): boolean {
     return this.#resume !== null;
   }

@@ -28,6 +28,7 @@ import {
   containsCall,
   has,
   isAwait,
+  isAwaitUsing,
   isDirective,
   isInList,
   isLastAwait,
@@ -84,6 +85,14 @@ class Instrumenter {
       const branch = condition ? `${frame}.branch(${this.#site(condition) ?? site}); ` : '';
       const mark = `${frame}.line(${site}); ${branch}`;
       around.unshift(isInList(parent) ? [mark, ''] : [`{ ${mark}`, ' }']);
+    }
+    if (region === 'function' && site !== null && isAwaitUsing(node)) {
+      // Disposals run last first, so these two enclose the `await` at the end of the block.
+      const name = `__ordeal_using${node.start}`;
+      around.push([
+        `using ${name} = ${frame}.afterDisposal(); `,
+        `; using ${name}_ = ${frame}.beforeDisposal(${site});`,
+      ]);
     }
     for (const [open] of around) this.edits.appendRight(node.start, open);
     this.#visitNode(node, parent, region);

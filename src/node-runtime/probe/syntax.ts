@@ -61,6 +61,9 @@ export const has = (node: AnyNode, isIt: (one: AnyNode) => boolean): boolean =>
 
 export const isAwait = ({ type }: AnyNode): boolean => type === 'AwaitExpression';
 
+export const isAwaitUsing = (node: AnyNode): boolean =>
+  node.type === 'VariableDeclaration' && node.kind === 'await using';
+
 /** The nodes around the last of `path`, from the inside, up to its function. */
 function within(path: readonly AnyNode[]): AnyNode[] {
   return path.slice(path.findLastIndex(isFunctionNode) + 1).reverse();
