@@ -21,12 +21,15 @@ const globalFunctions = [
   'queueMicrotask',
   ...['setTimeout', 'setInterval', 'setImmediate', 'fetch', 'WebSocket', 'EventSource'],
   ...['XMLHttpRequest', 'Worker', 'MessageChannel', 'BroadcastChannel', 'prompt'],
+  // They work off the thread.
+  ...['CompressionStream', 'DecompressionStream'],
   // When memory is collected is the engine's affair.
   ...['WeakRef', 'FinalizationRegistry'],
 ];
 
 const ofProcess = [
   ...['exit', 'reallyExit', 'abort', 'kill', 'hrtime', 'nextTick', 'uptime', 'cpuUsage', 'cwd'],
+  ...['threadCpuUsage', 'execve'],
   ...['memoryUsage', 'resourceUsage', 'availableMemory', 'constrainedMemory', 'chdir', 'dlopen'],
   ...['getActiveResourcesInfo', 'setUncaughtExceptionCaptureCallback'],
 ];
@@ -47,7 +50,8 @@ const outwardModules = [
   'zlib',
 ];
 /** Of node:crypto what draws chance, or works off the thread. Hashes and signatures compute. */
-const ofCrypto = /^(random|generate|getRandomValues|pbkdf2$|scrypt$|hkdf$|checkPrime$|prng|rng)/;
+const ofCrypto =
+  /^(random|generate|getRandomValues|pbkdf2$|scrypt$|hkdf$|argon2$|checkPrime$|prng|rng)/;
 /** Of Deno and Bun what computes only. */
 const harmless = new Set(['inspect', 'hash', 'deepEquals', 'escapeHTML', 'stringWidth', 'version']);
 
@@ -116,6 +120,8 @@ export function findAmbientApis(): AmbientApi[] {
   add(Math, ['random'], 'Math.');
   add(Atomics, ['wait', 'waitAsync'], 'Atomics.');
   add(Date.prototype, ofDates, 'Date.prototype.');
+  add(Temporal.Now, functionsOf(Temporal.Now), 'Temporal.Now.');
+  add(URL, ['createObjectURL'], 'URL.');
   add(String.prototype, ['localeCompare'], 'String.prototype.');
   add(world.performance, functionsOf(world.performance), 'performance.');
   add(world.process, ofProcess, 'process.');

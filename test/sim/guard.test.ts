@@ -20,6 +20,8 @@ const escapes: [string, () => unknown][] = [
   ['new Date()', () => new Date()],
   ['Date()', () => Date()],
   ['Math.random', () => Math.random()],
+  ['Temporal.Now.instant', () => Temporal.Now.instant()],
+  ['URL.createObjectURL', () => URL.createObjectURL(new Blob([]))],
   ['setTimeout', () => setTimeout(() => {}, 0)],
   ['setInterval', () => setInterval(() => {}, 1000)],
   ['setImmediate', () => setImmediate(() => {})],
