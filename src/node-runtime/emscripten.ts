@@ -2,7 +2,6 @@
  * Loads a CommonJS bundle that was built with Emscripten so that it is deterministic: it gets its
  * clock and randomness from the caller, sees no runtime, and its timers never fire.
  */
-import v8 from 'node:v8';
 import { readBytes, readText } from './loader/package-files.ts';
 
 export interface WasmMemory {
@@ -30,13 +29,7 @@ const compiled = new Map<string, (...globals: unknown[]) => void>();
 /** Compiles a `.wasm` file once per process. */
 export function compileWasm(path: string, read: (path: string) => Uint8Array = readBytes): object {
   if (modules.has(path)) return modules.get(path)!;
-  const bytes = read(path);
-  // Node 20's optimizer gives large functions stack frames of over 10 kB, so the depth of a
-  // recursion would depend on timing. Its other register allocator needs 700 MB for them.
-  const skipsOptimizer = process.versions.v8.startsWith('11.3.') && !('Bun' in globalThis);
-  if (skipsOptimizer) v8.setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
-  modules.set(path, new WebAssembly.Module(bytes));
-  if (skipsOptimizer) v8.setFlagsFromString('--wasm-dynamic-tiering');
+  modules.set(path, new WebAssembly.Module(read(path)));
   return modules.get(path)!;
 }
 

@@ -13,7 +13,6 @@ import { loadAnalyzer } from './loader/syntax-walk.ts';
 import type { CodeObservers, Crash } from './probe/probe.ts';
 import { assemble } from './process/assemble.ts';
 import { readEnvFiles } from './process/env-files.ts';
-import { addNewerBuiltins } from './process/newer-builtins.ts';
 import { applyNodeOptions } from './process/node-options.ts';
 import { versionMembers } from './process/node-version.ts';
 import { receiveSignal } from './process/process-object.ts';
@@ -67,7 +66,6 @@ export function nodeProgram(options: NodeProgramOptions): Program {
   withReplacements(resolvers[runtime.name], modules, realPath(entry));
   // A require hook such as tsx's reads files, which would be an escape during an event.
   loadAnalyzer();
-  addNewerBuiltins();
   return (host) => {
     mapStacks();
     const onCrash = (crash: Crash): void => {

@@ -294,7 +294,7 @@ describe('the process and its machine', () => {
         console.log(process.stdout.isTTY, require('tty').isatty(1), process.kill(process.pid, 0));
       `),
     ).toEqual([
-      'linux x64 v20.19.5 m',
+      'linux x64 v26.15.1 m',
       '1 true /tmp 127.0.0.1',
       'undefined undefined undefined true',
       '/b true',
@@ -501,7 +501,24 @@ describe('what cannot be simulated', () => {
     ['node:fs.statfsSync', `require('fs').statfsSync('/')`],
     ['node:crypto.generateKeyPairSync', `require('crypto').generateKeyPairSync('rsa')`],
     ['node:net.connect on a path', `require('net').connect('/tmp/socket')`],
-    ['new MessageChannel()', `new MessageChannel()`],
+    ['new MessageChannel', `new MessageChannel()`],
+    ['node:ffi.dlopen', `require('node:ffi').dlopen('libc.so.6')`],
+    ['node:util.debounce', `require('util').debounce(() => {}, 5)`],
+    ['node:crypto.createDiffieHellman', `require('crypto').createDiffieHellman(512)`],
+    ['navigator.locks.request', `navigator.locks.request('a', () => {})`],
+    ['the option localPort of net.connect', `require('net').connect({ port: 1, localPort: 2 })`],
+    [
+      'the option buffer of fs.readFile',
+      `require('fs').readFileSync('a', { buffer: Buffer.alloc(1) })`,
+    ],
+    [
+      'the option dictionary of Brotli',
+      `require('zlib').brotliCompressSync('a', { dictionary: Buffer.alloc(1) })`,
+    ],
+    [
+      'the option proxyEnv of http.Agent',
+      `new (require('http').Agent)({ proxyEnv: { HTTP_PROXY: 'http://p' } })`,
+    ],
     ['process.dlopen', `process.dlopen({}, 'x')`],
   ];
 

@@ -34,6 +34,7 @@ describe('the check of imports', () => {
     ['a.mjs', 'export * from "./fine";', /^a.mjs:1: .*name the file with its extension/],
     ['a.mjs', 'import "esm/more.js";', /the package esm does not export it/],
     ['a.mjs', 'import "node:nothing";', /no such module/],
+    ['a.mjs', 'import { readFiles } from "node:fs";', /no export named 'readFiles' in Node 26/],
     ['a.ts', 'import "./broken";', /^broken.ts:2: syntax error: Type expected. .*const x: = 1;/],
     ['a.mjs', 'import "./broken.cjs";', /^broken.cjs:3: syntax error/],
     ['a.cjs', 'require("./broken.json");', /broken.json is not valid JSON/],
@@ -46,6 +47,11 @@ describe('the check of imports', () => {
   it.each([
     ['a.cjs', 'try { require("gone") } catch {}\n() => require("gone");\nif (0) require("gone");'],
     ['a.cjs', 'require("addon");'],
+    ['a.mjs', 'import util, { isDate, debounce } from "util"; import { F_OK } from "fs";'],
+    [
+      'a.mts',
+      'import { Server, ServerOptions } from "node:http"; new Server({} as ServerOptions);',
+    ],
     ['a.cjs', '0 && require("gone");\nif (1) return;\nrequire("gone");'],
     ['a.mjs', 'import { c1 } from "cjs"; import "./a.mjs"; if (0) await import("gone");'],
     ['a.mts', 'import { T } from "types-only"; export { Order } from "./types.mjs"; let t: T;'],

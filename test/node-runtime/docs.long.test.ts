@@ -53,7 +53,8 @@ describe('the page on foreign code', () => {
 
   it('names every module of the runtime', () => {
     const names = Object.keys(runtimeModules).filter(
-      (name) => !page.includes(`\`node:${name}\``) && advice[name] === undefined,
+      (name) =>
+        !name.startsWith('_') && !page.includes(`\`node:${name}\``) && advice[name] === undefined,
     );
     expect(names).toEqual([]);
   });

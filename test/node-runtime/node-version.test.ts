@@ -6,7 +6,7 @@ const source = 'console.log(process.version, process.versions.node, process.rele
 
 describe('nodeVersion', () => {
   it.each([
-    [undefined, 'v20.19.5 20.19.5 Iron'],
+    [undefined, 'v26.15.1 26.15.1 Lithium'],
     ['22.12.0', 'v22.12.0 22.12.0 Jod'],
     ['v23.1.0', 'v23.1.0 23.1.0 undefined'],
     ['24', 'v24.99.0 24.99.0 Krypton'],

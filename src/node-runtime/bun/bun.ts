@@ -22,7 +22,9 @@ export const bun: Runtime = {
     },
     modules: { bun: () => context().globals.Bun },
     meta: (path) => ({
-      ...{ main: path === entry, path, dir: dirname(path), file: basename(path) },
+      path,
+      dir: dirname(path),
+      file: basename(path),
       env: context().process.env,
       require: context().loader.createRequire(path),
     }),

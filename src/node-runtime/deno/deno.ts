@@ -32,7 +32,6 @@ export const deno: Runtime = {
         navigator: () => ({ userAgent: `Deno/${denoVersion}`, hardwareConcurrency: 1 }),
         ...globalEvents(context),
       },
-      meta: (path) => ({ main: path === entry }),
       beforeEntry() {
         Object.assign(processOf(context()).versions, { deno: denoVersion });
         defineHandlers(target());

@@ -15,7 +15,7 @@ import { siteOfSyntaxError } from '../source/syntax-error.ts';
 import { refusalOfOldPackage } from '../stand-ins/versions.ts';
 import { isCompiled } from '../typescript/compiled-files.ts';
 import { addonOutput } from './addon-failure.ts';
-import { builtinNames } from './builtin-names.ts';
+import { builtinModules, mayExport } from './builtin-names.ts';
 import { type Import, type Links, linksOf } from './links.ts';
 import { readText, realPath } from './package-files.ts';
 import { type Replacements, withReplacements } from './replacements.ts';
@@ -38,7 +38,6 @@ export interface ImportCheckOptions {
 
 /** By entry and options: null, or the error. */
 const results = projectCache<Error | null>();
-const onlyWithPrefix = new Set(['test', 'sqlite']);
 
 /** Throws an error that names the file, the line, the specifier and the remedy. */
 export function checkImports(
@@ -90,10 +89,14 @@ class ImportCheck {
     if (link.way === 'require' && addonOutput.test(link.specifier)) return;
     const found = this.#resolve(link, from);
     const resolved = typeof found === 'string' ? fail(found) : found;
+    // TypeScript may import a type without saying so, which no file exports at run time.
+    const names = isCompiled(from) ? link.usedNames : link.names;
     if (resolved.is === 'builtin') {
       if (link.specifier === 'bun') return;
-      const exists = builtinNames.has(resolved.name) || onlyWithPrefix.has(resolved.name);
-      if (!exists) fail('Node 20 has no such module. Check its name.');
+      if (!builtinModules.has(resolved.name)) fail('Node 26 has no such module. Check its name.');
+      const unknown = names.find((name) => !mayExport(resolved.name, name));
+      if (unknown !== undefined)
+        fail(`it has no export named '${unknown}' in Node 26. Check the name.`);
       return;
     }
     const { path } = resolved;
@@ -113,8 +116,6 @@ class ImportCheck {
       return;
     }
     if (isUserFile(path)) this.file(path);
-    // TypeScript may import a type without saying so, which no file exports at run time.
-    const names = isCompiled(from) ? link.usedNames : link.names;
     const missing = names.find((name) => this.#exports(path, name, new Set()) === false);
     if (missing !== undefined) {
       fail(`it has no export named '${missing}'. Check the name, or the package's version.`);

@@ -1,4 +1,4 @@
-/** Keeps V8's bytecode of a large CommonJS file between runs, which Node 20 does not do itself. */
+/** Keeps V8's bytecode of a large CommonJS file between runs, also where no compile cache is on. */
 import { createRequire } from 'node:module';
 import { basename, dirname } from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';

@@ -104,7 +104,7 @@ type Variant = `${'probed' | ''}${'counted' | ''}` | 'compared' | 'supplied';
 function compileFile(path: string, variant: Variant): Compiled {
   const { source, format: declared } = readSource(path);
   if (declared === 'json') return { format: declared };
-  const format = declared === 'unsaid' ? formatByTrial(source.code) : declared;
+  const format = declared === 'unsaid' ? formatByTrial(source) : declared;
   try {
     const counted = variant.endsWith('counted')
       ? withCounters(source, format)
@@ -132,10 +132,13 @@ export function located(error: SyntaxError, source: Source, format: Format): Err
 }
 
 /** As Node does where no package.json says it: what only a module can be is one. */
-export function formatByTrial(source: string): Format {
-  if (!/^\s*(import|export)\b|\bimport\.meta\b|^\s*await\b/m.test(source)) return 'commonjs';
+export function formatByTrial({ code, path }: Source): Format {
+  // Most packages have an `await` in a function, and would be parsed twice for it.
+  const awaits = isUserFile(path) ? /\bawait\b/ : /^\s*await\b/m;
+  if (!/^\s*(import|export)\b|\bimport\.meta\b/m.test(code) && !awaits.test(code))
+    return 'commonjs';
   try {
-    realEval(`(function () { ${withoutHashbang(source)}\n})`);
+    realEval(`(function () { ${withoutHashbang(code)}\n})`);
     return 'commonjs';
   } catch {
     return 'module';

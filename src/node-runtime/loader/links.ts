@@ -30,7 +30,7 @@ export interface Links {
 /** Throws a located SyntaxError for a file that does not parse. */
 export function linksOf(path: string): Links {
   const { source, format: declared } = readSource(path);
-  const format = declared === 'unsaid' ? formatByTrial(source.code) : declared;
+  const format = declared === 'unsaid' ? formatByTrial(source) : declared;
   if (format !== 'module' && !isUserFile(path)) return { imports: [], exports: null };
   try {
     return cachedTransform('links', source, (): Links => {

@@ -67,6 +67,7 @@ export class ModuleLoader {
   readonly #options: LoaderOptions;
   readonly #modules = new Map<string, LinkedModule>();
   readonly #others = new Map<string, Other>();
+  #main: string | undefined;
   readonly commonJs: CommonJs;
   /** Folders of packages of which a module was loaded: their files may be read. */
   readonly packages = new Set<string>();
@@ -84,6 +85,7 @@ export class ModuleLoader {
   /** Runs a file as the process's entry. */
   async runMain(path: string): Promise<void> {
     const file = realPath(path);
+    this.#main = file;
     if (this.#compile(file).format === 'module') await this.importModule(urlOf(file), file);
     else this.commonJs.Module._load(file, null, true);
   }
@@ -250,7 +252,7 @@ export class ModuleLoader {
           begin = resolve;
         })
       : undefined;
-    const meta = metaOf(path, suffix, this.#options);
+    const meta = metaOf(path, suffix, path + suffix === this.#main, this.#options);
     const running = body(define, module.imports, load, meta, plain, gate);
     if (running instanceof Promise) {
       // A failure is told by who waits for the module; until then it is nobody's.
@@ -279,13 +281,14 @@ export class ModuleLoader {
 
 const urlOf = (path: string): string => pathToFileURL(path).href;
 
-function metaOf(path: string, suffix: string, options: LoaderOptions): object {
+function metaOf(path: string, suffix: string, main: boolean, options: LoaderOptions): object {
   const toUrl = (found: Resolved): string =>
     found.is === 'file' ? urlOf(found.path) + (found.suffix ?? '') : `node:${found.name}`;
   const url = urlOf(path) + suffix;
   return Object.assign(Object.create(null), options.meta?.(path), {
     dirname: dirname(path),
     filename: path,
+    main,
     // A path need not exist.
     resolve: (specifier: string) =>
       /^\.{0,2}\//.test(specifier)

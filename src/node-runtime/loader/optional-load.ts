@@ -36,6 +36,6 @@ function tryBlocksOf(file: string): Lines[] {
     }
     childrenOf(node).forEach(visit);
   };
-  visit(parseTree(code, format === 'unsaid' ? formatByTrial(code) : format));
+  visit(parseTree(code, format === 'unsaid' ? formatByTrial(source) : format));
   return blocks;
 }

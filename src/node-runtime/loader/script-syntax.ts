@@ -47,7 +47,7 @@ const loopStart = /\b(?:for|while)\s*(?!\((?:const|let) \w+ of )[(/]/;
 export function mayNeedRewriting(source: string, countsLoops: boolean): boolean {
   const mayTurn = (countsLoops || /\bawait\b/.test(source)) && loopStart.test(source);
   if (mayTurn || /\b(?:import|eval)\s*[(/]|\(eval\s*\)/.test(source)) return true;
-  if (/\.(?:localeCompare|toLocaleString)\b/.test(source)) return true;
+  if (/\.(?:localeCompare|toLocale(?:String|UpperCase|LowerCase))\b/.test(source)) return true;
   return !strictFile.test(source) && anyThisAsGlobal.test(source);
 }
 

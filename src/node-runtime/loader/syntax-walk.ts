@@ -11,11 +11,11 @@ export const analyze: typeof Analyze = (...values) => loadAnalyzer()(...values);
 
 export const options = { ecmaVersion: 'latest', ranges: true } as const;
 /** Without `ignoreEval`, no name is resolved in a scope that has a direct `eval`. */
-export const scopeOptions = { ecmaVersion: 2024, ignoreEval: true } as const;
+export const scopeOptions = { ecmaVersion: 2026, ignoreEval: true } as const;
 
 /**
- * `import(…)` and `import.meta` become what the loader hands in, `a.localeCompare(b)` and
- * `a.toLocaleString()` functions of the process: the engine's own depend on the real machine.
+ * `import(…)` and `import.meta` become what the loader hands in, and methods such as
+ * `a.localeCompare(b)` functions of the process: the engine's own depend on the real machine.
  */
 export function rewriteCalls(text: MagicString, walk: Walk, countsLoops: boolean): void {
   const counted = countsLoops ? walk.open.filter((loop) => !walk.turning.has(loop)) : [];
@@ -111,7 +111,9 @@ export class Walk {
       this.sloppyThis.push(node);
     if (node.type === 'ClassBody') this.#classes++;
     const awaits =
-      node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await);
+      node.type === 'AwaitExpression' ||
+      (node.type === 'ForOfStatement' && node.await) ||
+      (node.type === 'VariableDeclaration' && node.kind === 'await using');
     if (awaits && functions === 0) this.awaitsAtTop = true;
     if (awaits) for (const loop of this.#loops) this.turning.add(loop);
     if (isLoop(node) && !('update' in node && node.update)) this.open.push(node);
@@ -135,7 +137,7 @@ function isComparison({ callee, optional }: CallExpression): boolean {
   if (callee.type !== 'MemberExpression' || callee.computed) return false;
   if (callee.object.type === 'Super' || callee.property.type !== 'Identifier' || optional)
     return false;
-  return /^(localeCompare|toLocaleString)$/.test(callee.property.name);
+  return /^(localeCompare|toLocale(String|UpperCase|LowerCase))$/.test(callee.property.name);
 }
 
 /** Whether a `?.` in it may leave out what follows. */

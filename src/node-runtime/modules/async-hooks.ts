@@ -3,7 +3,9 @@
  * one storage of the runtime, which follows promises. Timers, ticks and calls then carry a context
  * by copying one reference; `AsyncResource.bind` for each of them would dominate a trial's time.
  */
+
 import type * as AsyncHooks from 'node:async_hooks';
+import { checkObject } from './arguments.ts';
 import type { MakeModule } from './context.ts';
 import { runtimeModule } from './runtime.ts';
 
@@ -53,6 +55,18 @@ function storageClass(): unknown {
   return class AsyncLocalStorage {
     /** Replaced by `disable`, which so forgets the values of every context. */
     #key = {};
+    readonly #defaultValue: unknown;
+    readonly #name: string;
+
+    constructor(options: { defaultValue?: unknown; name?: unknown } = {}) {
+      checkObject('options', options);
+      this.#defaultValue = options.defaultValue;
+      this.#name = `${options.name ?? ''}`;
+    }
+
+    get name(): string {
+      return this.#name;
+    }
 
     static bind(run: AnyFunction): AnyFunction {
       return real.AsyncResource.bind(run);
@@ -63,7 +77,16 @@ function storageClass(): unknown {
     }
 
     getStore(): unknown {
-      return contexts.getStore()?.get(this.#key);
+      const context = contexts.getStore();
+      return context?.has(this.#key) ? context.get(this.#key) : this.#defaultValue;
+    }
+
+    withScope(store: unknown): Disposable & { dispose(): void } {
+      const before = this.getStore();
+      this.enterWith(store);
+      const scope = new DisposableStack();
+      scope.defer(() => this.enterWith(before));
+      return scope;
     }
 
     run(store: unknown, run: AnyFunction, ...values: unknown[]): unknown {

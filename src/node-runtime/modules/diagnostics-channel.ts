@@ -43,6 +43,13 @@ class Channel {
     return this.#stores.delete(store);
   }
 
+  withStoreScope(message: unknown): DisposableStack {
+    const scope = new DisposableStack();
+    for (const [store, transform] of this.#stores) scope.use(store.withScope(transform(message)));
+    this.publish(message);
+    return scope;
+  }
+
   runStores(message: unknown, run: Run, self?: unknown, ...values: unknown[]): unknown {
     let inner = (): unknown => {
       this.publish(message);
@@ -53,6 +60,43 @@ class Channel {
       inner = () => store.run(transform(message), wrapped);
     }
     return inner();
+  }
+}
+
+/** The two channels around a synchronous operation. */
+class BoundedChannel {
+  readonly start: Channel;
+  readonly end: Channel;
+
+  constructor({ start, end }: Pick<Stages, 'start' | 'end'>) {
+    this.start = start;
+    this.end = end;
+  }
+
+  get hasSubscribers(): boolean {
+    return this.start.hasSubscribers || this.end.hasSubscribers;
+  }
+
+  subscribe({ start, end }: Partial<Record<'start' | 'end', Subscriber>>): void {
+    if (start) this.start.subscribe(start);
+    if (end) this.end.subscribe(end);
+  }
+
+  unsubscribe({ start, end }: Partial<Record<'start' | 'end', Subscriber>>): boolean {
+    return [!start || this.start.unsubscribe(start), !end || this.end.unsubscribe(end)].every(
+      Boolean,
+    );
+  }
+
+  withScope(message: Message = {}): Disposable {
+    const scope = this.start.withStoreScope(message);
+    scope.defer(() => this.end.publish(message));
+    return scope;
+  }
+
+  run(message: Message, run: Run, self?: unknown, ...values: unknown[]): unknown {
+    using _scope = this.withScope(message);
+    return run.apply(self, values);
   }
 }
 
@@ -177,6 +221,11 @@ export const makeDiagnosticsChannel: MakeModule = () => {
           stages.map((stage) => [stage, channel(`tracing:${given}:${stage}`)]),
         ) as Stages)
       : given;
+  class Bounded extends BoundedChannel {
+    constructor(given: string | Stages) {
+      super(tracing(given));
+    }
+  }
   return {
     Channel,
     channel,
@@ -185,6 +234,8 @@ export const makeDiagnosticsChannel: MakeModule = () => {
       channel(name).subscribe(subscriber),
     unsubscribe: (name: string | symbol, subscriber: Subscriber) =>
       channel(name).unsubscribe(subscriber),
+    BoundedChannel: Bounded,
+    boundedChannel: (given: string | Stages) => new Bounded(given),
     tracingChannel: (given: string | Stages) => new TracingChannel(tracing(given)),
   };
 };

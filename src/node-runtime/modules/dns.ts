@@ -6,7 +6,7 @@
 import { promisify } from 'node:util';
 import { addressOf, machineOf, versionOf } from './addresses.ts';
 import { type MakeModule, type ModuleContext, systemError } from './context.ts';
-import { refusedCall } from './refusals.ts';
+import { refusedCall, refusedMethods } from './refusals.ts';
 
 type Found = (error: unknown, address?: unknown, family?: number) => void;
 interface LookupOptions {
@@ -14,7 +14,18 @@ interface LookupOptions {
   readonly family?: number | string;
 }
 
-const unanswered = ['resolveAny', 'resolveCaa', 'resolveNaptr', 'resolvePtr', 'resolveSoa'];
+const unanswered = [
+  'resolveAny',
+  'resolveCaa',
+  'resolveNaptr',
+  'resolvePtr',
+  'resolveSoa',
+  'resolveTlsa',
+];
+const errorNames =
+  `NODATA FORMERR SERVFAIL NOTFOUND NOTIMP REFUSED BADQUERY BADNAME BADFAMILY BADRESP
+  CONNREFUSED TIMEOUT FILE NOMEM DESTRUCTION BADSTR BADFLAGS NONAME BADHINTS NOTINITIALIZED
+  LOADIPHLPAPI ADDRGETNETWORKPARAMS CANCELLED`.split(/\s+/);
 /** Kinds of records that no simulated name has. */
 const empty = ['resolve6', 'resolveMx', 'resolveTxt', 'resolveNs', 'resolveCname'];
 
@@ -55,7 +66,7 @@ export const makeDns: MakeModule = (context) => {
   for (const name of Object.keys(promises)) {
     if (/^(resolve|reverse)/.test(name)) members[name] = calling(name);
   }
-  return members;
+  return withResolver(members);
 };
 
 export const makeDnsPromises: MakeModule = (context) => {
@@ -67,9 +78,10 @@ export const makeDnsPromises: MakeModule = (context) => {
     if (found instanceof Error) throw found;
     return options.all === true ? [found] : found;
   };
-  const resolve4 = async (name: string): Promise<string[]> => {
+  const resolve4 = async (name: string, options?: { ttl?: boolean }): Promise<unknown[]> => {
     await realm.passed();
-    return [addressOf(name, host.machine)];
+    const address = addressOf(name, host.machine);
+    return [options?.ttl ? { address, ttl: 60 } : address];
   };
   const none = async (name: string): Promise<never> => {
     await realm.passed();
@@ -101,15 +113,21 @@ export const makeDnsPromises: MakeModule = (context) => {
     setServers() {},
     getDefaultResultOrder: () => 'ipv4first',
     setDefaultResultOrder() {},
-    NODATA: 'ENODATA',
-    NOTFOUND: 'ENOTFOUND',
+    ...Object.fromEntries(errorNames.map((name) => [name, `E${name}`])),
+    EOF: 'EOF',
   };
   for (const name of empty) members[name] = none;
   for (const name of unanswered) members[name] = refusedCall('dns', name);
-  members.Resolver = class Resolver {};
-  Object.assign((members.Resolver as { prototype: object }).prototype, members, { cancel() {} });
-  return members;
+  return withResolver(members);
 };
+
+/** The methods of a resolver are the module's functions. */
+function withResolver(members: Record<string, unknown>): object {
+  class Resolver {}
+  const refused = refusedMethods('dns', 'Resolver', 'setLocalAddress');
+  Object.assign(Resolver.prototype, members, refused, { cancel() {} });
+  return Object.assign(members, { Resolver });
+}
 
 const optionsOf = (given: unknown): LookupOptions =>
   typeof given === 'object' && given !== null ? given : { family: Number(given ?? 0) };

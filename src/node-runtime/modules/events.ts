@@ -3,6 +3,7 @@
  * iteration, waiting with a signal, the monitor of errors.
  */
 
+import type * as AsyncHooks from 'node:async_hooks';
 import { getEventListeners } from 'node:events';
 import { onRejection, withCapturedRejections } from './capture-rejections.ts';
 import type { ModuleContext } from './context.ts';
@@ -28,7 +29,7 @@ interface EmitterClass {
 
 const errorMonitor = Symbol('events.errorMonitor');
 
-export function makeEvents({ own, globals, realm }: ModuleContext): unknown {
+export function makeEvents({ own, globals, realm, module }: ModuleContext): unknown {
   const EventEmitter = withCapturedRejections(own('events/') as never, realm) as EmitterClass;
   const { emit } = EventEmitter.prototype;
   EventEmitter.prototype.emit = function (this: Emitter, name, ...values) {
@@ -64,7 +65,19 @@ export function makeEvents({ own, globals, realm }: ModuleContext): unknown {
       else signal.addEventListener('abort', listener, { once: true });
       return { [Symbol.dispose]: () => signal.removeEventListener('abort', listener) };
     },
-    EventEmitterAsyncResource: class extends EventEmitter {},
+    EventEmitterAsyncResource: class extends EventEmitter {
+      readonly asyncResource = new (module('async_hooks') as typeof AsyncHooks).AsyncResource(
+        'EventEmitterAsyncResource',
+      );
+
+      override emit(name: string | symbol, ...values: unknown[]): boolean {
+        return this.asyncResource.runInAsyncScope(() => super.emit(name, ...values));
+      }
+
+      emitDestroy(): void {
+        this.asyncResource.emitDestroy();
+      }
+    },
   });
 }
 
@@ -111,11 +124,17 @@ function onceOf(abortError: (signal: AbortSignal) => Error) {
 
 interface IterationOptions extends Waiting {
   readonly close?: readonly string[];
+  /** The emitter is paused above this number of waiting events, and resumed below the low one. */
+  readonly highWaterMark?: number;
+  readonly lowWaterMark?: number;
 }
 
 /** `on`: an endless iteration over events. */
 function iterationOf(abortError: (signal: AbortSignal) => Error) {
-  return (emitter: Emitter, name: string, { signal, close = [] }: IterationOptions = {}) => {
+  return (emitter: Emitter, name: string, options: IterationOptions = {}) => {
+    const { signal, close = [], highWaterMark = Infinity, lowWaterMark = 1 } = options;
+    const source = emitter as Emitter & { pause(): void; resume(): void };
+    let isPaused = false;
     if (signal?.aborted) throw abortError(signal);
     const values: unknown[][] = [];
     const waiting: { resolve: (result: unknown) => void; reject: (error: unknown) => void }[] = [];
@@ -125,6 +144,9 @@ function iterationOf(abortError: (signal: AbortSignal) => Error) {
       const next = waiting.shift();
       if (next === undefined) values.push(got);
       else next.resolve({ value: got, done: false });
+      if (isPaused || values.length <= highWaterMark) return;
+      isPaused = true;
+      source.pause();
     };
     const onError = (error: unknown): void => {
       const next = waiting.shift();
@@ -145,6 +167,10 @@ function iterationOf(abortError: (signal: AbortSignal) => Error) {
     return {
       next(): Promise<unknown> {
         const value = values.shift();
+        if (isPaused && values.length < lowWaterMark) {
+          isPaused = false;
+          source.resume();
+        }
         if (value !== undefined) return Promise.resolve({ value, done: false });
         if (failure !== null) {
           const { error } = failure;

@@ -1,7 +1,7 @@
 /**
  * Modules that show the process itself: node:process, node:console, node:module.
  */
-import { builtinNames, isBuiltin } from '../loader/builtin-names.ts';
+import { builtinModules, isBuiltin } from '../loader/builtin-names.ts';
 import { RefusedError } from '../loader/refused.ts';
 import type { MakeModule } from './context.ts';
 
@@ -18,12 +18,18 @@ export const makeModule: MakeModule = ({ loader }) => {
   const { Module } = loader.commonJs;
   return Object.assign(Module, {
     Module,
-    builtinModules: [...builtinNames],
+    builtinModules: [...builtinModules].map((name) => (isBuiltin(name) ? name : `node:${name}`)),
     isBuiltin,
     register: hook('register'),
     registerHooks: hook('registerHooks'),
     syncBuiltinESMExports() {},
-    enableCompileCache() {},
+    // The loader keeps compiled code and applies source maps by itself.
+    constants: { compileCacheStatus: { FAILED: 0, ENABLED: 1, ALREADY_ENABLED: 2, DISABLED: 3 } },
+    enableCompileCache: () => ({ status: 3 }),
+    getCompileCacheDir: () => undefined,
+    flushCompileCache() {},
+    getSourceMapsSupport: () => ({ enabled: true, nodeModules: false, generatedCode: false }),
+    setSourceMapsSupport() {},
     findSourceMap: () => undefined,
   });
 };

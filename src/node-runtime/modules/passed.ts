@@ -1,11 +1,10 @@
 /** Modules of the runtime that compute only, each as a copy for its process. */
 import { fileURLToPath, isAbsolute, pathToFileURL, portablePath } from '../../base/paths.ts';
-import { parseEnv } from '../process/env-files.ts';
-import type { Realm } from '../process/realm.ts';
-import { codedError, type MakeModule, type ModuleContext } from './context.ts';
-import { copyOf, runtimeModule } from './runtime.ts';
+import type { MakeModule } from './context.ts';
+import { refusedCall, refusedMethods } from './refusals.ts';
+import { refusedObjects } from './refused-modules.ts';
+import { copyOf, lackingAdvice, runtimeModule } from './runtime.ts';
 
-type Callback = (error: unknown, value?: unknown) => void;
 type AnyFunction = (...values: unknown[]) => unknown;
 
 export const pass =
@@ -13,11 +12,7 @@ export const pass =
   () =>
     copyOf(name);
 
-/** Modules that are functions are handed through as they are. */
-export const passFunction =
-  (name: string): MakeModule =>
-  () =>
-    runtimeModule(name);
+export const makeConstants: MakeModule = () => ({ ...runtimeModule('constants') });
 
 /** Paths are those of Linux, and relative to the directory of the simulated process. */
 export const makePath: MakeModule = ({ process }) => {
@@ -38,113 +33,56 @@ export const makePath: MakeModule = ({ process }) => {
   return path;
 };
 
-export const makeUrl: MakeModule = ({ module }) => {
+export const makeUrl: MakeModule = ({ module, globals }) => {
   const { resolve } = module('path') as { resolve: AnyFunction };
   // The runtime would resolve a relative path against the real working directory.
   const absolute = (path: unknown): unknown =>
     typeof path === 'string' && !isAbsolute(path) ? `${resolve()}/${path}` : path;
   return {
     ...copyOf('url'),
+    URLPattern: globals.URLPattern,
     fileURLToPath,
+    fileURLToPathBuffer: (url: string | URL) => Buffer.from(fileURLToPath(url)),
     pathToFileURL: (path: unknown) => pathToFileURL(absolute(path) as string),
   };
 };
 
-const { types } = runtimeModule('util') as unknown as typeof import('node:util');
-const isObject = (value: unknown): boolean => value !== null && typeof value === 'object';
-
-/** Node 20 has them, and Node 23 has removed them. */
-const typeChecks: Record<string, (value: unknown) => boolean> = {
-  isBoolean: (value) => typeof value === 'boolean',
-  isBuffer: Buffer.isBuffer,
-  isDate: types.isDate,
-  isError: (value) => types.isNativeError(value) || value instanceof Error,
-  isFunction: (value) => typeof value === 'function',
-  isNull: (value) => value === null,
-  isNullOrUndefined: (value) => value === null || value === undefined,
-  isNumber: (value) => typeof value === 'number',
-  isObject,
-  isPrimitive: (value) => !isObject(value) && typeof value !== 'function',
-  isRegExp: types.isRegExp,
-  isString: (value) => typeof value === 'string',
-  isSymbol: (value) => typeof value === 'symbol',
-  isUndefined: (value) => value === undefined,
-};
-
-/** Node 25 has removed `SlowBuffer`, and Node 24 warns of it on the real standard error. */
-export const makeBuffer: MakeModule = () => {
+/** Node 25 has removed `SlowBuffer`, which the packages of older services use as they load. */
+export const makeBuffer: MakeModule = ({ globals }) => {
   function SlowBuffer(size: number): Buffer {
     return Buffer.alloc(size);
   }
   Object.setPrototypeOf(SlowBuffer.prototype, Uint8Array.prototype);
-  return Object.assign(
-    copyOf('buffer', (key) => key === 'SlowBuffer'),
-    { SlowBuffer },
-  );
-};
-
-export const makeUtil: MakeModule = (context) => {
-  const { realm, process } = context;
-  const util = copyOf('util');
-  const parseArgs = util.parseArgs as AnyFunction;
-  return Object.assign(util, typeChecks, {
-    callbackify: callbackify(realm),
-    debuglog: (section: string) => debugLog(context, section),
-    debug: (section: string) => debugLog(context, section),
-    deprecate: (run: unknown) => run,
-    inherits: util.inherits,
-    parseEnv,
-    parseArgs: (options: object = {}) =>
-      parseArgs({ args: (process as unknown as { argv: string[] }).argv.slice(2), ...options }),
-    aborted: (signal: AbortSignal) =>
-      new Promise<void>((resolve) => {
-        if (signal.aborted) resolve();
-        else signal.addEventListener('abort', () => resolve(), { once: true });
-      }),
+  return Object.assign(copyOf('buffer'), {
+    SlowBuffer,
+    isLatin1: (text: string) => !/[\u0100-\uffff]/.test(text),
+    Blob: globals.Blob,
+    File: globals.File,
   });
 };
 
-/** A function that promises, as one that calls back in a tick of its own. */
-function callbackify(realm: Realm) {
-  return (run: (...values: unknown[]) => Promise<unknown>) =>
-    function (this: unknown, ...values: unknown[]): void {
-      const callback = values.pop() as Callback;
-      run.apply(this, values).then(
-        (value) => realm.nextTick(() => callback(null, value)),
-        (error: unknown) =>
-          realm.nextTick(() =>
-            callback(
-              error ??
-                codedError('ERR_FALSY_VALUE_REJECTION', 'Promise was rejected with a falsy value'),
-            ),
-          ),
-      );
-    };
-}
-
-function debugLog({ process, globals }: ModuleContext, section: string): unknown {
-  const enabled = new RegExp(`(^|,)${section}(,|$)`, 'i').test(process.env.NODE_DEBUG ?? '');
-  const { error } = globals.console as { error: AnyFunction };
-  const log = enabled
-    ? (...values: unknown[]) => void error(`${section.toUpperCase()}:`, ...values)
-    : () => {};
-  return Object.assign(log, { enabled });
-}
-
 /** Of node:v8 what turns values into bytes and back. */
 export const makeV8: MakeModule = () => {
-  const { serialize, deserialize } = runtimeModule('v8') ?? {};
+  // Bun's functions of these names have another format.
+  const [serialize, deserialize] = ['serialize', 'deserialize'].map((name) =>
+    'Bun' in globalThis ? refusedCall('v8', name, lackingAdvice) : runtimeModule('v8')![name],
+  );
   const statistics = {
     total_heap_size: 1 << 26,
     used_heap_size: 1 << 25,
     heap_size_limit: 1 << 30,
   };
+  const ofSnapshots = 'addDeserializeCallback addSerializeCallback setDeserializeMainFunction';
   return {
+    ...refusedObjects('v8', 'promiseHooks'),
     serialize,
     deserialize,
     getHeapStatistics: () => statistics,
     getHeapSpaceStatistics: () => [],
     setFlagsFromString() {},
-    startupSnapshot: { isBuildingSnapshot: () => false },
+    startupSnapshot: {
+      ...refusedMethods('v8', 'startupSnapshot', ofSnapshots),
+      isBuildingSnapshot: () => false,
+    },
   };
 };

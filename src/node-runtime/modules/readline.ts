@@ -6,7 +6,7 @@ import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
 import type { StringDecoder } from 'node:string_decoder';
 import type { MakeModule, ModuleContext } from './context.ts';
-import { refuse, refusedCall } from './refusals.ts';
+import { refusedMethods } from './refusals.ts';
 
 type Iterate = (
   emitter: unknown,
@@ -17,12 +17,14 @@ type Events = typeof EventEmitter & { readonly on: Iterate };
 
 export const makeReadline: MakeModule = (context) => {
   const Interface = interfaceClass(context);
-  const refused = refuse('readline')(context) as object;
+  const ofTerminals =
+    'question setPrompt getPrompt setupHistoryManager prompt write clearLine getCursorPos';
+  Object.assign(Interface.prototype, refusedMethods('readline', 'Interface', ofTerminals));
   const createInterface = (...values: unknown[]) => new Interface(...(values as [Readable]));
-  return { ...refused, Interface, createInterface, promises: context.module('readline/promises') };
+  return { Interface, createInterface, promises: context.module('readline/promises') };
 };
 
-function interfaceClass({ module }: ModuleContext) {
+function interfaceClass({ module, realm }: ModuleContext) {
   const Emitter = module('events') as Events;
   const { StringDecoder: Decoder } = module('string_decoder') as {
     StringDecoder: new (encoding: string) => StringDecoder;
@@ -30,17 +32,23 @@ function interfaceClass({ module }: ModuleContext) {
   return class Interface extends Emitter {
     readonly #input: Readable;
     readonly #decoder = new Decoder('utf8');
-    readonly question = refusedCall('readline', 'question');
     #rest = '';
     #isClosed = false;
 
     /** `(input)` or `({ input })`. */
-    constructor(given: Readable | { readonly input: Readable }) {
+    constructor(given: Readable | { readonly input: Readable; readonly signal?: AbortSignal }) {
       super();
       this.#input = 'input' in given ? given.input : given;
       this.#input.on('data', this.#onData);
       this.#input.on('end', this.#onEnd);
       this.#input.resume();
+      const { signal } = given as { signal?: AbortSignal };
+      if (signal?.aborted) realm.nextTick(() => this.close());
+      else signal?.addEventListener('abort', () => this.close(), { once: true });
+    }
+
+    [Symbol.dispose](): void {
+      this.close();
     }
 
     pause(): this {

@@ -1,13 +1,13 @@
 /**
- * Modules that a simulated machine does not have. They can be loaded, as many packages do in case
- * they need them; each call is refused.
+ * What a simulated machine does not have. A refused module loads and a refused export exists, since
+ * many packages import what they may never need. Each call throws an error that names it.
  */
-import { RefusedError } from '../loader/refused.ts';
-import type { MakeModule } from './context.ts';
-import { functionsOfRefused } from './node-names.ts';
-import { runtimeModule } from './runtime.ts';
+import { exportsOf } from '../loader/builtin-names.ts';
+import { addonAdvice, RefusedError } from '../loader/refused.ts';
 
-/** By module: what to do instead. */
+type Members = Record<string, unknown>;
+
+/** By refused module: what to do instead. */
 export const advice: Readonly<Record<string, string>> = {
   child_process: 'a machine runs one process; start another machine for the other program',
   cluster: "a machine runs one process; set NODE_UNIQUE_ID: '1' in its env to run it as a worker",
@@ -24,61 +24,47 @@ export const advice: Readonly<Record<string, string>> = {
   trace_events: 'replay the trial with a trace instead',
   domain: 'it is deprecated; use AsyncLocalStorage',
   test: 'the test runs outside of the simulation',
+  'test/reporters': 'the test runs outside of the simulation',
   sqlite: 'it reads the real disk; use a database that is JavaScript or WebAssembly only',
+  ffi: addonAdvice,
+  sea: 'the service runs from its files; read the asset with node:fs',
 };
 
-const otherwise = 'replace the package that calls it';
+export const usualAdvice = 'leave the call out, or replace the package that makes it';
 
-/** `members` stand beside what is refused: facts that code asks before it calls. */
-export const refuse =
-  (name: string, members: Readonly<Record<string, unknown>> = {}): MakeModule =>
-  () => {
-    const names = functionsOfRefused[name] ?? [];
-    const refused = names.map((key): [string, unknown] => [key, refusedCall(name, key)]);
-    const constants = runtimeModule(name)?.constants ?? {};
-    return { ...Object.fromEntries(refused), constants, ...members };
-  };
-
-/** A function that is called and a class that is made or extended. */
-export function refusedCall(module: string, key: string): unknown {
+/** A function that throws when it is called, constructed or extended and constructed. */
+export function refusedFunction(call: string, remedy: string = usualAdvice): unknown {
   const refused = function (): never {
-    const call = new.target === undefined ? `node:${module}.${key}` : `new node:${module}.${key}`;
-    throw new RefusedError(call, advice[module] ?? otherwise);
+    throw new RefusedError(new.target === undefined ? call : `new ${call}`, remedy);
   };
-  Object.defineProperty(refused, 'name', { value: key });
-  return refused;
+  return Object.defineProperty(refused, 'name', { value: call.split('.').at(-1) });
 }
 
-export const workerThreads: Readonly<Record<string, unknown>> = {
-  isMainThread: true,
-  threadId: 0,
-  parentPort: null,
-  workerData: null,
-  resourceLimits: {},
-  // No message is ever posted to another thread.
-  markAsUncloneable() {},
-  markAsUntransferable() {},
-};
+export const refusedCall = (module: string, key: string, remedy = advice[module]): unknown =>
+  refusedFunction(`node:${module}.${key}`, remedy);
 
-const clusterFacts: Readonly<Record<string, unknown>> = {
-  isPrimary: true,
-  isMaster: true,
-  isWorker: false,
-  worker: undefined,
-  workers: {},
-  settings: {},
-  // They only configure `fork`, which is refused.
-  setupPrimary() {},
-  setupMaster() {},
-  on() {},
-};
+/** Members of a class or object of a module. `names` are separated by spaces. */
+export const refusedMethods = (module: string, owner: string, names: string): Members =>
+  Object.fromEntries(
+    names.split(' ').map((name) => [name, refusedCall(module, `${owner}.${name}`)]),
+  );
 
-/** As in Node, a process with NODE_UNIQUE_ID is a worker. It has no primary to send messages to. */
-export const makeCluster: MakeModule = (context) => {
-  const { process } = context;
-  if (!process.env.NODE_UNIQUE_ID) return refuse('cluster', clusterFacts)(context);
-  const Emitter = context.module('events') as new () => object;
-  const worker = Object.assign(new Emitter(), { id: Number(process.env.NODE_UNIQUE_ID), process });
-  const role = { isPrimary: false, isMaster: false, isWorker: true, worker };
-  return refuse('cluster', { ...clusterFacts, ...role })(context);
-};
+/** Gives a module a refusal for each export of Node that it does not provide. */
+export function withRefusals(name: string, module: unknown): unknown {
+  const members = module as Members;
+  for (const key of exportsOf(name))
+    if (!Object.hasOwn(members, key)) members[key] = refusedCall(name, key);
+  return module;
+}
+
+/** Throws if `given` turns on an option that is not honoured. `remedies` is by option. */
+export function refuseOptions(
+  call: string,
+  given: unknown,
+  remedies: Readonly<Record<string, string>>,
+): void {
+  for (const [name, remedy] of Object.entries(remedies)) {
+    if ((given as Members | null | undefined)?.[name])
+      throw new RefusedError(`the option ${name} of ${call}`, remedy);
+  }
+}

@@ -1,48 +1,54 @@
-/** The modules of the runtime as the simulated machine has them: what answers to `node:…`. */
+/** What each built-in module provides. `withRefusals` adds the rest of its exports. */
 
+import { makeAssert } from './assert.ts';
 import { makeAsyncHooks } from './async-hooks.ts';
 import type { MakeModule } from './context.ts';
-import { makeCrypto } from './crypto.ts';
+import { makeCrypto } from './crypto/crypto.ts';
 import { makeDiagnosticsChannel } from './diagnostics-channel.ts';
 import { makeDns, makeDnsPromises } from './dns.ts';
 import { makeEvents } from './events.ts';
 import { makeFs, makeFsPromises } from './fs/fs.ts';
 import { makeHttp, makeHttps } from './http/http.ts';
+import { internalModules } from './internals.ts';
 import { makeOs, makeTty } from './machine.ts';
 import { makeNet } from './net/net.ts';
 import { makeConsole, makeModule, makeProcess } from './own-state.ts';
-import { makeBuffer, makePath, makeUrl, makeUtil, makeV8, pass, passFunction } from './passed.ts';
+import { makeBuffer, makeConstants, makePath, makeUrl, makeV8, pass } from './passed.ts';
 import { makePerformanceHooks } from './performance/performance.ts';
 import { makeReadline } from './readline.ts';
-import { makeCluster, refuse, workerThreads } from './refusals.ts';
-import { makeStream, makeStreamConsumers, makeWebStreams } from './stream.ts';
+import * as refused from './refused-modules.ts';
+import { makeStream, makeStreamConsumers } from './stream.ts';
 import { makeTimers, makeTimersPromises } from './timers.ts';
 import { makeTls } from './tls.ts';
+import { makeUtil } from './util.ts';
+import { makeWebStreams } from './web/streams.ts';
 import { makeZlib } from './zlib/zlib.ts';
 
 export const runtimeModules: Readonly<Record<string, MakeModule>> = {
-  assert: passFunction('assert'),
-  'assert/strict': passFunction('assert/strict'),
+  ...internalModules,
+  assert: makeAssert,
+  'assert/strict': ({ module }) => (module('assert') as { strict: unknown }).strict,
   async_hooks: makeAsyncHooks,
   buffer: makeBuffer,
-  child_process: refuse('child_process'),
-  cluster: makeCluster,
+  child_process: refused.withoutMembers,
+  cluster: refused.makeCluster,
   console: makeConsole,
-  constants: pass('constants'),
+  constants: makeConstants,
   crypto: makeCrypto,
-  dgram: refuse('dgram'),
+  dgram: refused.withoutMembers,
   diagnostics_channel: makeDiagnosticsChannel,
   dns: makeDns,
   'dns/promises': makeDnsPromises,
-  domain: refuse('domain'),
+  domain: refused.makeDomain,
   events: makeEvents,
+  ffi: refused.makeFfi,
   fs: makeFs,
   'fs/promises': makeFsPromises,
   http: makeHttp,
-  http2: refuse('http2'),
+  http2: refused.makeHttp2,
   https: makeHttps,
-  inspector: refuse('inspector', { url: () => undefined }),
-  'inspector/promises': refuse('inspector/promises', { url: () => undefined }),
+  inspector: refused.makeInspector,
+  'inspector/promises': refused.makeInspector,
   module: makeModule,
   net: makeNet,
   os: makeOs,
@@ -54,27 +60,29 @@ export const runtimeModules: Readonly<Record<string, MakeModule>> = {
   punycode: pass('punycode'),
   querystring: pass('querystring'),
   readline: makeReadline,
-  'readline/promises': refuse('readline/promises'),
-  repl: refuse('repl'),
-  sqlite: refuse('sqlite'),
+  'readline/promises': refused.withoutMembers,
+  repl: refused.makeRepl,
+  sea: refused.makeSea,
+  sqlite: refused.withConstants('sqlite'),
   stream: makeStream,
   'stream/consumers': makeStreamConsumers,
   'stream/promises': ({ module }) => (module('stream') as { promises: unknown }).promises,
   'stream/web': makeWebStreams,
   string_decoder: pass('string_decoder'),
   sys: makeUtil,
-  test: refuse('test'),
+  test: refused.makeTest,
+  'test/reporters': refused.withoutMembers,
   timers: makeTimers,
   'timers/promises': makeTimersPromises,
   tls: makeTls,
-  trace_events: refuse('trace_events'),
+  trace_events: refused.withoutMembers,
   tty: makeTty,
   url: makeUrl,
   util: makeUtil,
   'util/types': pass('util/types'),
   v8: makeV8,
-  vm: refuse('vm'),
-  wasi: refuse('wasi'),
-  worker_threads: refuse('worker_threads', workerThreads),
+  vm: refused.withConstants('vm'),
+  wasi: refused.withoutMembers,
+  worker_threads: refused.makeWorkerThreads,
   zlib: makeZlib,
 };

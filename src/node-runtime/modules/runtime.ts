@@ -1,8 +1,12 @@
 /** The runtime's own modules, for those of the simulated machine that are made of them. */
+import { exportsOf } from '../loader/builtin-names.ts';
 import { defineLazily } from '../process/globals.ts';
-import { namesOfPassed } from './node-names.ts';
+import { refusedCall } from './refusals.ts';
 
 type Members = Record<string, unknown>;
+
+/** For a function of Node that Deno or Bun lacks. */
+export const lackingAdvice = 'the runtime that runs Ordeal lacks it; run Ordeal on Node';
 
 /** The module itself; null where the runtime has none of this name. */
 export function runtimeModule(name: string): Members | null {
@@ -10,17 +14,16 @@ export function runtimeModule(name: string): Members | null {
 }
 
 /**
- * A copy of what Node 20 has there, so that what a package puts there stays in its process, and
- * that it finds the same on every runtime.
+ * A copy with Node's exports, so that what a package puts there stays in its process, and that it
+ * finds the same names on every runtime.
  */
 export function copyOf(name: string, without: (key: string) => boolean = () => false): Members {
-  const module = runtimeModule(name);
+  const module = runtimeModule(name) ?? {};
   const copy: Members = {};
-  if (module === null) return copy;
-  for (const key of namesOfPassed[name] ?? Object.keys(module)) {
+  for (const key of exportsOf(name).filter((one) => !without(one))) {
     const descriptor = Object.getOwnPropertyDescriptor(module, key);
-    if (descriptor === undefined || without(key)) continue;
-    if (descriptor.get !== undefined) defineLazily(copy, key, () => module[key]);
+    if (descriptor === undefined) copy[key] = refusedCall(name, key, lackingAdvice);
+    else if (descriptor.get !== undefined) defineLazily(copy, key, () => module[key]);
     else copy[key] = descriptor.value;
   }
   return copy;

@@ -4,16 +4,31 @@
  */
 
 import type * as NodeStream from 'node:stream';
-import type { MakeModule } from './context.ts';
-import { copyOf } from './runtime.ts';
-import { addWebAdapters } from './web-adapters.ts';
+import { abortError } from './arguments.ts';
+import type { MakeModule, ModuleContext } from './context.ts';
+import { refusedMethods } from './refusals.ts';
+import { addWebAdapters } from './web/adapters.ts';
+import type { Web } from './web/streams.ts';
 
 export type Streams = typeof NodeStream;
 
-export const makeStream: MakeModule = ({ own, globals }) => {
+export const makeStream: MakeModule = ({ own, module }) => {
   const streams = own('readable-stream/lib/stream.js') as Streams;
-  addWebAdapters(streams, globals.ReadableStream as typeof ReadableStream);
-  return Object.assign(streams, { duplexPair: (options?: object) => duplexPair(streams, options) });
+  addWebAdapters(streams, () => module('stream/web') as Web);
+  // The package has the streams of Node 18, whose buffers were a quarter of this size.
+  streams.setDefaultHighWaterMark(false, 65_536);
+  streams.Writable.prototype[Symbol.asyncDispose] = async function () {
+    const ending = streams.promises.finished(this).catch((error: Error) => {
+      if (error.name !== 'AbortError') throw error;
+    });
+    this.destroy(this.writableFinished ? undefined : abortError({} as AbortSignal));
+    await ending;
+  };
+  Object.assign(streams.Writable, refusedMethods('stream', 'Writable', 'writeKnownBuffer'));
+  return Object.assign(streams, {
+    _isArrayBufferView: ArrayBuffer.isView,
+    duplexPair: (options?: object) => duplexPair(streams, options),
+  });
 };
 
 /** What is written to one side is read from the other. */
@@ -35,14 +50,8 @@ function duplexPair({ Duplex }: Streams, options?: object): NodeStream.Duplex[] 
   return sides;
 }
 
-/** node:stream/web, whose ReadableStream is the global one. */
-export const makeWebStreams: MakeModule = ({ globals }) => ({
-  ...copyOf('stream/web'),
-  ReadableStream: globals.ReadableStream,
-});
-
 /** node:stream/consumers. */
-export function makeStreamConsumers(): unknown {
+export function makeStreamConsumers({ globals }: ModuleContext): unknown {
   const buffer = async (stream: AsyncIterable<Uint8Array | string>): Promise<Buffer> => {
     const parts: Buffer[] = [];
     for await (const part of stream) parts.push(Buffer.from(part as Uint8Array));
@@ -58,7 +67,8 @@ export function makeStreamConsumers(): unknown {
       const { buffer: bytes, byteOffset, length } = await buffer(stream);
       return bytes.slice(byteOffset, byteOffset + length);
     },
+    bytes: async (stream: AsyncIterable<Uint8Array>) => new Uint8Array(await buffer(stream)),
     blob: async (stream: AsyncIterable<Uint8Array>) =>
-      new Blob([(await buffer(stream)) as Buffer<ArrayBuffer>]),
+      new (globals.Blob as typeof Blob)([new Uint8Array(await buffer(stream))]),
   };
 }

@@ -7,7 +7,7 @@ import type { ModuleContext } from './context.ts';
 import { type ConnectOptions, connectArguments } from './net/options.ts';
 import type { Server, ServerClass } from './net/server.ts';
 import type { Socket, SocketClass, SocketOptions } from './net/socket.ts';
-import { refusedCall } from './refusals.ts';
+import { refusedCall, refusedMethods } from './refusals.ts';
 import { runtimeModule } from './runtime.ts';
 
 interface Secure extends Socket {
@@ -29,7 +29,14 @@ const sessionMethods = {
   isSessionReused: (): boolean => false,
   setServername(): void {},
   setMaxSendFragment: (): boolean => true,
+  disableRenegotiation(): void {},
+  getPeerX509Certificate: (): undefined => undefined,
+  getX509Certificate: (): undefined => undefined,
 };
+const ofHandshakes = [
+  'renegotiate exportKeyingMaterial setSession setKeyCert getSharedSigalgs getEphemeralKeyInfo',
+  'getFinished getPeerFinished getTLSTicket enableTrace',
+].join(' ');
 
 export function makeTls({ module, realm }: ModuleContext): unknown {
   const net = module('net') as { Socket: SocketClass; Server: ServerClass };
@@ -41,7 +48,11 @@ export function makeTls({ module, realm }: ModuleContext): unknown {
     /** Packages that speak HTTP/2 look here for a class of Node's own, in case they need it. */
     readonly _handle = { _parentWrap: {} };
   }
-  Object.assign(TLSSocket.prototype, sessionMethods);
+  Object.assign(
+    TLSSocket.prototype,
+    sessionMethods,
+    refusedMethods('tls', 'TLSSocket', ofHandshakes),
+  );
   const secured = (socket: Secure): void => {
     socket.emit('secureConnect');
   };
@@ -68,7 +79,12 @@ export function makeTls({ module, realm }: ModuleContext): unknown {
       server.emit('secureConnection', socket);
     });
   };
-  const unencrypted = { setSecureContext() {}, addContext() {}, setTicketKeys() {} };
+  const unencrypted = {
+    setSecureContext() {},
+    addContext() {},
+    setTicketKeys() {},
+    ...refusedMethods('tls', 'Server', 'getTicketKeys'),
+  };
   const TlsServer = callable('Server', net.Server, initialize, unencrypted);
   const { DEFAULT_MIN_VERSION, DEFAULT_MAX_VERSION, DEFAULT_CIPHERS } = runtimeModule('tls') ?? {};
   return {
@@ -79,7 +95,12 @@ export function makeTls({ module, realm }: ModuleContext): unknown {
     createSecureContext: () => ({ context: {} }),
     checkServerIdentity: () => undefined,
     getCiphers: () => [],
+    // No certificate is checked, so every list of authorities has the same effect.
     rootCertificates: [],
+    getCACertificates: () => [],
+    setDefaultCACertificates() {},
+    CLIENT_RENEG_LIMIT: 3,
+    CLIENT_RENEG_WINDOW: 600,
     createSecurePair: refusedCall('tls', 'createSecurePair'),
     ...{ DEFAULT_MIN_VERSION, DEFAULT_MAX_VERSION, DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE: 'auto' },
   };

@@ -35,11 +35,3 @@ export function bindCause<T extends () => void>(task: T): T {
   const cause = currentCause();
   return (() => withCause(cause, task)) as T;
 }
-
-/**
- * Call after a probed run. On Node 20 and 22, tracking slows down every promise of the runtime
- * until it is stopped. The next probed process starts it again.
- */
-export function stopTrackingSites(): void {
-  storage.disable();
-}

@@ -13,8 +13,11 @@ import { type LoaderOptions, ModuleLoader } from '../loader/module-loader.ts';
 import { realPath } from '../loader/package-files.ts';
 import { type Replacements, withReplacements } from '../loader/replacements.ts';
 import type { ModuleContext } from '../modules/context.ts';
+import { withRefusals } from '../modules/refusals.ts';
 import { runtimeModules } from '../modules/registry.ts';
 import { globalTimers } from '../modules/timers.ts';
+import { browserGlobals } from '../modules/web/browser-globals.ts';
+import type { Web } from '../modules/web/streams.ts';
 import { keepCausesIn } from '../probe/libraries.ts';
 import type { CodeObservers } from '../probe/probe.ts';
 import { resolvers } from '../runtimes/detect.ts';
@@ -27,9 +30,15 @@ import { simulatedDate } from './dates.ts';
 import { parseEnv } from './env-files.ts';
 import { globalsOfModules } from './global-names.ts';
 import { defineLazily, makeGlobals } from './globals.ts';
-import { type ForeignProcess, processMembers, sinceStartMs } from './process-object.ts';
+import {
+  type ForeignProcess,
+  finalization,
+  processMembers,
+  sinceStartMs,
+} from './process-object.ts';
 import type { Project } from './project.ts';
 import type { Output, Realm } from './realm.ts';
+import { simulatedTemporal } from './temporal.ts';
 import { simulatedIntl, zoneOf } from './time-zone.ts';
 import { ProcessTimers } from './timers.ts';
 
@@ -71,7 +80,7 @@ export function assemble(assembly: Assembly): Assembled {
     if (module === undefined) {
       const make = runtimeModules[name];
       if (make === undefined) throw noBuiltin(name);
-      module = make(context);
+      module = withRefusals(name, make(context));
       modules.set(name, module);
     }
     return module;
@@ -85,10 +94,14 @@ export function assemble(assembly: Assembly): Assembled {
     date: simulatedDate(wallMs, zone),
     math: simulatedMath(chance),
     nowMs,
+    zone,
+    webStreams: () => builtin('stream/web') as Web,
     console: simulatedConsole(realm, process, nowMs),
     lazy: {
       crypto: () => (builtin('crypto') as { webcrypto: unknown }).webcrypto,
       Intl: () => simulatedIntl(wallMs, zone),
+      Temporal: () => simulatedTemporal(wallMs, zone),
+      ...browserGlobals(process.version),
       ...moduleGlobals(builtin),
       ...fetchGlobals((specifier) => context.own(specifier)),
       ...added.globals,
@@ -120,6 +133,8 @@ export function assemble(assembly: Assembly): Assembled {
     uptime: { nowMs, timeOrigin: host.clock.wallMs() },
   };
   completeProcess(context);
+  withRefusals('process', process);
+  withRefusals('console', globals.console);
   assembly.onStart?.(scope.object, builtin);
   return { loader, added };
 }
@@ -148,8 +163,9 @@ function standInsOf(
   return { given, addons };
 }
 
-/** What belongs to `fetch`: Node's own implementation, the package undici, in the process. */
-const fetchClasses = ['Request', 'Response', 'Headers', 'FormData'] as const;
+/** Node's own implementation of these and of `fetch` is the package undici. It runs in the process. */
+const fetchClasses = ['Request', 'Response', 'Headers', 'FormData', 'WebSocket'] as const;
+const eventClasses = ['MessageEvent', 'CloseEvent', 'ErrorEvent'] as const;
 
 function moduleGlobals(builtin: (name: string) => unknown): Record<string, () => unknown> {
   return Object.fromEntries(
@@ -163,8 +179,12 @@ function fetchGlobals(own: (specifier: string) => unknown): Record<string, () =>
   type Undici = Record<string, (...values: unknown[]) => unknown>;
   const undici = (): Undici => own('undici') as Undici;
   const classes = fetchClasses.map((name) => [name, () => undici()[name]]);
+  const events = eventClasses.map((name) => [
+    name,
+    () => (own('undici/lib/web/websocket/events.js') as Undici)[name],
+  ]);
   const fetch = (...values: unknown[]): unknown => undici().fetch?.(...values);
-  return { ...Object.fromEntries(classes), fetch: () => fetch };
+  return { ...Object.fromEntries([...classes, ...events]), fetch: () => fetch };
 }
 
 const streamPackage = '/node_modules/readable-stream/';
@@ -180,7 +200,7 @@ const forStreams: Readonly<Record<string, (context: ModuleContext) => unknown>> 
 };
 
 /** Makes the process an emitter, with streams where it is read and written. */
-function completeProcess({ process, module, realm }: ModuleContext): void {
+function completeProcess({ process, module, realm, loader }: ModuleContext): void {
   const Emitter = module('events') as { prototype: object } & ((this: unknown) => void);
   Object.setPrototypeOf(process, Emitter.prototype);
   Emitter.call(process);
@@ -197,11 +217,18 @@ function completeProcess({ process, module, realm }: ModuleContext): void {
       name === 'util' ? (module('util') as { types: unknown }).types : binding(),
     getBuiltinModule: (id: string) =>
       isBuiltin(id) ? module(id.replace(/^node:/, '')) : undefined,
+    finalization: finalization(process),
+    openStdin: () => (process as unknown as NodeJS.Process).stdin.resume(),
     loadEnvFile(path = '.env'): void {
       const { readFileSync } = module('fs') as typeof import('node:fs');
       const values = Object.entries(parseEnv(readFileSync(path, 'utf8')));
       for (const [name, value] of values) process.env[name] ??= value;
     },
+  });
+  Object.defineProperty(process, 'mainModule', {
+    get: () => loader.commonJs.main,
+    set: (value) => Object.defineProperty(process, 'mainModule', { value, writable: true }),
+    configurable: true,
   });
   for (const stream of ['stdout', 'stderr'] as const) {
     defineLazily(process, stream, () => outputStream(module, realm, stream));

@@ -1,5 +1,7 @@
 /** `console`: lines for the output of the process, without colours. */
+
 import { formatWithOptions, inspect } from 'node:util';
+import { callable } from '../modules/callable.ts';
 import type { Output, Realm } from './realm.ts';
 
 type Print = (...values: unknown[]) => void;
@@ -7,6 +9,14 @@ type Print = (...values: unknown[]) => void;
 interface Target {
   readonly print: (stream: Output, text: string) => void;
   readonly nowMs: () => number;
+  readonly style?: Style;
+}
+
+/** Options of the class `Console`. */
+interface Style {
+  readonly colorMode?: boolean | 'auto';
+  readonly inspectOptions?: object;
+  readonly groupIndentation?: number;
 }
 
 export function simulatedConsole(
@@ -20,28 +30,42 @@ export function simulatedConsole(
     if (used !== undefined && Object.hasOwn(used, 'write')) used.write(text);
     else realm.output(stream, text);
   };
-  return { ...consoleOn({ print, nowMs }), Console: consoleClass(nowMs) };
+  const createTask = (): object => ({ run: (task: () => unknown) => task() });
+  return { ...consoleOn({ print, nowMs }), createTask, Console: consoleClass(nowMs) };
 }
+
+const methodNames = Object.keys(consoleOn({ print() {}, nowMs: () => 0 }));
 
 /** Console on streams of the caller's own. */
 function consoleClass(nowMs: () => number): unknown {
   type Stream = { write(text: string): unknown };
-  return function Console(first: Stream | { stdout: Stream; stderr?: Stream }, second?: Stream) {
-    const out = 'stdout' in first ? first.stdout : first;
-    const err = ('stdout' in first ? first.stderr : second) ?? out;
+  type Options = Style & { stdout: Stream; stderr?: Stream };
+  const consoles = new WeakMap<object, Record<string, Print>>();
+  const initialize = (console: Record<string, Print>, first: Stream | Options, second?: Stream) => {
+    const options: Options = 'stdout' in first ? first : { stdout: first, stderr: second ?? first };
     const print = (stream: Output, text: string) =>
-      void (stream === 'stdout' ? out : err).write(text);
-    return consoleOn({ print, nowMs });
+      void (options[stream] ?? options.stdout).write(text);
+    consoles.set(console, consoleOn({ print, nowMs, style: options }));
+    for (const name of methodNames) console[name] = console[name]!.bind(console);
   };
+  const methods = methodNames.map((name) => [
+    name,
+    function (this: object, ...values: unknown[]) {
+      consoles.get(this)![name]!(...values);
+    },
+  ]);
+  return callable('Console', Object, initialize, Object.fromEntries(methods));
 }
 
-function consoleOn({ print, nowMs }: Target): Record<string, Print> {
+function consoleOn({ print, nowMs, style = {} }: Target): Record<string, Print> {
+  const { colorMode, inspectOptions, groupIndentation = 2 } = style;
+  const options = { colors: colorMode === true, ...inspectOptions };
   const counts = new Map<string, number>();
   const timers = new Map<string, number>();
   let indent = '';
   const line = (stream: Output): Print => {
     return (...values) => {
-      const text = formatWithOptions({ colors: false }, ...values);
+      const text = formatWithOptions(options, ...values);
       print(stream, `${indent}${text.replaceAll('\n', `\n${indent}`)}\n`);
     };
   };
@@ -65,14 +89,14 @@ function consoleOn({ print, nowMs }: Target): Record<string, Print> {
     },
     group(...values) {
       if (values.length > 0) out(...values);
-      indent += '  ';
+      indent += ' '.repeat(groupIndentation);
     },
     groupCollapsed(...values) {
       if (values.length > 0) out(...values);
-      indent += '  ';
+      indent += ' '.repeat(groupIndentation);
     },
     groupEnd: () => {
-      indent = indent.slice(2);
+      indent = indent.slice(groupIndentation);
     },
     count(label = 'default') {
       const count = (counts.get(String(label)) ?? 0) + 1;
@@ -87,5 +111,9 @@ function consoleOn({ print, nowMs }: Target): Record<string, Print> {
       timers.delete(String(label));
     },
     clear() {},
+    // As in Node, these have an effect only under an inspector.
+    profile() {},
+    profileEnd() {},
+    timeStamp() {},
   };
 }

@@ -42,7 +42,6 @@ export function eventGlobals(nowMs: () => number, setTimeout: SetTimeout): objec
   return {
     Event: stamping(Event),
     CustomEvent: stamping(CustomEvent),
-    MessageEvent: stamping(MessageEvent),
     AbortController,
     AbortSignal: new Proxy(AbortSignal, {
       get: (target, key) => statics.get(key) ?? Reflect.get(target, key),

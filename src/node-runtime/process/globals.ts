@@ -3,13 +3,14 @@
  * time, chance, the outside or the engine. global-names.ts lists those that are the runtime's own.
  */
 
-import { RefusedError } from '../loader/refused.ts';
-import { readableStreamClass } from '../modules/web-streams.ts';
+import { refusedFunction } from '../modules/refusals.ts';
+import { blobClasses } from '../modules/web/blobs.ts';
+import type { Web } from '../modules/web/streams.ts';
 import { simulatedAtomics } from './atomics.ts';
 import { cloneWithDates } from './dates.ts';
 import { eventGlobals } from './event-times.ts';
 import { passedGlobals } from './global-names.ts';
-import { localized, localizedIfAny } from './locale.ts';
+import { localizers } from './locale.ts';
 import type { Realm } from './realm.ts';
 
 export type Globals = Record<string, unknown>;
@@ -21,10 +22,14 @@ export interface GlobalParts {
   readonly date: DateConstructor;
   readonly math: Math;
   readonly nowMs: () => number;
+  readonly zone: () => string;
+  readonly webStreams: () => Web;
   readonly console: unknown;
   /** Made when they are first used, since they take time to load. */
   readonly lazy: Readonly<Record<string, () => unknown>>;
 }
+
+const oneThread = 'a simulated machine has one thread';
 
 export function makeGlobals(parts: GlobalParts): Globals {
   const { realm } = parts;
@@ -37,25 +42,23 @@ export function makeGlobals(parts: GlobalParts): Globals {
     console: parts.console,
     queueMicrotask: microtasks(realm),
     structuredClone: cloneWithDates(parts.date),
-    __localized: localized,
+    ...localizers(parts.zone),
     __counts: realm.counts,
     __probe: realm.probe?.global,
-    __localizedIfAny: localizedIfAny,
     __loops: () => realm.loops(),
     __spins: Object.assign(() => realm.spins(), { forever: new Promise(() => {}) }),
     ...eventGlobals(parts.nowMs, parts.timers.setTimeout as never),
-    ReadableStream: readableStreamClass(),
+    ...blobClasses(parts.webStreams, parts.date.now),
     // reflect-metadata keeps its registry on this object, which must end with the process.
     Reflect: Object.create(Object.prototype, Object.getOwnPropertyDescriptors(Reflect)),
     WeakRef: StrongRef,
     FinalizationRegistry: NoFinalization,
-    MessageChannel: refusedClass('MessageChannel'),
-    BroadcastChannel: refusedClass('BroadcastChannel'),
+    MessageChannel: refusedFunction('MessageChannel', oneThread),
+    BroadcastChannel: refusedFunction('BroadcastChannel', oneThread),
     WebAssembly: webAssembly(),
   });
   for (const [name, make] of Object.entries(parts.lazy)) defineLazily(globals, name, make);
   defineLazily(globals, 'Atomics', () => simulatedAtomics(realm));
-  defineLazily(globals, 'File', () => fileClass(parts.date.now));
   return globals;
 }
 
@@ -76,15 +79,6 @@ export function defineLazily(target: object, name: string, make: () => unknown):
     set: define,
     enumerable: true,
     configurable: true,
-  });
-}
-
-function fileClass(nowMs: () => number): unknown {
-  return new Proxy(File, {
-    construct(Real, [parts, name, options], target) {
-      const lastModified = options?.lastModified ?? nowMs();
-      return Reflect.construct(Real, [parts, name, { ...options, lastModified }], target);
-    },
   });
 }
 
@@ -124,14 +118,6 @@ class NoFinalization {
   }
 }
 
-function refusedClass(name: string): unknown {
-  return class {
-    constructor() {
-      throw new RefusedError(`new ${name}()`, 'a simulated machine has one thread');
-    }
-  };
-}
-
 interface WasmInterface {
   readonly Module: new (bytes: unknown) => object;
   readonly Instance: new (module: object, imports: unknown) => object;
@@ -146,7 +132,14 @@ function webAssembly(): unknown {
     const module = new real.Module(from);
     return { module, instance: new real.Instance(module, imports) };
   };
-  const own: Globals = { compile, instantiate };
+  type Source = Response | Promise<Response>;
+  const own: Globals = {
+    compile,
+    instantiate,
+    compileStreaming: async (source: Source) => compile(await (await source).arrayBuffer()),
+    instantiateStreaming: async (source: Source, imports?: unknown) =>
+      instantiate(await (await source).arrayBuffer(), imports),
+  };
   return new Proxy(real, {
     get: (target, key) => own[key as string] ?? Reflect.get(target, key),
   });

@@ -11,25 +11,42 @@ interface CompareOptions {
 const marks = /\p{M}/gu;
 const piece = /\d+|\D+/g;
 
-type Localized = 'localeCompare' | 'toLocaleString';
-type Methods = Record<Localized, (...values: unknown[]) => unknown>;
+type Methods = Record<string, (...values: unknown[]) => unknown>;
 
 export const defaultLocale = 'en-US';
 
-/** Stands in for `value[method](…)`, whose result would depend on the real machine's locale. */
-export function localized(method: Localized, value: unknown, ...given: unknown[]): unknown {
-  if (method === 'localeCompare' && (typeof value === 'string' || value instanceof String)) {
-    return compareTexts(String(value), String(given[0]), (given[2] ?? {}) as CompareOptions);
-  }
-  const isNumeric = typeof value === 'number' || typeof value === 'bigint' || Array.isArray(value);
-  if (isNumeric) given[0] ??= defaultLocale;
-  return (value as Methods)[method](...given);
-}
+/** The engine would take the real machine's locale if it supports none of those given. */
+export const localesOf = (given: unknown): string[] =>
+  [given ?? [], defaultLocale].flat() as string[];
 
-/** The same where the value may be missing: `value?.localeCompare(other)`. */
-export function localizedIfAny(method: Localized, value: unknown): unknown {
-  if (value === undefined || value === null) return undefined;
-  return (...given: unknown[]) => localized(method, value, ...given);
+/**
+ * The helpers that the loader puts in place of `value.localeCompare(…)` and `value.toLocale…(…)`,
+ * whose results would depend on the real machine's locale and zone.
+ */
+export function localizers(zone: () => string): Record<string, unknown> {
+  const localized = (method: string, value: unknown, ...given: unknown[]): unknown => {
+    const [locales, options] = given as [unknown, Intl.DateTimeFormatOptions?];
+    const call = (...values: unknown[]): unknown => (value as Methods)[method]!(...values);
+    if (typeof value === 'string' || value instanceof String) {
+      if (method !== 'localeCompare') return call(localesOf(locales));
+      return compareTexts(String(value), String(given[0]), (given[2] ?? {}) as CompareOptions);
+    }
+    if (Array.isArray(value) && method === 'toLocaleString')
+      return value.map((one) => (one == null ? '' : localized(method, one, ...given))).join();
+    const kind = Object.prototype.toString.call(value);
+    if (kind === '[object Temporal.Instant]')
+      return call(localesOf(locales), { ...options, timeZone: options?.timeZone ?? zone() });
+    const isBuiltIn = /^\[object (Number|BigInt|Temporal\.\w+|\w+\d+\w*Array)\]$/.test(kind);
+    return isBuiltIn ? call(localesOf(locales), options) : call(...given);
+  };
+  return {
+    __localized: localized,
+    // For `value?.localeCompare(other)`.
+    __localizedIfAny: (method: string, value: unknown) =>
+      value === undefined || value === null
+        ? undefined
+        : (...given: unknown[]) => localized(method, value, ...given),
+  };
 }
 
 function compareTexts(text: string, other: string, options: CompareOptions): number {

@@ -5,8 +5,10 @@
  */
 import type { EventEmitter } from 'node:events';
 import { posix } from 'node:path';
+import { inspect } from 'node:util';
 import { microsPerMs, microsPerSecond } from '../../base/time.ts';
-import { addonAdvice, RefusedError } from '../loader/refused.ts';
+import { addonAdvice } from '../loader/refused.ts';
+import { refusedFunction, refusedMethods } from '../modules/refusals.ts';
 import { versionMembers } from './node-version.ts';
 import type { Realm } from './realm.ts';
 
@@ -21,6 +23,7 @@ export interface ProcessOptions {
 /** What the rest of the wing needs of it. */
 export interface ForeignProcess extends EventEmitter {
   exitCode: number | undefined;
+  readonly version: string;
   readonly env: Record<string, string>;
   cwd(): string;
 }
@@ -59,6 +62,7 @@ export function processMembers(realm: Realm, options: ProcessOptions): Record<st
     reallyExit: (code = 0) => realm.exit(code),
     abort: () => realm.exit(134, 'abort'),
     ...directories(options.cwd),
+    ...credentials(),
     kill: (target: number, signal: string | number = 'SIGTERM') => kill(realm, pid, target, signal),
     emitWarning(warning: unknown) {
       realm.output(
@@ -75,14 +79,17 @@ export function processMembers(realm: Realm, options: ProcessOptions): Record<st
 
 /** Whatever is put there becomes a text, as the system has no other values. */
 function environment(given: Readonly<Record<string, string>>): Record<string, string> {
-  return new Proxy<Record<string, string>>(
-    { ...given },
-    {
-      set: (target, name, value) => Reflect.set(target, name, `${value}`),
-      defineProperty: (target, name, descriptor) =>
-        Reflect.defineProperty(target, name, { ...descriptor, value: `${descriptor.value}` }),
-    },
-  );
+  const values = { ...given };
+  // Node would print it as a proxy.
+  Object.defineProperty(values, inspect.custom, {
+    value: () => ({ ...values }),
+    configurable: true,
+  });
+  return new Proxy<Record<string, string>>(values, {
+    set: (target, name, value) => Reflect.set(target, name, `${value}`),
+    defineProperty: (target, name, descriptor) =>
+      Reflect.defineProperty(target, name, { ...descriptor, value: `${descriptor.value}` }),
+  });
 }
 
 function highResolutionTime(realm: Realm) {
@@ -114,6 +121,27 @@ function directories(start: string) {
   };
 }
 
+/** The process starts as root. Its ids can change, but no file checks them. */
+function credentials(): Record<string, unknown> {
+  const ids = { uid: 0, euid: 0, gid: 0, egid: 0 };
+  let groups = [0];
+  // The machine has no list of users, so every other name is one ordinary user.
+  const idOf = (id: number | string): number =>
+    typeof id === 'number' ? id : id === 'root' ? 0 : 1000;
+  const members: Record<string, unknown> = {
+    getgroups: () => [...groups],
+    setgroups(given: (number | string)[]) {
+      groups = given.map(idOf);
+    },
+  };
+  for (const name of ['uid', 'euid', 'gid', 'egid'] as const) {
+    members[`get${name}`] = () => ids[name];
+    members[`set${name}`] = (id: number | string) =>
+      void Object.assign(ids, { [name]: idOf(id), [name.replace(/^e?/, 'e')]: idOf(id) });
+  }
+  return members;
+}
+
 /** A process may signal itself; there is no other on its machine. */
 function kill(realm: Realm, pid: number, target: number, signal: string | number): boolean {
   if (target !== pid) {
@@ -136,6 +164,28 @@ export function receiveSignal(realm: Realm, name: string): void {
   else if (name !== 'SIGCONT') realm.end(128 + number, name);
 }
 
+type Referable = Record<string | symbol, (() => void) | undefined> | null | undefined;
+
+const referencing = (name: 'ref' | 'unref') => (target: Referable) =>
+  void (target?.[Symbol.for(`nodejs.${name}`)] ?? target?.[name])?.call(target);
+
+/** `process.finalization`. No object is ever collected, so every registered callback runs. */
+export function finalization(process: EventEmitter): object {
+  const undoers = new Map<object, (() => void)[]>();
+  const registering = (event: string) => (target: object, run: (...values: unknown[]) => void) => {
+    const listener = (): void => run(target, event);
+    process.once(event, listener);
+    undoers.getOrInsert(target, []).push(() => process.off(event, listener));
+  };
+  return {
+    register: registering('exit'),
+    registerBeforeExit: registering('beforeExit'),
+    unregister(target: object) {
+      for (const undo of undoers.get(target)?.splice(0) ?? []) undo();
+    },
+  };
+}
+
 const constants = {
   title: 'node',
   arch: 'x64',
@@ -144,19 +194,38 @@ const constants = {
   execPath: '/usr/bin/node',
   execArgv: [],
   ppid: 1,
-  features: { inspector: false, ipv6: true, tls: true, typescript: false },
+  debugPort: 9229,
+  domain: null,
+  moduleLoadList: [],
+  sourceMapsEnabled: false,
+  _exiting: false,
+  _preload_modules: [],
+  features: {
+    inspector: false,
+    debug: false,
+    uv: true,
+    ipv6: true,
+    tls: true,
+    tls_alpn: true,
+    tls_sni: true,
+    tls_ocsp: true,
+    openssl_is_boringssl: false,
+    cached_builtins: true,
+    require_module: true,
+    dtls: false,
+    quic: false,
+    typescript: 'strip',
+  },
   config: { variables: {}, target_defaults: {} },
   connected: false,
   noDeprecation: false,
   throwDeprecation: false,
   // Addon loaders read the C library from it, and would otherwise start `ldd`.
-  report: { getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }) },
+  report: {
+    ...refusedMethods('process', 'report', 'writeReport'),
+    getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }),
+  },
   allowedNodeEnvironmentFlags: new Set(),
-  getuid: () => 0,
-  geteuid: () => 0,
-  getgid: () => 0,
-  getegid: () => 0,
-  getgroups: () => [0],
   memoryUsage: Object.assign(
     () => ({
       rss: memoryBytes / 8,
@@ -170,28 +239,25 @@ const constants = {
   availableMemory: () => memoryBytes,
   constrainedMemory: () => memoryBytes,
   cpuUsage: () => ({ user: 0, system: 0 }),
+  threadCpuUsage: () => ({ user: 0, system: 0 }),
   resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: memoryBytes / 8192 }),
   getActiveResourcesInfo: () => [],
+  // prom-client calls these two if they exist.
+  _getActiveHandles: () => [],
+  _getActiveRequests: () => [],
+  ref: referencing('ref'),
+  unref: referencing('unref'),
   setSourceMapsEnabled() {},
   hasUncaughtExceptionCaptureCallback: () => false,
 } as const;
 
-const refusals = Object.fromEntries(
-  ['binding', 'dlopen', 'send', 'disconnect', 'setUncaughtExceptionCaptureCallback'].map((name) => [
-    name,
-    // A process without a parent has no channel to it, and packages look whether there is one.
-    name === 'send' || name === 'disconnect' ? undefined : refuse(name),
-  ]),
-);
-
-function refuse(name: string) {
-  return () => {
-    throw new RefusedError(
-      `process.${name}`,
-      name === 'dlopen' ? addonAdvice : 'leave it out, or replace the package that calls it',
-    );
-  };
-}
+const refusals = {
+  binding: refusedFunction('process.binding'),
+  dlopen: refusedFunction('process.dlopen', addonAdvice),
+  // A process without a parent has no channel to it, and packages look whether there is one.
+  send: undefined,
+  disconnect: undefined,
+};
 
 /** Milliseconds since the process began, with a fraction: what `performance.now` tells. */
 export function sinceStartMs(realm: Realm): () => number {

@@ -1,6 +1,6 @@
 /** Local time of a process: the IANA zone in `TZ`, or UTC. The real machine's zone never counts. */
 
-import { defaultLocale } from './locale.ts';
+import { localesOf } from './locale.ts';
 import type { Realm } from './realm.ts';
 
 const dayMs = 86_400_000;
@@ -10,7 +10,7 @@ export function formatOf(locale: unknown, options: object): Intl.DateTimeFormat 
   const key = JSON.stringify([locale, options]);
   let format = formats.get(key);
   if (format === undefined) {
-    format = new Intl.DateTimeFormat((locale ?? defaultLocale) as string, options);
+    format = new Intl.DateTimeFormat(localesOf(locale), options);
     formats.set(key, format);
   }
   return format;
@@ -56,7 +56,8 @@ export function simulatedIntl(nowMs: () => number, zone: () => string): object {
   for (const name of Object.getOwnPropertyNames(Intl)) {
     const Real = intl[name];
     if (!('supportedLocalesOf' in Real)) continue;
-    const make = ([locale = defaultLocale, options]: unknown[], target: typeof Real): object => {
+    const make = ([locales, options]: unknown[], target: typeof Real): object => {
+      const locale = localesOf(locales);
       if (name !== 'DateTimeFormat') return Reflect.construct(Real, [locale, options], target);
       const given = options as Intl.DateTimeFormatOptions | undefined;
       const zoned = { ...given, timeZone: given?.timeZone ?? zone() };

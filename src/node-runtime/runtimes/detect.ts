@@ -37,7 +37,7 @@ function neededRuntime(entry: string): RuntimeName {
   const needsBun = loaded.some((file) => hasImport(file, isForBun)) || needsGlobal(files, 'Bun');
   if (needsDeno !== needsBun) return needsDeno ? 'deno' : 'bun';
   const marked = markedRuntimes(entry).filter((name) => name !== 'node');
-  return marked.length === 1 && neverStartsOnNode(entry, files) ? marked[0]! : 'node';
+  return marked.length === 1 && startsAsOnDenoOrBun(entry, files) ? marked[0]! : 'node';
 }
 
 const isForBun = (specifier: string): boolean => /^bun(:|$)/.test(specifier);
@@ -68,8 +68,8 @@ function hasImport(file: string, matches: (specifier: string, from: string) => b
   }
 }
 
-/** Whether the service relies on its runtime to call its main function or to serve its handler. */
-function neverStartsOnNode(entry: string, files: readonly string[]): boolean {
+/** Whether the entry is written as a service of Deno or Bun is, in a project with their files. */
+function startsAsOnDenoOrBun(entry: string, files: readonly string[]): boolean {
   const imports = files.flatMap(allImports);
   if (imports.includes('elysia')) return !imports.some((name) => /^@elysia\w*\/node$/.test(name));
   const code = codeOf(entry);
@@ -96,9 +96,7 @@ function needsGlobal(files: readonly string[], name: string): boolean {
   return users.some((file) => {
     try {
       const { source, format } = readSource(file);
-      return isUse(
-        parseTree(source.code, format === 'unsaid' ? formatByTrial(source.code) : format),
-      );
+      return isUse(parseTree(source.code, format === 'unsaid' ? formatByTrial(source) : format));
     } catch {
       // The import check reports a syntax error with its line.
       return false;

@@ -106,11 +106,11 @@ export function siteOfCaller(): SourceSite | null {
 }
 
 /** The program's synchronous frames on the current stack, innermost first, packages included. */
-export function callerFrames(): { file: string; line: number }[] {
-  return scriptFrames().map(
-    ({ url, line, column }) =>
-      scripts.get(url)?.original(line, column) ?? { file: percentDecoded(url), line },
-  );
+export function callerFrames(): { name: string; file: string; line: number; column: number }[] {
+  return scriptFrames().map(({ name, url, line, column }) => ({
+    name,
+    ...(scripts.get(url)?.original(line, column) ?? { file: percentDecoded(url), line, column }),
+  }));
 }
 
 /** The file of the program's innermost frame, without applying its source map. */
@@ -119,7 +119,7 @@ export function callerFile(): string | null {
   return frame === undefined ? null : percentDecoded(frame.url.replace(/\?\w+$/, ''));
 }
 
-function scriptFrames(): { url: string; line: number; column: number }[] {
+function scriptFrames(): { name: string; url: string; line: number; column: number }[] {
   const { stackTraceLimit, prepareStackTrace } = Error;
   Error.stackTraceLimit = 1000;
   Error.prepareStackTrace = (_, frames) => frames.join('\n');
@@ -128,6 +128,8 @@ function scriptFrames(): { url: string; line: number; column: number }[] {
   return stack.split('\n').flatMap((frame) => {
     const [, url = '', line, column] = location.exec(frame) ?? [];
     if (!scripts.has(url) || frame.startsWith('async ')) return [];
-    return [{ url, line: Number(line), column: Number(column) }];
+    // The engines name a module's own code after the `eval` that compiled it.
+    const [, name = ''] = /^(?:new )?(?:\S*\.)?(?!eval )([\w$#]+) [[(]/.exec(frame) ?? [];
+    return [{ name, url, line: Number(line), column: Number(column) }];
   });
 }

@@ -2,7 +2,6 @@
 import type { EventEmitter } from 'node:events';
 import type { Writable } from 'node:stream';
 import type { ModuleContext } from '../modules/context.ts';
-import { withResolvers } from '../process/newer-builtins.ts';
 import { callerFrames } from '../source/stacks.ts';
 
 type Destination = Writable & { flushSync?(): void };
@@ -19,7 +18,7 @@ export function pinoModules(
   entry: string,
 ): (specifier: string, from: string) => unknown {
   /** The first logger's levels and keys, which some transports wait for. */
-  const { promise: config, resolve: onConfig } = withResolvers();
+  const { promise: config, resolve: onConfig } = Promise.withResolvers<unknown>();
   return (specifier, from) => {
     if (from.includes('/node_modules/pino-abstract-transport/')) {
       if (!specifier.endsWith('worker_threads')) return undefined;

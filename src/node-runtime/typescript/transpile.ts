@@ -31,7 +31,7 @@ export function transpile(path: string): Transpiled {
   if (/\.d\.[cm]?ts$/.test(path)) return { code: '', format: 'commonjs', map: null };
   const source = readText(path);
   const configured = optionsFor(path);
-  const format = formatFor(path, source, configured ?? {});
+  const format = formatFor(path, source, configured);
   const { outputText, sourceMapText, diagnostics } = compiler().transpileModule(source, {
     // The compiler takes the format from the extension, and then supports `import x = require()`.
     fileName: format === 'module' ? path.replace(/\.ts$/, '.mts') : path,
@@ -78,15 +78,38 @@ function emitOptions(
 }
 
 /** Where neither the extension nor package.json asks for a module, the file and tsconfig decide. */
-function formatFor(path: string, source: string, { module = 0 }: ts.CompilerOptions) {
+function formatFor(path: string, source: string, configured: ts.CompilerOptions | null) {
   if (path.endsWith('.cts')) return 'commonjs';
   if (path.endsWith('.mts') || formatOf(path) === 'module') return 'module';
   if (needsModule(path, source)) return 'module';
   const { ES2015, ESNext, Preserve } = compiler().ModuleKind;
+  const { module = 0 } = configured ?? {};
   const emitsModules =
-    (module >= ES2015 && module <= ESNext) || module === Preserve || importsAsModule(path);
+    (module >= ES2015 && module <= ESNext) ||
+    module === Preserve ||
+    isModuleForNode(path, source, configured) ||
+    importsAsModule(path);
   const usesCommonJs = /\brequire[(.]|\b__(?:dir|file)name\b|\bmodule\.exports\b|\bexport\s*=/;
   return emitsModules && !usesCommonJs.test(source) ? 'module' : 'commonjs';
+}
+
+/** Without a build, Node strips the types, and takes a file with `import` or `export` for a module. */
+function isModuleForNode(
+  path: string,
+  source: string,
+  configured: ts.CompilerOptions | null,
+): boolean {
+  const runsUnbuilt =
+    configured === null ||
+    configured.erasableSyntaxOnly ||
+    configured.allowImportingTsExtensions ||
+    configured.rewriteRelativeImportExtensions;
+  return (
+    Boolean(runsUnbuilt) &&
+    path.endsWith('.ts') &&
+    formatOf(path) === 'unsaid' &&
+    /^(import|export)\b/m.test(source)
+  );
 }
 
 const awaiting = projectCache<boolean>();
@@ -108,7 +131,11 @@ function needsModule(path: string, source: string, countsMeta = true): boolean {
   const visit = (node: ts.Node, isTop: boolean): boolean => {
     if (ts.isMetaProperty(node) && node.keywordToken === ts.SyntaxKind.ImportKeyword)
       return countsMeta;
-    const awaits = ts.isAwaitExpression(node) || (ts.isForOfStatement(node) && node.awaitModifier);
+    const awaits =
+      ts.isAwaitExpression(node) ||
+      (ts.isForOfStatement(node) && node.awaitModifier) ||
+      (ts.isVariableDeclarationList(node) &&
+        (node.flags & ts.NodeFlags.AwaitUsing) === ts.NodeFlags.AwaitUsing);
     if (awaits && isTop) return true;
     const staysTop = isTop && !ts.isFunctionLike(node);
     return ts.forEachChild(node, (child) => visit(child, staysTop)) === true;

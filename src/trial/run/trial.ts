@@ -4,7 +4,6 @@ import { type BaseOutcome, finish, judge } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import type { HandledSummary } from '../../kafka-services/handled/check.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
-import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
 import type { FlowFailure } from '../../services/checks/findings.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
@@ -119,9 +118,8 @@ async function inRealTime(
 
 async function finished(trial: Trial): Promise<FinishedTrial> {
   const { experiment } = trial.running as KafkaRunning;
-  const { services, findsCallSites, commands } = experiment;
+  const { services, commands } = experiment;
   const { facts, measured } = await finish(trial).finally(() => {
-    if (findsCallSites) stopTrackingSites();
     for (const dependency of services?.context.dependencies.values() ?? []) dependency.dispose?.();
     return commands?.close();
   });

@@ -1,4 +1,4 @@
-/** `npx tsx record.ts [text]` records Node's output of the programs whose name has the text. */
+/** `node record.ts [text]` records Node's output of the programs whose name has the text. */
 import { writeFileSync } from 'node:fs';
 import { programs, runOnNode } from './programs.ts';
 

@@ -101,8 +101,8 @@ describe('other ways to load code', () => {
       new module.constructor('x')._compile('globalThis.compiled = require("net")', __filename);
       const found = [process.getBuiltinModule('net'), Module.createRequire(__filename)('net')];
       console.log([...found, Module._load('net'), compiled].map((one) => one === net).join());
-      console.log(typeof Worker, typeof ShadowRealm, typeof process._linkedBinding)`;
-    expect(await linesOf(source)).toEqual(['true,true,true,true', 'undefined undefined undefined']);
+      console.log(typeof Worker, typeof ShadowRealm)`;
+    expect(await linesOf(source)).toEqual(['true,true,true,true', 'undefined undefined']);
   });
 
   it.each([

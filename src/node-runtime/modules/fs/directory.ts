@@ -40,6 +40,18 @@ export class Dir {
     }
   }
 
+  entries(): AsyncGenerator<unknown> {
+    return this[Symbol.asyncIterator]();
+  }
+
+  [Symbol.dispose](): void {
+    this.#entries = null;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#entries !== null) await this.close();
+  }
+
   #remaining(): unknown[] {
     if (this.#entries === null) throw codedError('ERR_DIR_CLOSED', 'Directory handle was closed');
     return this.#entries;

@@ -1,6 +1,8 @@
 /** What fs/promises gives for an open file. */
+
 import type { EventEmitter } from 'node:events';
 import type { ModuleContext } from '../context.ts';
+import type { Streams } from '../stream.ts';
 import { type Files, fileError } from './files.ts';
 import { comesInPieces, gathered } from './pieces.ts';
 
@@ -51,6 +53,8 @@ export function fileHandleClass(
       (module('readline') as typeof import('node:readline')).createInterface({
         input: this.createReadStream(options),
       });
+    readableWebStream = ({ autoClose = false } = {}) =>
+      (module('stream') as Streams).Readable.toWeb(this.createReadStream({ autoClose }));
     sync = () => this.#sync();
     datasync = () => this.#sync();
     close = async (): Promise<void> => {

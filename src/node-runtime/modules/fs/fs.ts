@@ -57,6 +57,7 @@ function both(context: ModuleContext): { fs: object; promises: object } {
   const fs: Record<string, unknown> = { ...calling(context, files, all), promises };
   for (const name of ['ReadStream', 'WriteStream'] as const) {
     defineLazily(fs, name, () => fileStreamClass(context, name));
+    defineLazily(fs, `File${name}`, () => fs[name]);
     fs[`create${name}`] = (...values: unknown[]) => Reflect.construct(fs[name] as Call, values);
   }
   made.set(context, { fs, promises });
@@ -121,6 +122,7 @@ function calling(context: ModuleContext, files: Files, all: Record<string, Call>
   const realpath = members.realpath as Record<string, unknown>;
   realpath.native = realpath;
   (members.realpathSync as unknown as Record<string, unknown>).native = members.realpathSync;
+  delete members.mkdtempDisposable;
   return { ...members, ...refusals('fs'), ...refusals('fs', 'Sync') };
 }
 
@@ -180,6 +182,19 @@ function promising(context: ModuleContext, files: Files, all: Record<string, Cal
     members[name] = async (target: unknown, data: unknown, ...options: unknown[]) =>
       whole(target, comesInPieces(data) ? await gathered(data) : data, ...options);
   }
+  const { glob, mkdtempDisposable, rm } = members as Record<
+    string,
+    (...values: unknown[]) => Promise<unknown>
+  >;
+  members.glob = async function* (...values: unknown[]) {
+    yield* (await glob!(...values)) as unknown[];
+  };
+  members.mkdtempDisposable = async (prefix: string) => {
+    const { path } = (await mkdtempDisposable!(prefix)) as { path: string };
+    const absolute = files.absolute(path);
+    const remove = (): Promise<unknown> => rm!(absolute, { recursive: true, force: true });
+    return { path, remove, [Symbol.asyncDispose]: remove };
+  };
   members.open = async (
     path: PathLike,
     flags?: string | number,

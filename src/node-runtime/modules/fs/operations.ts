@@ -13,9 +13,11 @@ import {
   viewOf,
 } from '../arguments.ts';
 import { codedError, type ModuleContext } from '../context.ts';
+import { refuseOptions } from '../refusals.ts';
 import { Dir } from './directory.ts';
 import { type Files, fileError, type PathLike } from './files.ts';
 import { modeOf } from './flags.ts';
+import { type GlobOptions, glob } from './glob.ts';
 import { Dirent, withOptions } from './stats.ts';
 
 export type Operation = (...values: never[]) => unknown;
@@ -55,10 +57,12 @@ function wholeFiles(files: Files) {
       files.close(descriptor);
     }
   };
-  const readFile = (target: Target, options?: Encoding): Buffer | string =>
-    onDescriptor(target, 'r', options, (descriptor) =>
+  const readFile = (target: Target, options?: Encoding): Buffer | string => {
+    refuseOptions('fs.readFile', options, { buffer: 'use the buffer that it returns' });
+    return onDescriptor(target, 'r', options, (descriptor) =>
       encoded(files.read(descriptor, wholeFile, null), options),
     );
+  };
   /** To an open file it writes from where that stands, and leaves what was there before. */
   const put = (flag: string) => (target: Target, data: Data, options?: Encoding) => {
     const bytes = bytesOf(data, encodingIn(options));
@@ -75,6 +79,11 @@ export function operations(
   { chance, realm }: ModuleContext,
 ): Record<string, Operation> {
   const { onDescriptor, readFile, put } = wholeFiles(files);
+  const mkdtemp = (prefix: string): string => {
+    const path = prefix + chance.uuid().slice(0, 6);
+    files.makeDirectory(path, false, 0o700);
+    return path;
+  };
   const statOr =
     (syscall: string) =>
     (path: PathLike, options?: { throwIfNoEntry?: boolean; bigint?: boolean }) =>
@@ -97,11 +106,14 @@ export function operations(
       const options = typeof given === 'object' ? given : { mode: given };
       return files.makeDirectory(path, options?.recursive === true, modeOf(options?.mode ?? 0o777));
     },
-    mkdtemp: (prefix: string) => {
-      const path = prefix + chance.uuid().slice(0, 6);
-      files.makeDirectory(path, false, 0o700);
-      return path;
+    mkdtemp,
+    mkdtempDisposable: (prefix: string) => {
+      const path = mkdtemp(prefix);
+      const absolute = files.absolute(path);
+      const remove = (): void => files.remove(absolute, { recursive: true, force: true });
+      return { path, remove, [Symbol.dispose]: remove };
     },
+    glob: (patterns: string, options?: GlobOptions) => glob(files, patterns, options),
     rename: (from: PathLike, to: PathLike) => files.rename(from, to),
     unlink: (path: PathLike) => files.unlink(path),
     rmdir: (path: PathLike, options?: { recursive?: boolean }) =>
@@ -191,7 +203,12 @@ function lister(files: Files): (path: PathLike, options?: ListOptions) => unknow
           ),
       );
     }
-    return found.map(({ name, parentPath }) => posix.relative(base, posix.join(parentPath, name)));
+    const encoding: string = encodingIn(options) ?? 'utf8';
+    return found
+      .map(({ name, parentPath }) =>
+        Buffer.from(posix.relative(base, posix.join(parentPath, name))),
+      )
+      .map((name) => encoded(name, encoding as BufferEncoding));
   };
   return list;
 }

@@ -64,6 +64,13 @@ export class Stats extends Entry {
 }
 
 const times = ['atime', 'mtime', 'ctime', 'birthtime'] as const;
+for (const name of times) {
+  Object.defineProperty(Stats.prototype, `${name}Instant`, {
+    get() {
+      return Temporal.Instant.fromEpochMilliseconds(this[name].getTime());
+    },
+  });
+}
 
 export function withOptions(stats: Stats, options?: { bigint?: boolean }): Stats {
   if (!options?.bigint) return stats;

@@ -48,7 +48,7 @@ export function fileStreamClass(
     const options = typeof given === 'string' ? { encoding: given } : (given ?? {});
     checkObject('options', options);
     const { fd = null, flags = reads ? 'r' : 'w', mode = 0o666, start, end = Infinity } = options;
-    const { autoClose = true, highWaterMark = reads ? 65_536 : 16_384, encoding } = options;
+    const { autoClose = true, highWaterMark = 65_536, encoding } = options;
     if (end !== Infinity) checkInteger('end', end, 0);
     if (start !== undefined) checkInteger('start', start, 0, end);
     Object.assign(stream, fd === null ? { path, flags, mode } : {}, {
@@ -138,6 +138,10 @@ const reading: ThisType<FileStream> = {
 };
 
 const writing: ThisType<FileStream> = {
+  destroySoon(done?: Done) {
+    return this.end(done);
+  },
+
   _write(chunk: Uint8Array, _encoding: string, done: Done) {
     this.fileSystem().write(this.fd as number, chunk, 0, chunk.length, this.pos, (error, count) => {
       if (error) return done(error);

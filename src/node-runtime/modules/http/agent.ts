@@ -2,7 +2,9 @@
  * http.Agent: a pool of connections for each origin. It calls the methods that packages override:
  * `createSocket`, `createConnection`, `keepSocketAlive` and `reuseSocket`.
  */
+
 import type { EventEmitter } from 'node:events';
+import { RefusedError } from '../../loader/refused.ts';
 import { invalidValue } from '../arguments.ts';
 import { callable } from '../callable.ts';
 import type { ModuleContext } from '../context.ts';
@@ -18,6 +20,12 @@ interface Settings {
   readonly maxFreeSockets: number;
   readonly maxTotalSockets: number;
   readonly scheduling: string;
+  readonly agentKeepAliveTimeoutBuffer: number;
+}
+
+interface AgentOptions {
+  readonly defaultPort?: number;
+  readonly proxyEnv?: object;
 }
 
 export interface Agent extends EventEmitter, Settings {
@@ -43,7 +51,13 @@ type Pooled = Socket & { _httpMessage?: ClientRequest | null };
 
 export function makeAgentClass({ module }: ModuleContext): AgentClass {
   const Emitter = module('events') as typeof EventEmitter;
-  const initialize = (agent: Agent, given?: Partial<Settings>): void => {
+  const initialize = (agent: Agent, given?: Partial<Settings> & AgentOptions): void => {
+    const proxies = Object.entries(given?.proxyEnv ?? {});
+    if (proxies.some(([name, value]) => /^https?_proxy$/i.test(name) && value))
+      throw new RefusedError(
+        'the option proxyEnv of http.Agent',
+        'give the machine no proxy in its env',
+      );
     Reflect.apply(Emitter, agent, []);
     const options = { noDelay: true, ...given, path: null };
     const { scheduling = 'lifo', maxTotalSockets = Infinity, keepAlive = false } = options;
@@ -51,7 +65,9 @@ export function makeAgentClass({ module }: ModuleContext): AgentClass {
       throw invalidValue('scheduling', scheduling, "must be one of: 'fifo', 'lifo'");
     }
     Object.assign(agent, {
-      ...{ options, protocol: 'http:', defaultPort: 80, scheduling, maxTotalSockets, keepAlive },
+      ...{ options, protocol: 'http:', scheduling, maxTotalSockets, keepAlive },
+      defaultPort: options.defaultPort ?? 80,
+      agentKeepAliveTimeoutBuffer: options.agentKeepAliveTimeoutBuffer ?? 1000,
       ...{ sockets: {}, freeSockets: {}, requests: {}, totalSocketCount: 0 },
       keepAliveMsecs: options.keepAliveMsecs || 1000,
       maxSockets: options.maxSockets || Class.defaultMaxSockets,
@@ -140,10 +156,11 @@ const methods: ThisType<Agent> = {
     }
   },
 
-  /** The socket expires one second before the timeout that the server announced. */
+  /** The socket expires a little before the timeout that the server announced. */
   keepSocketAlive(socket: Pooled) {
     const hint = /^timeout=(\d+)/.exec(`${socket._httpMessage?.res?.headers['keep-alive']}`);
-    const limitMs = hint === null ? Infinity : (Number(hint[1]) - 1) * 1000;
+    const limitMs =
+      hint === null ? Infinity : Number(hint[1]) * 1000 - this.agentKeepAliveTimeoutBuffer;
     if (limitMs <= 0) return false;
     socket.setKeepAlive?.(true, this.keepAliveMsecs);
     socket.unref?.();

@@ -59,7 +59,13 @@ function agentOf({ agent, createConnection }: RequestOptions, usual: Agent): Age
 const firstLine = ({ method, path }: ClientRequest): string => `${method} ${path} HTTP/1.1`;
 
 function setHeaders(request: ClientRequest, options: RequestOptions, defaultPort: number): void {
-  const { headers, host, port, auth, setHost = true } = options;
+  const { headers, host, port, auth, setDefaultHeaders = true } = options;
+  const { setHost = setDefaultHeaders, uniqueHeaders } = options;
+  request.outgoing.uniqueHeaders = uniqueHeaders;
+  if (!setDefaultHeaders) {
+    for (const name of ['connection', 'content-length', 'transfer-encoding'])
+      request.outgoing.removed.add(name);
+  }
   if (Array.isArray(headers)) {
     fixHead(request, firstLine(request), fieldsOf(headers));
     return;

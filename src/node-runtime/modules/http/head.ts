@@ -46,5 +46,12 @@ export function fixHead(
       'Trailers are invalid with this transfer encoding',
     );
   }
-  message._header = `${firstLine}\r\n${headerLines(fields)}\r\n`;
+  const unique = state.uniqueHeaders?.map((name) => name.toLowerCase()) ?? [];
+  const joined = fields.map(
+    ([name, value]): Field =>
+      Array.isArray(value) && unique.includes(`${name}`.toLowerCase())
+        ? [name, value.join('; ')]
+        : [name, value],
+  );
+  message._header = `${firstLine}\r\n${headerLines(joined)}\r\n`;
 }

@@ -24,7 +24,28 @@ export interface IncomingMessage extends Readable {
 
 export type IncomingClass = new (socket: Socket) => IncomingMessage;
 
-export function makeIncomingClass({ module, realm }: ModuleContext): IncomingClass {
+const ended = new WeakSet<IncomingMessage>();
+const detachers = new WeakMap<IncomingMessage, () => void>();
+
+/** From now on, the end of the connection does not abort the message's `signal`. */
+export function endExchange(message: IncomingMessage): void {
+  ended.add(message);
+  detachers.get(message)?.();
+}
+
+export function makeIncomingClass({ module, realm, globals }: ModuleContext): IncomingClass {
+  const signals = new WeakMap<IncomingMessage, AbortSignal>();
+  /** It aborts if the connection closes before the exchange has ended. */
+  const signalOf = (message: IncomingMessage): AbortSignal => {
+    const controller = new (globals.AbortController as typeof AbortController)();
+    const abort = (): void => {
+      if (!ended.has(message)) controller.abort();
+    };
+    if (message.aborted || message.socket?.destroyed) abort();
+    else message.socket?.once('close', abort);
+    detachers.set(message, () => message.socket?.off('close', abort));
+    return controller.signal;
+  };
   const { Readable } = module('stream') as Streams;
   const initialize = (message: IncomingMessage, socket: Socket): void => {
     Reflect.apply(Readable, message, [{ highWaterMark: socket?.readableHighWaterMark }]);
@@ -40,6 +61,12 @@ export function makeIncomingClass({ module, realm }: ModuleContext): IncomingCla
     },
     set connection(socket: Socket | null) {
       this.socket = socket;
+    },
+    get signal() {
+      return signals.getOrInsertComputed(this, signalOf);
+    },
+    set signal(signal: AbortSignal) {
+      signals.set(this, signal);
     },
     get headersDistinct() {
       return distinct(this.rawHeaders);
@@ -104,5 +131,6 @@ export function pushBody(message: IncomingMessage | null, bytes: Uint8Array): vo
 
 export function endBody(message: IncomingMessage, rawTrailers: readonly string[]): void {
   Object.assign(message, { complete: true, rawTrailers, trailers: headersOf(rawTrailers) });
+  if (message.method === null) endExchange(message);
   message.push(null);
 }

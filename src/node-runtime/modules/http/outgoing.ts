@@ -27,6 +27,8 @@ interface State extends HeaderState {
   isLast: boolean;
   keepAliveHint: string;
   rejectsBody: boolean;
+  /** The values of each of these headers share one line. */
+  uniqueHeaders?: readonly string[] | undefined;
 }
 
 const fields = {

@@ -25,6 +25,8 @@ export interface RequestOptions extends ParserOptions {
   readonly _defaultAgent?: unknown;
   readonly timeout?: number | undefined;
   readonly setHost?: boolean;
+  readonly setDefaultHeaders?: boolean;
+  readonly uniqueHeaders?: readonly string[];
   readonly localAddress?: string;
   readonly signal?: AbortSignal;
   readonly createConnection?: Connect;

@@ -1,5 +1,5 @@
 /** http.ServerResponse. Test helpers such as Fastify's `inject` use it without a server. */
-import { checkObject } from '../arguments.ts';
+import { checkInteger, checkObject } from '../arguments.ts';
 import { callable } from '../callable.ts';
 import { codedError } from '../coded-error.ts';
 import type { Socket } from '../net/socket.ts';
@@ -90,6 +90,13 @@ const methods: ThisType<ServerResponse> = {
 
   writeProcessing(done?: Done) {
     this._writeRaw('HTTP/1.1 102 Processing\r\n\r\n', 'latin1', done);
+  },
+
+  writeInformation(status: number, headers?: HeaderInput, done?: Done) {
+    if (this._header) throw alreadySent('write');
+    const reason = statusTexts[checkInteger('statusCode', status, 100, 199)] ?? 'unknown';
+    const lines = headerLines(fieldsOf(headers));
+    return this._writeRaw(`HTTP/1.1 ${status} ${reason}\r\n${lines}\r\n`, 'latin1', done);
   },
 
   writeEarlyHints(hints: Record<string, Value>, done?: Done) {

@@ -6,6 +6,7 @@ import type { Socket } from '../net/socket.ts';
 import { listenTo, publish } from './events.ts';
 import {
   endBody,
+  endExchange,
   headProperties,
   type IncomingClass,
   type IncomingMessage,
@@ -25,6 +26,10 @@ export interface MessageClasses {
 export interface ServerSettings extends ParserOptions {
   timeout: number;
   readonly keepAliveTimeout: number;
+  /** The server waits this much longer than it announces, for a request that is on its way. */
+  readonly keepAliveTimeoutBuffer: number;
+  readonly shouldUpgradeCallback: ((request: IncomingMessage) => boolean) | undefined;
+  readonly uniqueHeaders: readonly string[] | undefined;
   readonly headersTimeout: number;
   readonly requestTimeout: number;
   readonly connectionsCheckingInterval: number;
@@ -40,8 +45,6 @@ const errorStatus: Readonly<Record<string, number>> = {
   HPE_HEADER_OVERFLOW: 431,
   ERR_HTTP_REQUEST_TIMEOUT: 408,
 };
-/** Node waits this much longer than it announces, for a request that is already on its way. */
-const keepAliveGraceMs = 1000;
 
 export class ServedConnection {
   readonly socket: Socket;
@@ -154,12 +157,15 @@ export class ServedConnection {
     if (this.#isKeptAlive) socket.setTimeout?.(server.timeout || 0);
     this.#isKeptAlive = false;
     this.#reading = request;
-    if (head.method === 'CONNECT' || (head.upgrade && server.listenerCount('upgrade') > 0)) {
+    const upgrades = (): boolean =>
+      server.shouldUpgradeCallback?.(request) ?? server.listenerCount('upgrade') > 0;
+    if (head.method === 'CONNECT' || (head.upgrade && upgrades())) {
       this.#upgrade = request;
       return 'upgrade';
     }
     const response = new this.#classes.ServerResponse(Object.assign(request, { upgrade: false }));
     response.shouldKeepAlive = head.shouldKeepAlive;
+    response.outgoing.uniqueHeaders = server.uniqueHeaders;
     response.outgoing.rejectsBody = server.rejectNonStandardBodyWrites;
     if (server.keepAliveTimeout > 0) {
       const most = server.maxRequestsPerSocket > 0 ? `, max=${server.maxRequestsPerSocket}` : '';
@@ -212,13 +218,14 @@ export class ServedConnection {
     this.#responses.shift();
     if (!request._consuming && !request.readableDidRead && !request.readableFlowing)
       request._dump();
+    endExchange(request);
     response.detachSocket(socket);
     this.#context.realm.nextTick(() => emitClose(response));
     const [next] = this.#responses;
     if (response.outgoing.isLast) (socket.destroySoon ?? socket.end).call(socket);
     else if (next !== undefined) next.assignSocket(socket);
     else if (this.#server.keepAliveTimeout > 0) {
-      socket.setTimeout?.(this.#server.keepAliveTimeout + keepAliveGraceMs);
+      socket.setTimeout?.(this.#server.keepAliveTimeout + this.#server.keepAliveTimeoutBuffer);
       this.#isKeptAlive = true;
     }
   }

@@ -6,6 +6,7 @@ import { onRejection } from '../capture-rejections.ts';
 import type { ModuleContext } from '../context.ts';
 import type { Server, ServerClass } from '../net/server.ts';
 import type { Socket } from '../net/socket.ts';
+import { refuseOptions } from '../refusals.ts';
 import type { ServerResponse } from './response.ts';
 import { type MessageClasses, ServedConnection, type ServerSettings } from './served-connection.ts';
 
@@ -18,6 +19,8 @@ function settingsOf(options: Options): ServerSettings {
   const { headersTimeout = Math.min(60_000, requestTimeout), insecureHTTPParser } = options;
   const { connectionsCheckingInterval = 30_000, requireHostHeader = true } = options;
   const { joinDuplicateHeaders, rejectNonStandardBodyWrites = false } = options;
+  const { keepAliveTimeoutBuffer = 1000, shouldUpgradeCallback, uniqueHeaders } = options;
+  refuseOptions('http.createServer', options, { optimizeEmptyRequests: 'leave it out in a trial' });
   const times = { requestTimeout, headersTimeout, keepAliveTimeout, connectionsCheckingInterval };
   for (const [name, value] of Object.entries(times)) checkInteger(name, value, 0);
   if (requestTimeout > 0 && headersTimeout > requestTimeout) {
@@ -27,6 +30,9 @@ function settingsOf(options: Options): ServerSettings {
     ...{ ...times, timeout: 0, maxRequestsPerSocket: 0, httpAllowHalfOpen: false, maxHeaderSize },
     ...{ insecureHTTPParser, requireHostHeader, joinDuplicateHeaders, rejectNonStandardBodyWrites },
     maxHeadersCount: null,
+    keepAliveTimeoutBuffer,
+    shouldUpgradeCallback,
+    uniqueHeaders,
   };
 }
 

@@ -2,7 +2,6 @@
 
 import { versionOf } from '../addresses.ts';
 import type { ModuleContext } from '../context.ts';
-import { refusedCall } from '../refusals.ts';
 import { type ConnectOptions, connectArguments } from './options.ts';
 import { makeServerClass } from './server.ts';
 import { makeSocketClass } from './socket.ts';
@@ -20,8 +19,6 @@ export function makeNet(context: ModuleContext): unknown {
     Socket,
     Stream: Socket,
     Server,
-    BlockList: refusedCall('net', 'BlockList'),
-    SocketAddress: refusedCall('net', 'SocketAddress'),
     connect,
     createConnection: connect,
     createServer: (...values: unknown[]) =>

@@ -6,11 +6,13 @@
 import type { Duplex } from 'node:stream';
 import { assert } from '../../../base/assert.ts';
 import type { CloseReason, Connection, KeepAliveTimes } from '../../../host/network.ts';
+import { RefusedError } from '../../loader/refused.ts';
 import type { Timeout } from '../../process/timers.ts';
 import { addressOf, machineOf, versionOf } from '../addresses.ts';
 import { checkType, outOfRange } from '../arguments.ts';
 import { callable } from '../callable.ts';
 import { codedError, type ModuleContext, systemError } from '../context.ts';
+import { refuseOptions } from '../refusals.ts';
 import type { Streams } from '../stream.ts';
 import { type KeepAliveOptions, keepAliveTimes, libuvTimes, linuxTimes } from './keep-alive.ts';
 import { applyOnRead } from './onread.ts';
@@ -39,6 +41,7 @@ interface Wire {
   idle: Timeout | null;
   sentBytes: number;
   keepAlive: KeepAliveTimes | null;
+  typeOfService?: number;
   /** `destroy(error)` sends FIN, as in Node. Other sockets reset, which stored seeds rely on. */
   closesGently?: boolean;
   /** Runs the socket's events in its async context. */
@@ -71,6 +74,8 @@ export function makeSocketClass(context: ModuleContext): SocketClass {
   const initialize = (socket: Socket, options?: SocketOptions | number): void => {
     const given: Record<string, unknown> = typeof options === 'number' ? {} : { ...options };
     const { highWaterMark, readableHighWaterMark, writableHighWaterMark, signal } = given;
+    if (given.fd !== undefined)
+      throw new RefusedError('net.Socket on a descriptor', 'use a TCP port');
     const limits = { highWaterMark, readableHighWaterMark, writableHighWaterMark };
     const allowHalfOpen = Boolean(given.allowHalfOpen);
     Object.assign(socket, fields(context));
@@ -134,6 +139,7 @@ const methods = {
   connect(this: Inside, ...values: unknown[]) {
     const [options, callback] = connectArguments(values);
     checkPort(options.port);
+    refuseOptions('net.connect', options, { localPort: 'let the machine choose the port' });
     if (this.destroyed) reopen(this);
     if (callback !== null) this.once('connect', callback);
     this.connecting = true;
@@ -246,6 +252,16 @@ const methods = {
 
   setNoDelay(this: Inside) {
     return this;
+  },
+
+  /** The simulated network treats all packets alike. */
+  setTypeOfService(this: Inside, value: number) {
+    this.wire.typeOfService = value;
+    return this;
+  },
+
+  getTypeOfService(this: Inside) {
+    return this.wire.typeOfService ?? 0;
   },
 
   setKeepAlive(this: Socket, enable?: boolean | KeepAliveOptions, ...times: number[]) {

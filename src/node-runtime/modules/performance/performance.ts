@@ -1,7 +1,7 @@
 /** node:perf_hooks, with the global `performance`, on the machine's clock. */
 import { checkType } from '../arguments.ts';
 import type { MakeModule } from '../context.ts';
-import { refusedCall } from '../refusals.ts';
+import { refuseOptions } from '../refusals.ts';
 import * as classes from './entries.ts';
 import { eventLoopDelay } from './event-loop-delay.ts';
 import { observerClass, type Timeline } from './observer.ts';
@@ -36,7 +36,7 @@ export const makePerformanceHooks: MakeModule = (context) => {
     }
   }
   class Performance extends EventTarget {}
-  const performance = Object.assign(new Performance(), {
+  const members = Object.assign(Performance.prototype, {
     timeOrigin,
     now: nowMs,
     mark: (name: string, options?: object) => publish(new PerformanceMark(name, options)),
@@ -54,13 +54,28 @@ export const makePerformanceHooks: MakeModule = (context) => {
     markResourceTiming() {},
     setResourceTimingBufferSize() {},
     clearResourceTimings() {},
+    // The process starts at once.
+    nodeTiming: {
+      nodeStart: 0,
+      v8Start: 0,
+      environment: 0,
+      loopStart: 0,
+      bootstrapComplete: 0,
+      loopExit: -1,
+      idleTime: 0,
+    },
     toJSON: () => ({ timeOrigin }),
   });
+  const performance = new Performance();
   return {
     ...{ ...classes, performance, Performance, PerformanceMark, constants: {} },
     PerformanceObserver: observerClass(context.realm, timeline),
-    monitorEventLoopDelay: ({ resolution = 10 } = {}) => eventLoopDelay(context, resolution),
-    createHistogram: refusedCall('perf_hooks', 'createHistogram'),
+    monitorEventLoopDelay(options: { resolution?: number } = {}) {
+      refuseOptions('monitorEventLoopDelay', options, { samplePerIteration: 'use resolution' });
+      return eventLoopDelay(context, options.resolution ?? 10);
+    },
+    eventLoopUtilization: members.eventLoopUtilization,
+    timerify: members.timerify,
   };
 };
 

@@ -2,10 +2,12 @@
  * Brotli on `brotli-wasm`. The brotli of the runtimes is not used,
  * because their versions compress to different bytes.
  */
+
 import type * as Wasm from 'brotli-wasm';
 import { codedError, type ModuleContext } from '../context.ts';
+import { refuseOptions } from '../refusals.ts';
 import { constants } from './constants.ts';
-import { checkParams, type Engine, type Format, unexpectedEnd } from './engine.ts';
+import { checkParams, type Engine, type Format, type Options, unexpectedEnd } from './engine.ts';
 
 type Emit = (bytes: Uint8Array) => void;
 
@@ -14,6 +16,11 @@ const outputBytes = 65_536;
 const status = { done: 1, needsOutput: 3 };
 const blockBytes = 65_536;
 const emptyLastBlock = 0b11;
+
+function checkOptions(options: Options): void {
+  checkParams(options, 'Brotli', constants.BROTLI_PARAM_NDIRECT);
+  refuseOptions('Brotli', options, { dictionary: 'compress without a dictionary' });
+}
 
 /** The process loads its own instance, so the codec's memory ends with the process. */
 function load({ loader }: ModuleContext): typeof Wasm {
@@ -39,7 +46,7 @@ function drain(
 export const brotliCompression = (context: ModuleContext): Format => ({
   modes,
   create(options): Engine {
-    checkParams(options, 'Brotli', constants.BROTLI_PARAM_NDIRECT);
+    checkOptions(options);
     const quality = options.params?.[constants.BROTLI_PARAM_QUALITY];
     const { compress } = load(context);
     const parts: Uint8Array[] = [];
@@ -78,7 +85,7 @@ function storedBlock(bytes: Uint8Array, isFirst: boolean): Uint8Array {
 export const brotliDecompression = (context: ModuleContext): Format => ({
   modes,
   create(options): Engine {
-    checkParams(options, 'Brotli', constants.BROTLI_PARAM_NDIRECT);
+    checkOptions(options);
     const stream = new (load(context).DecompressStream)();
     const read = (rest: Uint8Array): Wasm.BrotliStreamResult => {
       try {

@@ -14,6 +14,7 @@ export interface Options {
   readonly chunkSize?: number;
   readonly maxOutputLength?: number;
   readonly info?: boolean;
+  readonly rejectGarbageAfterEnd?: boolean;
 }
 
 export interface Engine {
@@ -39,6 +40,14 @@ export interface Format {
 
 export const unexpectedEnd = (): Error =>
   codedError('Z_BUF_ERROR', 'unexpected end of file', { errno: -5 });
+
+export const trailingJunk = (): Error =>
+  codedError(
+    'ERR_TRAILING_JUNK_AFTER_STREAM_END',
+    'Trailing junk found after the end of the compressed stream',
+    {},
+    TypeError,
+  );
 
 /** A numeric option; `undefined` and NaN mean the default. */
 export function numberIn(

@@ -4,7 +4,7 @@ import { RefusedError } from '../../loader/refused.ts';
 import { callable } from '../callable.ts';
 import { codedError, type ModuleContext } from '../context.ts';
 import type { Streams } from '../stream.ts';
-import { type Engine, type Format, numberIn, type Options } from './engine.ts';
+import { type Engine, type Format, numberIn, type Options, trailingJunk } from './engine.ts';
 
 export type StreamClass = new (options?: Options) => Transform;
 
@@ -75,7 +75,7 @@ export function streamClass(context: ModuleContext, name: string, format: Format
 function transforming({ realm }: ModuleContext) {
   return {
     _transform(this: ZlibStream, chunk: Uint8Array, _encoding: string, done: TransformCallback) {
-      const { common } = this[state];
+      const { common, options } = this[state];
       const isLast = this.writableEnded && this.writableLength === chunk.length;
       const flush = isLast ? common.finishFlush : (flushModes.get(chunk) ?? common.flush);
       const emit = (bytes: Uint8Array): void => {
@@ -95,7 +95,8 @@ function transforming({ realm }: ModuleContext) {
         }
         for (const part of parts) if (!this.destroyed) this.push(part);
         // Bytes after the end of the compressed data end the output.
-        if (consumed < chunk.length) this.push(null);
+        if (consumed < chunk.length && options.rejectGarbageAfterEnd) failure ??= trailingJunk();
+        else if (consumed < chunk.length) this.push(null);
         done(failure as Error | undefined);
       });
     },

@@ -6,7 +6,7 @@ import { codedError, type MakeModule, type ModuleContext } from '../context.ts';
 import { brotliCompression, brotliDecompression } from './brotli.ts';
 import { codes, constants } from './constants.ts';
 import { deflating, inflating } from './deflate.ts';
-import type { Format, Options } from './engine.ts';
+import { type Format, type Options, trailingJunk } from './engine.ts';
 import { commonOptions, type StreamClass, streamClass } from './stream.ts';
 import { zstdCompression, zstdDecompression } from './zstd.ts';
 
@@ -28,7 +28,7 @@ const formatsOf = (context: ModuleContext): Record<string, Format> => ({
 });
 
 export const makeZlib: MakeModule = (context) => {
-  const members: Record<string, unknown> = { ...constants, constants, codes, crc32 };
+  const members: Record<string, unknown> = { ...constants, constants, codes, crc32, crc32c };
   for (const [className, format] of Object.entries(formatsOf(context))) {
     const name = className.replace(/^./, (first) => first.toLowerCase());
     defineLazily(members, className, () => streamClass(context, className, format));
@@ -76,6 +76,7 @@ function wholeBuffer(format: Format, bytes: Uint8Array, options: Options) {
   return () => {
     try {
       const bytesWritten = engine.push(bytes, finishFlush, emit);
+      if (options.rejectGarbageAfterEnd && bytesWritten < bytes.length) throw trailingJunk();
       return { buffer: Buffer.concat(parts), bytesWritten };
     } finally {
       engine.close?.();
@@ -91,16 +92,20 @@ function bytesOf(data: unknown): Uint8Array {
   throw invalidType('buffer', expected, data);
 }
 
-/** The polynomial of gzip, as zlib.crc32 has it. */
-function crc32(data: unknown, before = 0): number {
-  const bytes = bytesOf(data);
-  let crc = ~checkInteger('value', before, 0, 0xffff_ffff);
-  for (const byte of bytes) crc = (crc >>> 8) ^ (table[(crc ^ byte) & 0xff] as number);
-  return ~crc >>> 0;
+/** A CRC-32 that continues from an earlier value. `polynomial` is in reversed bit order. */
+function checksum(polynomial: number): (data: unknown, before?: number) => number {
+  const table = Int32Array.from({ length: 256 }, (_, index) => {
+    let value = index;
+    for (let bit = 0; bit < 8; bit++) value = value & 1 ? (value >>> 1) ^ polynomial : value >>> 1;
+    return value;
+  });
+  return (data, before = 0) => {
+    const bytes = bytesOf(data);
+    let crc = ~checkInteger('value', before, 0, 0xffff_ffff);
+    for (const byte of bytes) crc = (crc >>> 8) ^ (table[(crc ^ byte) & 0xff] as number);
+    return ~crc >>> 0;
+  };
 }
 
-const table = Int32Array.from({ length: 256 }, (_, index) => {
-  let value = index;
-  for (let bit = 0; bit < 8; bit++) value = value & 1 ? (value >>> 1) ^ 0xedb88320 : value >>> 1;
-  return value;
-});
+const crc32 = checksum(0xedb8_8320);
+const crc32c = checksum(0x82f6_3b78);

@@ -2,10 +2,12 @@
  * zstd on the brokers' codec, which works on whole frames. A flush therefore ends a frame, and a
  * decompressing stream emits a frame's content when the frame is complete.
  */
+
 import * as codec from '../../../base/zstd-codec.ts';
 import { measureFrame } from '../../../base/zstd-frame.ts';
 import { RefusedError } from '../../loader/refused.ts';
 import { codedError } from '../context.ts';
+import { refuseOptions } from '../refusals.ts';
 import { constants } from './constants.ts';
 import { checkParams, type Engine, type Format, type Options, unexpectedEnd } from './engine.ts';
 
@@ -24,6 +26,7 @@ export const zstdCompression: Format = {
     checkOptions(options);
     const level = Number(options.params?.[constants.ZSTD_c_compressionLevel] ?? 3);
     const parts: Uint8Array[] = [];
+    refuseOptions('zstd', options, { pledgedSrcSize: 'leave it out; each frame states its size' });
     let hasFrame = false;
     return {
       push(bytes, flush, emit) {

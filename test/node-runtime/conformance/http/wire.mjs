@@ -5,7 +5,7 @@ const close = 'Connection: close\r\n';
 const ok = (req, res) => res.end('ok');
 const parts = (req, res) => {
   res.write('a');
-  res.end('b');
+  setImmediate(() => res.end('b'));
 };
 await show('length', ok, raw(get(close)));
 await show('chunks', parts, raw(get(close)));

@@ -3,22 +3,26 @@
  * they compute; chance is the process's, and what would work off the thread is done at once and
  * told in a later event.
  */
-import { memoize } from '../../base/memoize.ts';
-import { codedError, type MakeModule, type ModuleContext } from './context.ts';
-import { refusedCall } from './refusals.ts';
-import { copyOf } from './runtime.ts';
+
+import type { ECDH as NodeEcdh } from 'node:crypto';
+import { memoize } from '../../../base/memoize.ts';
+import { RefusedError } from '../../loader/refused.ts';
+import { codedError, type MakeModule, type ModuleContext } from '../context.ts';
+import { refusedMethods } from '../refusals.ts';
+import { copyOf, lackingAdvice } from '../runtime.ts';
 import { secretKeys } from './secret-keys.ts';
+import { signatures } from './signatures.ts';
 
 type Callback = (error: Error | null, value?: unknown) => void;
 type AnyFunction = (...values: unknown[]) => unknown;
 
-const drawing = /^(random|generate|getRandomValues|checkPrime|prng|rng|pseudoRandom)/;
+/** These use the real machine's randomness or show its state. Those not simulated are refused. */
+const usesHost =
+  /^(random|generate|getRandomValues|checkPrime|encapsulate|decapsulate|secureHeapUsed|set)|.DiffieH|^DiffieH/;
 /** What has a form that waits and one that calls back. */
-const derivations = ['pbkdf2', 'scrypt', 'hkdf'];
+const derivations = ['pbkdf2', 'scrypt', 'hkdf', 'argon2'];
 const isSimulated = (key: string): boolean =>
-  drawing.test(key) ||
-  derivations.includes(key) ||
-  /^(webcrypto|subtle|fips|Cipher|Decipher)$/.test(key);
+  usesHost.test(key) || derivations.includes(key) || /^(webcrypto|subtle)$/.test(key);
 
 const slotOf = memoize((): { key?: Buffer } => ({}), 64);
 
@@ -34,11 +38,14 @@ function derivedOnce(derive: (...values: unknown[]) => Buffer, values: unknown[]
 
 export const makeCrypto: MakeModule = (context) => {
   const members = copyOf('crypto', isSimulated);
-  const refused = Object.keys(copyOf('crypto')).filter((key) => /^(generate|checkPrime)/.test(key));
-  for (const key of refused) members[key] = refusedCall('crypto', key);
+  if ('Deno' in globalThis || 'Bun' in globalThis) refuseLackingAlgorithms(members);
   const web = makeWebCrypto(context, members);
   const { randomUUID } = web;
-  Object.assign(members, chanceOf(context), { webcrypto: web, subtle: web.subtle, randomUUID });
+  Object.assign(members, chanceOf(context), signatures(context), keyAgreement(context, members), {
+    webcrypto: web,
+    subtle: web.subtle,
+    randomUUID,
+  });
   const pbkdf2 = members.pbkdf2Sync as (...values: unknown[]) => Buffer;
   members.pbkdf2Sync = (password: unknown, salt: unknown, ...rest: unknown[]) => {
     const key = derivedOnce(pbkdf2, [password, salt, ...rest]);
@@ -55,6 +62,40 @@ export const makeCrypto: MakeModule = (context) => {
   }
   return members;
 };
+
+/** Deno and Bun have fewer algorithms than Node, which is no fault of the service. */
+function refuseLackingAlgorithms(members: Record<string, unknown>): void {
+  for (const name of ['createHash', 'createHmac', 'hash', 'createCipheriv', 'createDecipheriv']) {
+    const create = members[name] as AnyFunction;
+    const list = (name.endsWith('iv') ? members.getCiphers : members.getHashes) as () => string[];
+    members[name] = (algorithm: unknown, ...values: unknown[]) => {
+      try {
+        return create(algorithm, ...values);
+      } catch (error) {
+        if (typeof algorithm !== 'string' || list().includes(algorithm.toLowerCase())) throw error;
+        throw new RefusedError(`node:crypto.${name} with ${algorithm}`, lackingAdvice);
+      }
+    };
+  }
+}
+
+/** ECDH whose `generateKeys` takes the private key from the process's random stream. */
+function keyAgreement({ chance }: ModuleContext, members: Record<string, unknown>): object {
+  const Real = members.ECDH as { new (curve: string): NodeEcdh; convertKey: unknown };
+  function ECDH(curve: string): NodeEcdh {
+    const ecdh = new Real(curve);
+    const generateKeys = (...format: []): Buffer => {
+      // Shorter than the curve's order, and so always a valid key.
+      const secret = new Uint8Array(Math.floor((Number(/\d{3}/.exec(curve)?.[0] ?? 160) - 2) / 8));
+      chance.fill(secret);
+      ecdh.setPrivateKey(secret);
+      return ecdh.getPublicKey(...format);
+    };
+    return Object.assign(ecdh, { generateKeys });
+  }
+  Object.assign(ECDH, { prototype: Real.prototype, convertKey: Real.convertKey });
+  return { ECDH, createECDH: ECDH };
+}
 
 function chanceOf({ chance, realm }: ModuleContext) {
   const bytes = (size: number): Buffer => {
@@ -74,6 +115,10 @@ function chanceOf({ chance, realm }: ModuleContext) {
   };
   return {
     randomBytes,
+    randomUUIDv7() {
+      const time = Math.floor(realm.readClock().wallMs()).toString(16).padStart(12, '0');
+      return `${time.slice(0, 8)}-${time.slice(8)}-7${chance.uuid().slice(15)}`;
+    },
     pseudoRandomBytes: randomBytes,
     prng: randomBytes,
     rng: randomBytes,
@@ -95,6 +140,11 @@ function chanceOf({ chance, realm }: ModuleContext) {
   };
 }
 
+const refusedOfSubtle = [
+  'encrypt decrypt generateKey deriveKey exportKey wrapKey unwrapKey getPublicKey',
+  'encapsulateBits encapsulateKey decapsulateBits decapsulateKey',
+].join(' ');
+
 /**
  * The global `crypto`. `subtle` has digests, HMAC and PBKDF2. The rest of it is refused.
  */
@@ -111,10 +161,7 @@ function makeWebCrypto({ chance, realm }: ModuleContext, members: Record<string,
     return Uint8Array.from(made).buffer;
   };
   const subtle: Record<string, unknown> = { digest, ...secretKeys(realm, members) };
-  const refused = ['encrypt', 'decrypt', 'generateKey', 'deriveKey', 'exportKey'];
-  for (const name of [...refused, 'wrapKey', 'unwrapKey']) {
-    subtle[name] = refusedCall('crypto', `subtle.${name}`);
-  }
+  Object.assign(subtle, refusedMethods('crypto', 'subtle', refusedOfSubtle));
   return {
     subtle,
     randomUUID: chance.uuid,

@@ -1,7 +1,7 @@
 /** The part of `crypto.subtle` that a SCRAM client needs: raw keys for HMAC and PBKDF2. */
 import type * as Crypto from 'node:crypto';
-import type { Realm } from '../process/realm.ts';
-import { refusedCall } from './refusals.ts';
+import type { Realm } from '../../process/realm.ts';
+import { refusedCall } from '../refusals.ts';
 
 type Named = string | { readonly name: string };
 type Bytes = ArrayBuffer | ArrayBufferView;

@@ -2,18 +2,24 @@
 
 import type * as NodeStream from 'node:stream';
 import type { Duplex, Readable, Writable } from 'node:stream';
-import { abortError } from './arguments.ts';
+import { abortError } from '../arguments.ts';
+import type { Web } from './streams.ts';
 
 type Streams = typeof NodeStream;
 type Done = (error?: Error | null) => void;
+interface ReadableOptions {
+  readonly type?: 'bytes' | undefined;
+  readonly strategy?: object;
+}
 interface Pair {
   readonly readable?: ReadableStream;
   readonly writable?: WritableStream;
 }
 
-export function addWebAdapters(streams: Streams, WebStream: typeof ReadableStream): void {
-  const readable = (stream: Readable): ReadableStream => readableToWeb(streams, WebStream, stream);
-  const writable = (stream: Writable): WritableStream => writableToWeb(streams, stream);
+export function addWebAdapters(streams: Streams, web: () => Web): void {
+  const readable = (stream: Readable, options?: ReadableOptions): ReadableStream =>
+    readableToWeb(streams, web(), stream, options);
+  const writable = (stream: Writable): WritableStream => writableToWeb(streams, web(), stream);
   Object.assign(streams.Readable, {
     toWeb: readable,
     fromWeb: (web: ReadableStream, options?: object) =>
@@ -25,7 +31,10 @@ export function addWebAdapters(streams: Streams, WebStream: typeof ReadableStrea
       new streams.Writable({ ...options, ...methodsOn({ writable: web }) }),
   });
   Object.assign(streams.Duplex, {
-    toWeb: (stream: Duplex) => ({ readable: readable(stream), writable: writable(stream) }),
+    toWeb: (stream: Duplex, { readableType: type }: { readableType?: 'bytes' } = {}) => ({
+      readable: readable(stream, { type }),
+      writable: writable(stream),
+    }),
     fromWeb: (pair: Pair, options?: object) =>
       new streams.Duplex({ ...options, ...methodsOn(pair) }),
   });
@@ -55,31 +64,43 @@ function methodsOn({ readable, writable }: Pair): ThisType<Duplex> {
 
 function readableToWeb(
   { finished }: Streams,
-  WebStream: typeof ReadableStream,
+  { ReadableStream }: Web,
   stream: Readable,
+  { type, strategy }: ReadableOptions = {},
 ): ReadableStream {
   let isCancelled = false;
-  return new WebStream({
-    start(controller) {
-      stream.pause().on('data', (chunk: Uint8Array) => {
-        if (isCancelled) return;
-        controller.enqueue(ArrayBuffer.isView(chunk) ? new Uint8Array(chunk) : chunk);
-        if ((controller.desiredSize ?? 0) <= 0) stream.pause();
-      });
-      finished(stream, { writable: false }, (error) => {
-        if (error) controller.error(asAbort(error));
-        else if (!isCancelled) controller.close();
-      });
+  return new ReadableStream(
+    {
+      type: type as undefined,
+      start(controller) {
+        stream.pause().on('data', (chunk: Uint8Array) => {
+          if (isCancelled) return;
+          controller.enqueue(ArrayBuffer.isView(chunk) ? new Uint8Array(chunk) : chunk);
+          if ((controller.desiredSize ?? 0) <= 0) stream.pause();
+        });
+        finished(stream, { writable: false }, (error) => {
+          if (error) controller.error(asAbort(error));
+          else if (!isCancelled) {
+            controller.close();
+            (controller as unknown as ReadableByteStreamController).byobRequest?.respond(0);
+          }
+        });
+      },
+      pull: () => void stream.resume(),
+      cancel(reason) {
+        isCancelled = true;
+        stream.destroy(reason as Error);
+      },
     },
-    pull: () => void stream.resume(),
-    cancel(reason) {
-      isCancelled = true;
-      stream.destroy(reason as Error);
-    },
-  });
+    strategy,
+  );
 }
 
-function writableToWeb({ promises }: Streams, stream: Writable): WritableStream {
+function writableToWeb(
+  { promises }: Streams,
+  { WritableStream }: Web,
+  stream: Writable,
+): WritableStream {
   const ended = promises.finished(stream, { readable: false });
   const drained = (): Promise<void> => new Promise((resolve) => stream.once('drain', resolve));
   return new WritableStream({

@@ -1,0 +1,2 @@
+const value = await Promise.resolve('a module by its await');
+console.log(value);

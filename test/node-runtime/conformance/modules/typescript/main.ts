@@ -1,0 +1,3 @@
+import './pool.ts';
+
+export const isMain: boolean = import.meta.main;

@@ -1,0 +1,3 @@
+await using pool: AsyncDisposable = {
+  [Symbol.asyncDispose]: async () => console.log('pool closed'),
+};
