@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import './check-node.cjs';
 import { copyPrivatePackages } from './private-packages.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));

@@ -17,10 +17,15 @@ const programs = [
 const internal = ['src/trial/system', 'src/sim/random'];
 /** Our modules, the bundler's helpers, and zod: every process needs it, and it has a hundred files. */
 const inlined = /^(\.|@oxc-project\/runtime\/|zod$)/;
+const checkNode = '../../bin/check-node.cjs';
+/** Node parses all imports before it runs one, so a syntax error would come before that check. */
+const transform = { target: 'node20' };
 
 export async function bundle(root) {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const exported = Object.values(exports).map((one) => one.default.slice('./dist/'.length, -3));
+  // Services import `ordeal/process` in production, on a Node of their own choice.
+  const checked = exported.filter((name) => name !== 'src/process');
   const scenarios = readdirSync(join(root, 'scenarios'))
     .filter((name) => name.endsWith('.ts'))
     .map((name) => `scenarios/${name.slice(0, -3)}`);
@@ -34,8 +39,11 @@ export async function bundle(root) {
     platform: 'node',
     external: (name) => !(inlined.test(name) || isAbsolute(name)),
     plugins: [moduleUrls(root)],
+    transform,
     output: {
       dir: join(root, 'dist'),
+      banner: ({ name, isEntry }) =>
+        isEntry && checked.includes(name) ? `import '${checkNode}';` : '',
       chunkFileNames: 'src/chunks/[name]-[hash].js',
       // Simulated programs can read the names of classes.
       keepNames: true,
@@ -53,7 +61,12 @@ export async function bundle(root) {
     input: join(root, 'src/test.ts'),
     platform: 'node',
     plugins: [moduleUrls(root)],
-    output: { file: join(root, 'dist/src/test.cjs'), format: 'cjs' },
+    transform,
+    output: {
+      file: join(root, 'dist/src/test.cjs'),
+      format: 'cjs',
+      intro: `require('${checkNode}');`,
+    },
   });
   copyFileSync(join(root, 'dist/src/test.d.ts'), join(root, 'dist/src/test.d.cts'));
 }

@@ -3,6 +3,11 @@
 // the sources, and for Node these are built anew where they were edited.
 import { existsSync, readFileSync } from 'node:fs';
 
+await import('./check-node.cjs').catch((error) => {
+  console.error(`ordeal: ${error.message}`);
+  process.exit(70);
+});
+
 const isNode = !('Bun' in globalThis || 'Deno' in globalThis);
 const isCheckout = existsSync(new URL('../src/cli/main.ts', import.meta.url));
 if (isCheckout && import.meta.url.includes('/node_modules/')) {
@@ -17,8 +22,8 @@ if (isCheckout && isNode) {
   await build();
   (await import('./own-modules.js')).loadOwnModulesDirectly();
 }
-// Node 22.8 and later. Deno and Bun cache by default.
-if (isNode) (await import('node:module')).enableCompileCache?.();
+// Deno and Bun cache by default.
+if (isNode) (await import('node:module')).enableCompileCache();
 
 // A scenario file in any folder may import `ordeal`, `ordeal/checkers` and so on: on Node hooks see to
 // that (user-modules.js), on Bun a plugin, on Deno the import map of the checkout.

@@ -6,12 +6,6 @@ import module from 'node:module';
 // Taken before the determinism guard replaces it: a trial may import a module.
 const { readFileSync } = fs;
 const built = new URL('../dist/src/', import.meta.url).href;
-const [major, minor] = process.versions.node.split('.').map(Number);
-
-/** In earlier releases `module.registerHooks` is missing or incomplete. */
-export const hasHooksInThread =
-  !('Bun' in globalThis || 'Deno' in globalThis) &&
-  (major >= 26 || (major === 25 && minor >= 1) || (major === 24 && minor >= 12));
 
 const isOwn = (url) => url.startsWith(built) && url.endsWith('.js');
 
@@ -30,7 +24,8 @@ function load(url, context, nextLoad) {
 let hooks;
 
 export function loadOwnModulesDirectly() {
-  if (hasHooksInThread) hooks ??= module.registerHooks({ resolve, load });
+  if (!('Bun' in globalThis || 'Deno' in globalThis))
+    hooks ??= module.registerHooks({ resolve, load });
 }
 
 /** The latest hooks run first, so call it after registering others. */

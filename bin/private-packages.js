@@ -1,5 +1,5 @@
 // Copies packages that Ordeal itself runs into `dist/node_modules`, where only Ordeal finds them.
-// As dependencies, their peers, engines and install scripts would constrain the user's project.
+// As dependencies, their peers and install scripts would constrain the user's project.
 import { cpSync, existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';

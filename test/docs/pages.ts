@@ -17,6 +17,7 @@ export const filesIn = (...folders: readonly string[]): string[] =>
 
 export const pages: readonly string[] = [
   'README.md',
+  'CHANGELOG.md',
   'CONTRIBUTING.md',
   ...filesIn('docs', 'examples', 'templates').filter((file) => file.endsWith('.md')),
 ];

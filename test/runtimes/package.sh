@@ -2,8 +2,6 @@
 # Installs the package into empty projects and uses it as a user does on Node, Deno and Bun.
 # Run `bash test/runtimes/package.sh` with these, pnpm, Yarn, Python and both C compilers on the path.
 # It tests the last commit, which npm builds from its git URL. It then runs the other scripts of this folder on the package.
-# Each argument is a folder with another `node`, which also runs scenario files and the README's example.
-# The first of them runs the scripts that do not depend on the version of Node, so give the fastest.
 # KEEP_TARBALL names a file that gets a copy of the package as soon as it is built.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -22,8 +20,8 @@ package=$(ORDEAL_RELEASE=1 npm pack --silent --prefer-offline "$url" | tail -n 1
 names=$(tar -tzf "$project/$package")
 wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs|dist/node_modules)/' <<<"$names")" || true)
 [ -z "$wrong" ] || fail "the package holds sources or tests: $wrong"
-for name in supervisor supervisor-arm64; do
-  grep -qx package/dist/$name <<<"$names" || fail "the package lacks dist/$name"
+for name in dist/supervisor dist/supervisor-arm64 CHANGELOG.md; do
+  grep -qx package/$name <<<"$names" || fail "the package lacks $name"
 done
 
 echo '{}' >package.json
@@ -51,7 +49,6 @@ END
 
 scenarios='typed.ts plain.js common.cjs compiled.cjs steady'
 commands=('npx ordeal' 'deno x ordeal' 'bun run --bun ordeal')
-for folder in "$@"; do commands+=("$folder/node node_modules/ordeal/bin/ordeal.js"); done
 digests=
 for command in "${commands[@]}"; do
   echo "$command run $scenarios"
@@ -127,7 +124,7 @@ client.close();
 const isThere: boolean = !finished() && new World({ seed: '1' }).now === 0;
 console.log(isThere, typeof operationEvidence);
 END
-"$root/node_modules/.bin/tsc" --ignoreConfig --strict --module nodenext --target es2023 entries.mts
+"$root/node_modules/.bin/tsc" --ignoreConfig --strict --module nodenext --target esnext entries.mts
 sed -n '/^\/\/ from-code.mjs/,/^```/{/^```/!p}' "$root/docs/reference/custom-checks.md" >from-code.mjs
 for command in node 'deno run -A' bun; do
   echo "$command entries.mjs from-code.mjs"
@@ -162,10 +159,10 @@ script() {
   echo "$1.sh, after $SECONDS s"
   bash "$root/test/runtimes/$1.sh" "${@:2}"
 }
-script readme "$project/$package" "$@"
+script readme "$project/$package"
+script old-node "$project"
 script installers "$project/$package"
 script runners "$project/$package"
-PATH=${1:+$1:}$PATH
 script repository "$project/$package"
 script peers "$project/$package"
 script python "$project"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests a packed Ordeal with the oldest and the newest version of each test library:
-# `bash test/runtimes/peers.sh <tarball>`. It needs Deno and redis-server on the path.
+# `bash test/runtimes/peers.sh <tarball>`. It needs redis-server on the path.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 tarball=$(realpath "$1")
@@ -41,12 +41,10 @@ import unhealed from './unhealed.js';
 trials(unhealed, { seeds: [1, 11] });
 END
   export NO_COLOR=1
-  # Vitest 5 and fast-check 5 do not work on Node 20, so they run on Deno.
-  vitest=$([ $end = 0 ] && echo npx vitest || echo deno x -A vitest)
-  ! $vitest run >output.txt 2>&1 || fail 'failing trials pass:'
+  ! npx vitest run >output.txt 2>&1 || fail 'failing trials pass:'
   reproduce=$(sed -n 's/^ *reproduce: //p' output.txt | head -n 1)
   [ -n "$reproduce" ] || fail 'no command to reproduce the failure:'
-  ! sh -c "${reproduce/npx vitest/$vitest}" >output.txt 2>&1 || fail "$reproduce passes:"
+  ! sh -c "$reproduce" >output.txt 2>&1 || fail "$reproduce passes:"
   grep -q '1 failed | 1 skipped' output.txt || fail "$reproduce does not run its one test:"
 
   cat >shrinks.js <<'END'
@@ -61,7 +59,7 @@ await assert.rejects(async () => fc.assert(property, { seed: 1 }), /Property fai
 assert(failed[0] > 1);
 assert.equal(failed.at(-1), 1);
 END
-  deno run -A shrinks.js >output.txt 2>&1 || fail 'fast-check does not shrink a plan:'
+  node shrinks.js >output.txt 2>&1 || fail 'fast-check does not shrink a plan:'
 
   queue=redis://127.0.0.1:$port
   node node_modules/ordeal/bin/ordeal.js worker --queue "$queue" -j 1 >worker.txt 2>&1 &

@@ -14,7 +14,7 @@ fail() {
 
 cd "$project"
 echo '{}' >package.json
-npm install --prefer-offline --no-audit --no-fund --loglevel=error "$tarball" jest@29 mocha@11
+npm install --prefer-offline --no-audit --no-fund --loglevel=error "$tarball" jest@30 mocha@12
 
 mkdir scenarios
 cat >scenarios/orders.ts <<'END'
