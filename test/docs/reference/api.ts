@@ -1,8 +1,8 @@
 /** The API reference: what each entry of the package exports, with its doc comments. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Node, SyntaxKind } from 'typescript/unstable/ast';
-import { type Symbol as Name, SymbolFlags, type Type } from 'typescript/unstable/sync';
+import { type Node, SyntaxKind } from 'typescript/ast';
+import { type Symbol as Name, SymbolFlags, type Type } from 'typescript/sync';
 import type { Parts } from './markdown.ts';
 import { root, type Sources } from './types.ts';
 

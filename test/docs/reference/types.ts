@@ -1,12 +1,6 @@
 /** Reads types and doc comments from the sources with the TypeScript compiler. Needs Node. */
 import { join, resolve } from 'node:path';
-import {
-  API,
-  type Checker,
-  type Symbol as Name,
-  SymbolFlags,
-  type Type,
-} from 'typescript/unstable/sync';
+import { API, type Checker, type Symbol as Name, SymbolFlags, type Type } from 'typescript/sync';
 
 export const root = resolve(import.meta.dirname, '../../..');
 
@@ -14,8 +8,8 @@ export class Sources {
   readonly #api = new API({ cwd: root });
   readonly #config = join(root, 'tsconfig.build.json');
   readonly #project = this.#api
-    .updateSnapshot({ openProject: this.#config })
-    .getProject(this.#config)!;
+    .createSnapshot({ openProjects: [this.#config] })
+    .getConfiguredProject(this.#config)!;
 
   get checker(): Checker {
     return this.#project.checker;

@@ -15,7 +15,7 @@ import {
   type Type,
   TypeFlags,
   type TypeReference,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 
 /** The alternatives of a type: names such as `string` or `"pass"`, and indices of shapes. */
 export type Union = (string | number)[];

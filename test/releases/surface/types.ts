@@ -14,7 +14,7 @@ import {
   type Type,
   TypeFlags,
   type TypeReference,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import { type Shapes, shapesOf } from './shapes.ts';
 
 /** Node 0 is the package. An edge is the index of another node, or -1 for a leaf. */
@@ -60,7 +60,7 @@ export class Types {
     const config = join(this.#folder, 'tsconfig.json');
     const base = join(root, 'tsconfig.json');
     writeFileSync(config, JSON.stringify({ extends: base, compilerOptions, files, include: [] }));
-    this.#project = this.#api.updateSnapshot({ openProjects: [config] }).getProjects()[0]!;
+    this.#project = this.#api.createSnapshot({ openProjects: [config] }).getProjects()[0]!;
   }
 
   close(): void {
