@@ -56,7 +56,7 @@ function fieldList(sources: Sources, type: Type, at: Node): string {
     !checker.getJsDocTagsOfSymbol(field).some(({ name }) => name === 'deprecated');
   const fields = checker
     .getPropertiesOfType(type)
-    .filter((field) => isCurrent(field) && !field.name.startsWith('__#'))
+    .filter((field) => isCurrent(field) && !field.name.includes('#'))
     .map((field) => {
       const comment = sources.comment(field);
       const own = checker
