@@ -1,5 +1,5 @@
 // @slowest
-/** Each line of docs/clients.md breaks the property that it names. */
+/** Each line of docs/clients.md breaks its property. See also test/platformatic-1.long.test.ts. */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -10,7 +10,7 @@ import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 const root = resolve(import.meta.dirname, '../../..');
 const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');
 const lines = page.matchAll(
-  /\| `([a-z-]+)` \| `npx ordeal replay (\S+) --seed (\d+)(?: --plan (\S+))?`/g,
+  /^\| (?!platformatic).*\| `([a-z-]+)` \| `npx ordeal replay (\S+) --seed (\d+)(?: --plan (\S+))?`/gm,
 );
 
 describe('the page on clients', () => {
