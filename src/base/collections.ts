@@ -1,4 +1,4 @@
-/** Operations on maps and lists that the oldest supported runtime does not have. */
+/** Operations on maps and lists that the language does not have. */
 
 /** The value of `key`. If it is undefined, the result of `create` is stored first. */
 export function getOrCreate<K, V>(
@@ -19,13 +19,6 @@ export function appendTo<K, V>(lists: Map<K, V[]>, key: NoInfer<K>, item: NoInfe
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [item]);
   else list.push(item);
-}
-
-/** Like `Map.groupBy`: keys are in the order in which they first appear. */
-export function groupBy<K, V>(items: Iterable<V>, keyOf: (item: V) => K): Map<K, V[]> {
-  const groups = new Map<K, V[]>();
-  for (const item of items) appendTo(groups, keyOf(item), item);
-  return groups;
 }
 
 /** The length of the prefix for which `holds` is true. It must be false for all the rest. */

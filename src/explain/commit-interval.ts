@@ -3,7 +3,6 @@
  * that commits after each record is as regular, if each record takes the same time.
  */
 
-import { groupBy } from '../base/collections.ts';
 import { microsToMs } from '../base/time.ts';
 import type { ServiceStep } from '../kafka-services/steps.ts';
 import type { FinishedTrial } from '../trial/run/experiment.ts';
@@ -22,7 +21,7 @@ export function intervalOf(
   const commits = history.observed
     .of('commit')
     .filter((one) => processes.of(one)?.service === service);
-  const gaps = [...groupBy(commits, (one) => processes.of(one)).values()]
+  const gaps = [...Map.groupBy(commits, (one) => processes.of(one)).values()]
     .flatMap((own) => own.slice(1).map(({ atUs }, at) => atUs - own[at]!.atUs))
     .filter((gapUs) => gapUs > togetherUs)
     .sort((a, b) => a - b);

@@ -1,6 +1,5 @@
 /** Allowed and excused anomalies as text, from a note in a verdict to full tables. */
 
-import { groupBy } from '../base/collections.ts';
 import type { Anomalies } from '../harness/check/ledger.ts';
 import * as services from '../kafka-services/checks/properties.ts';
 import * as delivery from '../kafka-suite/checks/delivery/properties.ts';
@@ -81,7 +80,7 @@ export function anomalyLine(checked: Checked, runs: readonly TrialResult[], wher
   const shown = otherAnomalies(checked, runs);
   const counts = (['allowed', 'excused'] as const).flatMap((kind) => {
     const own = shown.filter((one) => one.kind === kind);
-    const rules = [...groupBy(own, ({ rule }) => rule)]
+    const rules = [...Map.groupBy(own, ({ rule }) => rule)]
       .map(([rule, all]) => ({ rule, count: sumOf(all) }))
       .sort((a, b) => b.count - a.count)
       .map(({ rule, count }, _, all) => (all.length === 1 ? rule : `${rule} ${grouped(count)}`));

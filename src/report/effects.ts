@@ -1,6 +1,5 @@
 /** What a sweep covered: which effects met which faults, and how often services recovered. */
 
-import { groupBy } from '../base/collections.ts';
 import { isPair } from '../services/explore/point.ts';
 import { rounds } from '../services/faults/table.ts';
 import type { TrialResult } from '../trial/run/result.ts';
@@ -37,7 +36,7 @@ const advice = {
 export function effectCoverage(runs: readonly TrialResult[]): EffectCoverage {
   const all = runs.flatMap(({ effects = [] }) => effects);
   const rows = [
-    ...groupBy(
+    ...Map.groupBy(
       all,
       ({ service, operation, place }) => `${service}: ${operation}${place ? ` ${place}` : ''}`,
     ),

@@ -3,7 +3,6 @@
  * nowhere: what it returns goes to the stream or file that its front door chose.
  */
 
-import { groupBy } from '../base/collections.ts';
 import type { CoverageSum } from '../harness/search/coverage/tally.ts';
 import type { RunRecord } from '../trial/run/result.ts';
 import type { Checked } from './checked.ts';
@@ -154,5 +153,5 @@ export function documentReporter(write: (start: SweepStart, end: SweepEnd) => st
 export function groupByScenario<Run extends Pick<RunRecord, 'scenario'>>(
   records: readonly Run[],
 ): Map<string, Run[]> {
-  return groupBy(records, (record) => record.scenario);
+  return Map.groupBy(records, (record) => record.scenario);
 }

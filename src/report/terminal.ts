@@ -1,6 +1,5 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
 
-import { groupBy } from '../base/collections.ts';
 import { microsToMs } from '../base/time.ts';
 import { propertyOf } from '../trial/checks/registry.ts';
 import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../trial/run/result.ts';
@@ -128,7 +127,7 @@ function details(end: SweepEnd): string {
  */
 export function describeFailure(record: TrialResult, reproduce: string): string {
   const heads = [record.violations, record.suspicions ?? []].flatMap((all) =>
-    [...groupBy(all, (one) => `${one.property} ${one.knownFinding}`).values()].map((same) =>
+    [...Map.groupBy(all, (one) => `${one.property} ${one.knownFinding}`).values()].map((same) =>
       describeProperty(record, same),
     ),
   );

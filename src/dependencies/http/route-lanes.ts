@@ -1,6 +1,5 @@
 /** The lanes of an HTTP load: each route, on each instance that shares it. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import { withoutIds } from '../../services/effects/table/words.ts';
@@ -45,11 +44,11 @@ export function lanesOfRoutes({ effects, processes, disturbances, now }: Service
   const requests = effects.of<RequestEvent>('request').filter(({ load }) => load !== null);
   const serviceOf = ({ machine }: RequestEvent): string =>
     processes.on(machine)[0]?.service ?? machine;
-  return [...groupBy(requests, serviceOf)].flatMap(([service, own]) => {
-    const routes = [...groupBy(own, routeOf)];
+  return [...Map.groupBy(requests, serviceOf)].flatMap(([service, own]) => {
+    const routes = [...Map.groupBy(own, routeOf)];
     return routes.flatMap(([route, all]) => {
       const isOfEach = isShared(all.map(inputOf), faultUs);
-      return [...groupBy(all, ({ machine }) => (isOfEach ? machine : service))].map(
+      return [...Map.groupBy(all, ({ machine }) => (isOfEach ? machine : service))].map(
         ([place, same]): Lane => ({
           kind: 'route',
           name: `${route} on ${place}`,

@@ -1,6 +1,5 @@
 /** Runs the queries of flows and invariants on a real SQL server. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { DependencyTrial } from '../../services/dependency.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { WatchedQuery } from '../../services/flow/watched-query.ts';
@@ -46,7 +45,7 @@ export class RealRows {
       this.#rows.set(query, rows);
       const change = query.changes[known];
       if (change === undefined || change.removed.length > 0) continue;
-      const byWriter = groupBy(change.added, (row) => writerOf(row, commits) ?? own);
+      const byWriter = Map.groupBy(change.added, (row) => writerOf(row, commits) ?? own);
       query.changes.splice(
         known,
         1,

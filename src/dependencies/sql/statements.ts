@@ -1,6 +1,5 @@
 /** Finds the statements of a service that always fail. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { FailingOperation } from '../../services/dependency.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
@@ -40,7 +39,7 @@ export function failingAmong(
   attempts: readonly Attempt[],
 ): FailingOperation[] {
   const own = attempts.filter((one) => processes.of(one)?.service === service);
-  const byOperation = groupBy(own, ({ operation }) => operation);
+  const byOperation = Map.groupBy(own, ({ operation }) => operation);
   const failing = [...byOperation].filter(([, all]) => all.every(({ error }) => error !== null));
   return failing.map(([operation, all]) => {
     const isRepeated = processes.all.some(

@@ -4,7 +4,6 @@
  * consequences folded into causes of their own class, so that no exemption covers a consequence.
  */
 
-import { groupBy } from '../../base/collections.ts';
 import { microsToMs } from '../../base/time.ts';
 import {
   type BaseViolation,
@@ -158,7 +157,7 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
 
 /** It describes the first gap of each name. The result lists all gaps. */
 function whyIncomplete(open: readonly Gap[], accepted: readonly string[]): string {
-  const byName = groupBy(open, ({ name }) => name);
+  const byName = Map.groupBy(open, ({ name }) => name);
   const parts = [...byName].map(([name, [first, ...more]]) => {
     const others = more.length === 0 ? '' : ` (and ${more.length} more)`;
     return `${name}: ${first!.message}${others}. ${first!.remedy}.`;

@@ -1,6 +1,5 @@
 /** What `init --images` prints about its draft. */
 
-import { groupBy } from '../../base/collections.ts';
 import { relative } from '../../base/paths.ts';
 import { printable } from '../../report/printable.ts';
 import { type Drafting, ofKind } from './drafting.ts';
@@ -49,17 +48,17 @@ export function summaryOf(drafting: Drafting): string {
 }
 
 const byReason = (all: readonly Unused[], linesOf: (some: Unused[]) => string[]): string[] =>
-  [...groupBy(all, ({ reason }) => reason)].flatMap(([reason, some]) => [
+  [...Map.groupBy(all, ({ reason }) => reason)].flatMap(([reason, some]) => [
     reason,
     ...linesOf(some).flatMap((line) => wrapped(line.split(' '), 94).map((one) => `  ${one}`)),
   ]);
 
 /** One line for the keys that the same services have. */
 function keyLines(all: readonly Unused[]): string[] {
-  const byKey = [...groupBy(all, ({ key }) => key)];
+  const byKey = [...Map.groupBy(all, ({ key }) => key)];
   const owners = ([, some]: [string, Unused[]]): string =>
     some.map(({ owner }) => owner || 'top level').join(', ');
-  return [...groupBy(byKey, owners)].map(
+  return [...Map.groupBy(byKey, owners)].map(
     ([names, keys]) => `${names}: ${keys.map(([key]) => key).join(', ')}`,
   );
 }

@@ -1,6 +1,5 @@
 /** What the services have written, with the values that may be ids. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { SqlEvent } from '../../dependencies/registry.ts';
 import { isSql, signsOf } from '../../dependencies/registry.ts';
 import { tableOf } from '../../services/effects/table/table.ts';
@@ -64,7 +63,7 @@ export async function placesOf(session: Session): Promise<Place[]> {
   const stored = effects
     .flatMap(({ message }) => message ?? [])
     .filter(({ offset }) => offset >= 0);
-  const places = [...groupBy(stored, ({ record }) => record.topic)].map(
+  const places = [...Map.groupBy(stored, ({ record }) => record.topic)].map(
     ([topic, all]): Place => ({
       name: topic,
       end: { topic },

@@ -8,7 +8,6 @@
  * id), or if its machines ran to completion.
  */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Micros, Offset } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
@@ -62,7 +61,7 @@ export function readersOf(context: KafkaContext, completed: ReadonlySet<string>)
 
 /** A client sends no request that ApiVersions lacks, so an unserved group shows only this way. */
 export function noteUnjoined({ observer, machines, findings }: KafkaContext): void {
-  for (const [service, own] of groupBy(observer.processes.all, (one) => one.service)) {
+  for (const [service, own] of Map.groupBy(observer.processes.all, (one) => one.service)) {
     const { mayIdle, setUp } = machines[service]!;
     const waits = own.some((one) => one.seeksGroup && (one.end === null || one.sigtermUs !== null));
     const works = own.some((one) => one.isConsumer || one.hasEffect);
@@ -80,7 +79,7 @@ export function noteSharedGroups({ observer, findings }: KafkaContext): void {
   const members = observer.processes.all.flatMap(({ service, groups }) =>
     [...groups].flatMap(([group, { wasAdmitted }]) => (wasAdmitted ? { group, service } : [])),
   );
-  for (const [group, own] of groupBy(members, (one) => one.group)) {
+  for (const [group, own] of Map.groupBy(members, (one) => one.group)) {
     const names = [...new Set(own.map(({ service }) => service))].sort();
     const message = `${names.join(' and ')} are members of one group, ${group}: unless they do the same work, give each a group id of its own`;
     if (names.length > 1) findings.warnings.add('shared-group', names[0]!, message, 1, group);

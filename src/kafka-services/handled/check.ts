@@ -4,7 +4,6 @@
  * content of those writes, or what happens without faults.
  */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
@@ -247,7 +246,7 @@ export class HandledCheck {
           origin.atUs >= (firstUs.get(context.processes.of(origin)?.service ?? '') ?? Infinity),
       );
     this.#written = [...new Set(later.map(({ to }) => to!))];
-    this.#inputs = groupBy(
+    this.#inputs = Map.groupBy(
       inputs.filter(({ release }) => release),
       ({ service }) => service,
     );

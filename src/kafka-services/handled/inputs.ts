@@ -1,6 +1,6 @@
 /** The inputs of a `handled` check: who received each, and when the service gave it up. */
 
-import { appendTo, getOrCreate, groupBy, prefixLength } from '../../base/collections.ts';
+import { appendTo, getOrCreate, prefixLength } from '../../base/collections.ts';
 import type { DependencyFacts } from '../../dependencies/events.ts';
 import { isFulfilled } from '../../dependencies/registry.ts';
 import type { Handling } from '../../node-runtime/probe/work.ts';
@@ -63,7 +63,7 @@ export function recordsOf(
   const events = [...history.observed.of('delivery'), ...history.observed.of('commit')].filter(
     (one) => one.topic === topic && processes.of(one) !== undefined,
   );
-  for (const [reader, own] of groupBy(
+  for (const [reader, own] of Map.groupBy(
     events,
     (one) => `${processes.of(one)!.service} ${one.partition}`,
   )) {
@@ -119,7 +119,7 @@ export function requestsOf({ history, loads, processes }: KafkaContext, url: str
   const all = history.observed
     .of('request')
     .filter((one) => loads[one.load ?? -1]?.http === url && processes.of(one));
-  return [...groupBy(all, ({ load, number }) => `${load}/${number}`)].map(([number, tries]) => {
+  return [...Map.groupBy(all, ({ load, number }) => `${load}/${number}`)].map(([number, tries]) => {
     const last = tries.at(-1)!;
     const { method, body, response, respondedUs } = last;
     const label = labelOf({ value: body || last.url });
@@ -167,7 +167,7 @@ export function addAttempts(
   inputs: readonly Input[],
   rows: readonly EffectRow[],
 ): void {
-  for (const [service, own] of groupBy(inputs, (one) => one.service)) {
+  for (const [service, own] of Map.groupBy(inputs, (one) => one.service)) {
     const keys = keysOf(own);
     const ofService = rows.filter(({ origin }) => processes.of(origin)?.service === service);
     const unmatched: EffectRow[] = [];
@@ -181,7 +181,7 @@ export function addAttempts(
       // A pool that connects in a callback loses both the line and the tag.
       if (matched.size === 0 && isKept(row) && !row.origin.site) unmatched.push(row);
     }
-    for (const [to, writes] of groupBy(unmatched, (one) => one.to)) {
+    for (const [to, writes] of Map.groupBy(unmatched, (one) => one.to)) {
       // Where writes name their inputs, one that names none was made for none.
       if (ofService.some((one) => one.to === to && keys.byText(one.text, one, false).length > 0))
         continue;

@@ -1,6 +1,5 @@
 /** Whether something cut the handling of an input short. A difference alone proves no loss. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import { chainOf } from '../../node-runtime/probe/call-chain.ts';
 import type { WorkStep } from '../../node-runtime/probe/work.ts';
@@ -142,7 +141,7 @@ export function skippedAfterError(
     .sort((a, b) => a - b);
   const aloneUs = 2 * (tookUs[tookUs.length >> 1] ?? Infinity) + slackUs;
   const runs: Input[][] = [];
-  for (const own of groupBy(inputs, (one) => context.processes.of(one.receipts[0]!)).values()) {
+  for (const own of Map.groupBy(inputs, (one) => context.processes.of(one.receipts[0]!)).values()) {
     let run: Input[] | null = null;
     let busyUs = 0;
     for (const [at, input] of own.entries()) {

@@ -1,6 +1,5 @@
 /** Decides whether an unusual write, such as a dead letter, stands for the input that caused it. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { EffectRow } from '../../services/effects/table/row.ts';
 import { isBinary, wordsOf } from '../../services/effects/table/words.ts';
 import type { Input } from './inputs.ts';
@@ -11,7 +10,7 @@ export type Content = 'carries' | 'lacks' | 'unknown';
 /** `inputs` are all those of one service. */
 export function contentsOf(inputs: readonly Input[]): (input: Input, write: EffectRow) => Content {
   const keyOf = ({ to, text }: EffectRow): string => `${to} ${text}`;
-  const equal = groupBy(
+  const equal = Map.groupBy(
     inputs.flatMap((input) => input.attempts.map((write) => ({ input, write }))),
     ({ write }) => keyOf(write),
   );

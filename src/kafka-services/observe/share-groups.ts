@@ -1,6 +1,6 @@
 /** Follows the settings of share groups, and the state that leaders read and write for them. */
 
-import { appendTo, getOrCreate, groupBy } from '../../base/collections.ts';
+import { appendTo, getOrCreate } from '../../base/collections.ts';
 import type { AlterConfigsRequest } from '../../kafka/protocol/apis/33-alter-configs.ts';
 import type { readShareGroupStateApi } from '../../kafka/protocol/apis/84-read-share-group-state.ts';
 import type { writeShareGroupStateApi } from '../../kafka/protocol/apis/85-write-share-group-state.ts';
@@ -85,7 +85,7 @@ export class ShareGroups {
           ...one,
           name: this.#parts.recorder.partitionOf(topic, one.partition),
         }));
-      const results = groupBy(
+      const results = Map.groupBy(
         (answer as ResponseOf<Write>).results.flatMap(named),
         ({ name }) => name,
       );

@@ -7,7 +7,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { getOrCreate, groupBy } from '../../base/collections.ts';
+import { getOrCreate } from '../../base/collections.ts';
 import { userCacheFolder } from '../../node-runtime/loader/disk-cache.ts';
 import type { Step } from './step.ts';
 
@@ -50,7 +50,7 @@ export class SnapshotCache {
     const steps = this.#intact(identity).flatMap((path) =>
       getOrCreate(parsed, path, () => attempt(() => parse(fs.readFileSync(path, 'utf8'))) ?? []),
     );
-    return groupBy(steps, ({ key }) => key);
+    return Map.groupBy(steps, ({ key }) => key);
   }
 
   addSteps(identity: string, steps: readonly Step[]): void {

@@ -1,6 +1,5 @@
 /** A supervised program that runs on without the simulation, so it gets no responses. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import type { Message, ProgramLink, Send } from '../virtual/link.ts';
 
@@ -34,7 +33,7 @@ export class IsolatedProgram {
       return type === 'mapping' && path ? [{ pid, address: BigInt(`0x${start}`), path }] : [];
     });
     this.#nextUs = 0;
-    return [...groupBy(all, ({ pid }) => pid).values()];
+    return [...Map.groupBy(all, ({ pid }) => pid).values()];
   }
 
   /** What it writes to a connection, or prints, until that matches `end` or the time is over. */

@@ -1,5 +1,4 @@
 /** SQL transactions that overlap in a story are shown side by side, each in its own lane. */
-import { groupBy } from '../../base/collections.ts';
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { printable } from '../printable.ts';
 import { relationOf, siteInWords, withoutSite } from './service-words.ts';
@@ -15,7 +14,7 @@ export function laneOf(step: ServiceStep): string {
 
 /** The titles of the transactions that overlap another one. */
 export function lanesOf(steps: readonly ServiceStep[]): string[] {
-  const all = [...groupBy(steps, laneOf)].filter(([title]) => title !== '');
+  const all = [...Map.groupBy(steps, laneOf)].filter(([title]) => title !== '');
   const startsBeforeEnd = (a: ServiceStep[], b: ServiceStep[]): boolean =>
     a[0]!.atUs < b.at(-1)!.atUs;
   return all

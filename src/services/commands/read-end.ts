@@ -3,7 +3,6 @@
  * written, so a story uses the requests to real servers that contain their ids.
  */
 
-import { groupBy } from '../../base/collections.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../context.ts';
 import type { EventOrigin } from '../effects/effects.ts';
@@ -122,7 +121,7 @@ export class ReadEnd implements EndSource {
       .sort((a, b) => a.origin.atUs - b.origin.atUs);
     const mentioning = byMention(requests, ({ sent }) => sent);
     const origins = new Map<Entry, Request | undefined>();
-    for (const [id, copies] of groupBy(this.#entries, (one) => itemOf(one).ids[0] ?? '')) {
+    for (const [id, copies] of Map.groupBy(this.#entries, (one) => itemOf(one).ids[0] ?? '')) {
       const found = mentioning(id);
       if (copies.length > 1 && copies.length !== found.length) continue;
       for (const [at, copy] of copies.entries()) origins.set(copy, found[at]?.origin);

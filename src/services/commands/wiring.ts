@@ -3,7 +3,6 @@
  * for a simulated service. On the host's network, each is replaced with a loopback address.
  */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Address } from '../../host/network.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import { addressName } from '../machines/router.ts';
@@ -101,7 +100,7 @@ export class Wiring {
     const { brokers } = this.layout;
     const distinct = new Map([...brokers, ...named].map((one) => [addressName(one), one]));
     const isBroker = (one: Address): boolean => brokers.some(({ host }) => host === one.host);
-    const byPort = [...groupBy([...distinct.values()], ({ port }) => port)].flatMap(
+    const byPort = [...Map.groupBy([...distinct.values()], ({ port }) => port)].flatMap(
       ([port, all]): [number, Address[]][] => {
         const targets = all.some(isBroker) ? all.filter(isBroker) : all;
         return targets.length === 1 || targets.some(isBroker) ? [[port, targets]] : [];

@@ -1,7 +1,7 @@
 /** The effects that services have without faults, each with the places that cause it. */
 
 import * as z from 'zod';
-import { getOrCreate, groupBy } from '../../base/collections.ts';
+import { getOrCreate } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import { microsToMs } from '../../base/time.ts';
 import { withoutChain } from '../explore/locate.ts';
@@ -38,7 +38,7 @@ interface Visits extends Effect {
 /** The most frequent first. The chains of one line must not take the place of another line. */
 function ranked(all: readonly Visits[]): Visits[] {
   const sorted = all.toSorted((a, b) => b.count - a.count);
-  const lines = groupBy(sorted, ({ place }) => withoutChain(place));
+  const lines = Map.groupBy(sorted, ({ place }) => withoutChain(place));
   return [...new Set([...[...lines.values()].map(([first]) => first!), ...sorted])];
 }
 
@@ -80,7 +80,7 @@ export class Baseline {
 
   effectsOf(service: string): KnownEffect[] {
     const own = [...this.#visits.values()].filter((one) => one.service === service);
-    return [...groupBy(own, ({ effect, operation }) => `${effect} ${operation}`).values()]
+    return [...Map.groupBy(own, ({ effect, operation }) => `${effect} ${operation}`).values()]
       .flatMap((same) =>
         ranked(same)
           .filter(({ place, count }, at) => at === 0 || (place !== '' && count > 0))

@@ -1,6 +1,5 @@
 /** Names each consumer that could lose every record without failing a flow. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { ServiceContext } from '../context.ts';
 import { tableOf } from '../effects/table/table.ts';
 
@@ -14,7 +13,7 @@ export function noteUncovered(
   otherwise: readonly string[],
 ): void {
   const { processes, messaging, findings } = context;
-  const services = groupBy(processes.all, ({ service }) => service);
+  const services = Map.groupBy(processes.all, ({ service }) => service);
   const serviceOn = (machine: string): string => processes.on(machine)[0]?.service ?? machine;
   const consumers = [...services].flatMap(([name, own]) =>
     own.some(({ deliveredUs }) => deliveredUs >= 0) ? name : [],
@@ -29,7 +28,7 @@ export function noteUncovered(
     (!isKnown && consumers.length < 2)
   )
     return;
-  const rows = groupBy(tableOf(context), ({ origin }) => serviceOn(origin.machine));
+  const rows = Map.groupBy(tableOf(context), ({ origin }) => serviceOn(origin.machine));
   const peersOf = (service: string): string[] =>
     services
       .get(service)!

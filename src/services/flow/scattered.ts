@@ -1,6 +1,5 @@
 /** Finds the keys whose outputs are in several partitions of a topic, where they have no order. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Inversion, Matched } from './match.ts';
 
 export interface Scattering {
@@ -24,7 +23,9 @@ const generated = /[\da-f-]{13}(?![\da-f-])/i;
  */
 function areRegrouped(all: readonly Matched[]): boolean {
   const byKey = [
-    ...groupBy(all, ({ output }) => JSON.stringify([output.end.name, output.record.key])).values(),
+    ...Map.groupBy(all, ({ output }) =>
+      JSON.stringify([output.end.name, output.record.key]),
+    ).values(),
   ];
   const isOfRecord = ({ id, input, output }: Matched): boolean => {
     const { key } = output.record;

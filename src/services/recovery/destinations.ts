@@ -4,7 +4,6 @@
  * violation. It delays the next fault, and is a gap if the writes resume only after that fault.
  */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import { oncePerProcess } from '../checks/excuses.ts';
@@ -99,10 +98,10 @@ export class Destinations {
   #isOncePerProcess({ writes, texts }: Destination, sinceUs: Micros): boolean {
     const { processes, disturbances } = this.#context;
     const all = writes.map((origin, at) => ({ origin, text: texts[at] ?? null }));
-    return [...groupBy(all, ({ text }) => text)].every(([text, same]) => {
+    return [...Map.groupBy(all, ({ text }) => text)].every(([text, same]) => {
       if (text === null || same[0]!.origin.atUs > sinceUs) return false;
       // A lost response makes a process repeat a write.
-      return [...groupBy(same, ({ origin }) => processes.of(origin)).values()].every(
+      return [...Map.groupBy(same, ({ origin }) => processes.of(origin)).values()].every(
         (own) =>
           own.length <= mostAttempts &&
           own.slice(1).every(({ origin }, at) => {
@@ -118,7 +117,7 @@ export class Destinations {
     const first = writes[0]!.atUs;
     if (first > firstInputUs && disturbances(0, first).length === 0) return true;
     const calm = writes.filter(({ atUs }) => disturbances(atUs, atUs).length === 0);
-    return [...groupBy(calm, (one) => processes.of(one)).values()].some(
+    return [...Map.groupBy(calm, (one) => processes.of(one)).values()].some(
       (own) => new Set(own.map(({ atUs }) => Math.floor(atUs / 1e6))).size >= leastSeconds,
     );
   }
@@ -131,7 +130,7 @@ export class Destinations {
       .flatMap(({ server, exchanges }) =>
         exchanges.map(({ origin }) => ({ origin, to: server, text: null })),
       );
-    const kept = groupBy(
+    const kept = Map.groupBy(
       tableOf(this.#context).filter(isKept),
       ({ origin }) => processes.of(origin)?.service,
     );
@@ -147,7 +146,7 @@ export class Destinations {
           ? [{ origin, text, service, name: `the writes of ${service} to ${to}` }]
           : [];
       });
-    return [...groupBy(rows, ({ name }) => name)].map(([name, own]) => ({
+    return [...Map.groupBy(rows, ({ name }) => name)].map(([name, own]) => ({
       name,
       service: own[0]!.service,
       writes: own.map(({ origin }) => origin),

@@ -1,6 +1,5 @@
 /** The lanes of one flow: each sequence of its inputs, to each destination. */
 
-import { groupBy } from '../../base/collections.ts';
 import type { End } from '../flow/end.ts';
 import { type Ends, nameOfEnds } from '../flow/ends.ts';
 import type { Filter } from '../flow/filter.ts';
@@ -28,7 +27,7 @@ export function lanesOfFlow(
     const due = filter.passingSoFar(intact);
     return to.filter(isObserved).flatMap((destination) => {
       const outputs = items.firstsAt(destination);
-      return [...groupBy(due, ({ sequence }) => sequence)].map(
+      return [...Map.groupBy(due, ({ sequence }) => sequence)].map(
         ([sequence, inputs]): Lane => ({
           kind: 'flow',
           name: `${sequence} to ${nameOfEnds(destination)}`,

@@ -4,7 +4,6 @@
  * An instance that never shared its route may be a standby.
  */
 
-import { groupBy } from '../../base/collections.ts';
 import type { ServiceContext } from '../context.ts';
 import { type Lane, type LaneInput, unservedIn } from './lane.ts';
 
@@ -35,7 +34,7 @@ export function noteUndecidedRoutes(context: ServiceContext, routes: readonly La
     if (rejections >= leastInRow && followsFault(inputs.find(({ isRejected }) => isRejected)))
       note(`rejected ${rejections} requests in a row with a 4xx status`);
     if (!followsFault(inputs.find(({ served }) => !served))) continue;
-    for (const [machine, own] of groupBy(inputs, (one) => one.machine)) {
+    for (const [machine, own] of Map.groupBy(inputs, (one) => one.machine)) {
       const failed = unservedIn({ ...lane, inputs: own }).filter(
         ({ atUs }) => disturbances(atUs, atUs).length === 0,
       );

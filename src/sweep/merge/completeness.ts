@@ -2,7 +2,6 @@
  * Proves that blobs are the whole of one sweep: the same seeds, scenarios, options and code, each
  * shard exactly once, and each shard run to its end. Whatever breaks that proof is named.
  */
-import { groupBy } from '../../base/collections.ts';
 import type { Blob } from '../../report/blob.ts';
 import { counted } from '../../report/format.ts';
 import { groupByScenario, runKey } from '../../report/reporter.ts';
@@ -18,7 +17,7 @@ export interface Checked {
 
 /** The sweep is the one to which most blobs belong. `all` is not empty. */
 export function checkCompleteness(all: readonly BlobFile[]): Checked {
-  const sweeps = [...groupBy(all, ({ blob }) => JSON.stringify(traitsOf(blob))).values()];
+  const sweeps = [...Map.groupBy(all, ({ blob }) => JSON.stringify(traitsOf(blob))).values()];
   const [own, ...others] = sweeps.toSorted((a, b) => b.length - a.length) as [BlobFile[]];
   const foreign = (others as BlobFile[][]).flat().map((one) => foreignMessage(one, own[0]!));
   const hasShards = own[0]!.blob.start.identity !== undefined;
@@ -80,7 +79,7 @@ const notPassed = ({ blob }: BlobFile): number =>
 function checkShards(blobs: readonly BlobFile[]): Checked {
   const indexOf = ({ blob }: BlobFile): number => blob.start.identity!.shard.index;
   const { count } = blobs[0]!.blob.start.identity!.shard;
-  const shards = [...groupBy(blobs, indexOf).values()];
+  const shards = [...Map.groupBy(blobs, indexOf).values()];
   const present = new Set(blobs.map(indexOf));
   const missing = Array.from({ length: count }, (_, at) => at + 1)
     .filter((index) => !present.has(index))

@@ -11,7 +11,7 @@ const memoryUsage = process.memoryUsage.bind(process);
 const mostBytes = Math.min(8 * 1024 ** 3, 0.6 * totalmem());
 const oldSpaceBytes = givenOldSpace();
 
-/** V8's own limit adds the young generation, 192 MiB on Node 24, which a leak cannot use. */
+/** V8's own limit adds the young generation, which a leak cannot use. */
 function givenOldSpace(): number {
   const variable = runtime === 'deno' ? 'DENO_V8_FLAGS' : 'NODE_OPTIONS';
   const flags = [process.env[variable], ...process.execArgv].join();

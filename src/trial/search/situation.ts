@@ -3,7 +3,6 @@
  * nearby moments, and the same kind of fault at each effect of the same service. Pure.
  */
 
-import { groupBy } from '../../base/collections.ts';
 import type { Cell, Survey } from '../../services/explore/experiments.ts';
 import { Experiments } from '../../services/explore/experiments.ts';
 import type { Action } from '../../services/explore/point.ts';
@@ -57,7 +56,7 @@ export function plansAtEffects(plan: Plan, scenario: Scenario, survey: Survey): 
   const cells = experiments
     .cellsOf(survey.points.filter(({ hits }) => hits > 0))
     .filter((cell) => plan.faults.some((fault) => matches(fault, cell)));
-  return [...groupBy(cells, ({ column }) => column).values()]
+  return [...Map.groupBy(cells, ({ column }) => column).values()]
     .flatMap((same) => experiments.chains(same))
     .slice(0, mostAtEffects)
     .map(({ faults }) => ({ ...plan, faults: faults.map((one) => faultSchema.parse(one)) }));

@@ -1,6 +1,5 @@
 /** Observes a real server that speaks the protocol of MongoDB. */
 
-import { groupBy } from '../../../base/collections.ts';
 import type { DependencyTrial } from '../../../services/dependency.ts';
 import { LoginError } from '../../../services/servers/login.ts';
 import {
@@ -98,7 +97,7 @@ export class MongoReader implements ServerReader, ServerRecord {
     const isExpiry = ([namespace, , text]: Change): boolean =>
       text === null && expiring.has(namespace);
     this.#documents.apply(changes.filter(isExpiry), own, true);
-    const byWriter = groupBy(
+    const byWriter = Map.groupBy(
       changes.filter((one) => !isExpiry(one)),
       ([, id, text]) => writerOf(text ?? id!, commits) ?? own,
     );

@@ -1,6 +1,5 @@
 /** What ShareFetch and ShareAcknowledge have in common. */
 
-import { groupBy } from '../../../base/collections.ts';
 import type { NodeId, Uuid } from '../../../base/ids.ts';
 import { noNode } from '../../../base/ids.ts';
 import { gather } from '../../coordinator/gather.ts';
@@ -77,7 +76,7 @@ export function acknowledgeAll(
     })),
   );
   gather<typeof named, PartitionCode>(
-    [...groupBy(named, partitionKey).values()],
+    [...Map.groupBy(named, partitionKey).values()],
     (entries, end) => {
       const { topicId, partition } = entries[0]!;
       const place = { topicId, partition };
@@ -136,14 +135,16 @@ export function shareResponses<Result extends PartitionCode, Fields>(
     if (endpoint !== undefined) endpoints.set(leader, endpoint);
     return { leaderId: leader, leaderEpoch };
   };
-  const responses = [...groupBy(results, ({ topicId }) => topicId)].map(([topicId, ofTopic]) => ({
-    topicId,
-    partitions: ofTopic.map((result) => ({
-      partitionIndex: result.partition,
-      errorCode: result.code,
-      currentLeader: leaderOf(result),
-      ...fieldsOf(result),
-    })),
-  }));
+  const responses = [...Map.groupBy(results, ({ topicId }) => topicId)].map(
+    ([topicId, ofTopic]) => ({
+      topicId,
+      partitions: ofTopic.map((result) => ({
+        partitionIndex: result.partition,
+        errorCode: result.code,
+        currentLeader: leaderOf(result),
+        ...fieldsOf(result),
+      })),
+    }),
+  );
   return { responses, nodeEndpoints: [...endpoints.values()] };
 }

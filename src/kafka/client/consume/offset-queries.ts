@@ -1,5 +1,4 @@
 /** Questions to leaders about offsets, each for several partitions in one request. */
-import { groupBy } from '../../../base/collections.ts';
 import type { LeaderEpoch, Offset, WallMs } from '../../../base/ids.ts';
 import { listOffsetsApi } from '../../protocol/apis/02-list-offsets.ts';
 import { offsetForLeaderEpochApi } from '../../protocol/apis/23-offset-for-leader-epoch.ts';
@@ -137,5 +136,5 @@ function noteFailure(connection: { noteFailure(): void }, failure: RpcFailure | 
 }
 
 function byTopic<Q extends { readonly topic: string }>(queries: readonly Q[]): [string, Q[]][] {
-  return [...groupBy(queries, (query) => query.topic)];
+  return [...Map.groupBy(queries, (query) => query.topic)];
 }

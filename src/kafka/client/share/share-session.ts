@@ -2,7 +2,6 @@
  * A member's share session with one broker (KIP-932). It sends one request at a time. An
  * acknowledgement is sent once: if it fails, its record is delivered again.
  */
-import { groupBy } from '../../../base/collections.ts';
 import type { Offset, Uuid } from '../../../base/ids.ts';
 import { shareFetchApi } from '../../protocol/apis/78-share-fetch.ts';
 import { shareAcknowledgeApi } from '../../protocol/apis/79-share-acknowledge.ts';
@@ -69,10 +68,12 @@ export class ShareSession {
       batchSize: body.maxRecords,
       // A request that renews a lock acquires nothing (KIP-1222).
       ...(body.isRenewAck && { maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0 }),
-      forgottenTopicsData: [...groupBy(forgotten, (one) => one.topicId)].map(([topicId, all]) => ({
-        topicId,
-        partitions: all.map(({ index }) => index),
-      })),
+      forgottenTopicsData: [...Map.groupBy(forgotten, (one) => one.topicId)].map(
+        ([topicId, all]) => ({
+          topicId,
+          partitions: all.map(({ index }) => index),
+        }),
+      ),
     });
   }
 
@@ -86,8 +87,8 @@ export class ShareSession {
     sent: Acknowledgement[],
     added: SharePartition[],
   ): SessionOptions & RequestInput<typeof shareAcknowledgeApi> {
-    const byPartition = groupBy(sent, keyOf);
-    const topics = [...groupBy([...added, ...sent], (one) => one.topicId)].map(
+    const byPartition = Map.groupBy(sent, keyOf);
+    const topics = [...Map.groupBy([...added, ...sent], (one) => one.topicId)].map(
       ([topicId, all]) => ({
         topicId,
         partitions: [...new Set(all.map(({ index }) => index))].map((index) => ({

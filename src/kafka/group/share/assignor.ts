@@ -4,7 +4,6 @@
  * allows it.
  */
 
-import { groupBy } from '../../../base/collections.ts';
 import type { TopicIdPartition } from '../../share/keys.ts';
 import { partitionKey } from '../../share/keys.ts';
 import type { ShareValue } from './records.ts';
@@ -31,7 +30,7 @@ export function assignShares(
   const readersOf = ({ topicName }: ShareTopic): number[] =>
     [...members.keys()].filter((at) => members[at]!.topics.includes(topicName));
   // Topics with the same subscribers are balanced together.
-  for (const pool of groupBy(topics, (topic) => readersOf(topic).join()).values()) {
+  for (const pool of Map.groupBy(topics, (topic) => readersOf(topic).join()).values()) {
     const readers = readersOf(pool[0]!);
     const previous = readers.map((at) => placesOf(members[at]!.previous).map(partitionKey));
     for (const [at, keys] of balance(placesOf(pool).map(partitionKey), previous).entries())

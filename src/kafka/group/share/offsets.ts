@@ -4,7 +4,6 @@
  * coordinator knows what may exist. A partition is assigned only after its state exists.
  */
 
-import { groupBy } from '../../../base/collections.ts';
 import type { Offset, Uuid } from '../../../base/ids.ts';
 import { gather } from '../../coordinator/gather.ts';
 import type { Settle } from '../../coordinator/writes.ts';
@@ -204,7 +203,7 @@ const codeOf = (result: object | number): number =>
 
 /** The topics of `starts`, each with those partitions and its partitions in `known`. */
 function withStarts(known: readonly ShareTopic[], starts: readonly ShareStart[]): ShareTopic[] {
-  return [...groupBy(starts, ({ topicId }) => topicId)].map(([topicId, added]) => {
+  return [...Map.groupBy(starts, ({ topicId }) => topicId)].map(([topicId, added]) => {
     const all = new Set(known.find((one) => one.topicId === topicId)?.partitions);
     for (const { partition } of added) all.add(partition);
     return { topicId, topicName: added[0]!.topicName, partitions: ascending([...all]) };

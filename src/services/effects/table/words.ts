@@ -1,6 +1,6 @@
 /** The rules by which a text names an id. */
 
-import { appendTo, groupBy } from '../../../base/collections.ts';
+import { appendTo } from '../../../base/collections.ts';
 
 export const wordsOf = (text: string): string[] => text.match(/[a-z\d]+/gi) ?? [];
 
@@ -41,10 +41,10 @@ export function idFinder(
   ids: readonly string[],
   has: typeof hasWord = mentions,
 ): (text: string) => string[] {
-  const counts = groupBy(ids.flatMap(wordsOf), (word) => word);
+  const counts = Map.groupBy(ids.flatMap(wordsOf), (word) => word);
   const rarest = (id: string): string | undefined =>
     wordsOf(id).sort((a, b) => counts.get(a)!.length - counts.get(b)!.length)[0];
-  const byWord = groupBy(ids, rarest);
+  const byWord = Map.groupBy(ids, rarest);
   return (text) =>
     [...new Set(wordsOf(text))].flatMap((word) =>
       (byWord.get(word) ?? []).filter((id) => has(text, id)),

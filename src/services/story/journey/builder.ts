@@ -1,6 +1,5 @@
 /** Turns parts of a journey into the steps of a story. */
 
-import { groupBy } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import type { Work } from '../../../node-runtime/probe/work.ts';
 import { isSameProcess } from '../../effects/effects.ts';
@@ -25,7 +24,7 @@ const arrivesWithinUs = 20_000;
 
 /** Of retries, the first and the last. */
 function endsOf<T>(all: readonly T[], kindOf: (one: T) => string): T[] {
-  const ends = [...groupBy(all, kindOf).values()].flatMap((same) => [same[0], same.at(-1)]);
+  const ends = [...Map.groupBy(all, kindOf).values()].flatMap((same) => [same[0], same.at(-1)]);
   return all.filter((one) => ends.includes(one));
 }
 
@@ -89,7 +88,7 @@ export class StoryBuilder {
   /** Adds the attempts of all services but this one. */
   aside({ attempts }: Hop, service: string): void {
     const others = attempts.filter((one) => one.service !== service);
-    for (const [attempt] of groupBy(others, (one) => one.service).values()) {
+    for (const [attempt] of Map.groupBy(others, (one) => one.service).values()) {
       this.arrival(attempt!);
       for (const one of attempt!.effects.slice(0, mostAside)) this.hop(one);
     }

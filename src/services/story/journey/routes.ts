@@ -3,7 +3,7 @@
  * not, so a copy there is not where a record stopped.
  */
 
-import { appendTo, groupBy } from '../../../base/collections.ts';
+import { appendTo } from '../../../base/collections.ts';
 import { textsIn } from '../../../node-runtime/probe/values.ts';
 import type { Handling } from '../../../node-runtime/probe/work.ts';
 import type { EventOrigin } from '../../effects/effects.ts';
@@ -35,12 +35,12 @@ function polledBy(given: FlowCase, inputs: readonly Effect[]): Map<string, strin
       (text) => /\d/.test(text) && text.length > 3 && mentions(request, text),
     );
   };
-  for (const [place, [insert]] of groupBy(
+  for (const [place, [insert]] of Map.groupBy(
     [...all, ...inputs.flatMap(({ call }) => call ?? [])].filter(({ addsTo }) => addsTo),
     storePlace,
   )) {
     const reads = all.filter((call) => isReadOf(insert!, call));
-    for (const [service, own] of groupBy(reads, (call) => call.service)) {
+    for (const [service, own] of Map.groupBy(reads, (call) => call.service)) {
       const isPolled = own.some(({ origin, request, reply }) => {
         if (given.usesCode && origin.site && reply?.includes('\n') && !isLookup(origin, request))
           return true;
