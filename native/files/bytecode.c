@@ -62,8 +62,11 @@ static char *variable_of(const Thread *t, const char *prefix) {
   size_t room = 0;
   snprintf(path, sizeof path, "/proc/%d/environ", t->tid);
   FILE *file = fopen(path, "re");
-  while (file && getdelim(&line, &room, 0, file) > 0)
-    if (starts_with(line, prefix)) return line;
+  bool found = false;
+  while (!found && file && getdelim(&line, &room, 0, file) > 0) found = starts_with(line, prefix);
+  if (file) fclose(file);
+  if (found) return line;
+  free(line);
   return copy_text(prefix);
 }
 
