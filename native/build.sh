@@ -26,7 +26,7 @@ $cc -D_GNU_SOURCE -O2 -fPIC -shared -nostdlib -s -fno-stack-protector \
   -Xlinker --version-script="$own/vdso.map" \
   -Wl,--hash-style=both,--build-id=none,-soname,linux-vdso.so.1 -o vdso.so "$native/vdso/vdso.c"
 $cc -O2 -fPIC -shared -nostdlib -s -fno-stack-protector -fvisibility=hidden -Wall -Wextra \
-  -Wl,--build-id=none,-z,noexecstack -o agent.so "$native/agent/agent.c"
+  -Wl,--build-id=none,-z,noexecstack,-e,print_virtual_threads -o agent.so "$native"/agent/*.c
 $cc -D_GNU_SOURCE -O2 -fno-strict-aliasing -fsigned-char -Wall -Wextra -Wshadow -Wmissing-prototypes \
   "$@" -o supervisor "$native"/*.c "$own"/*.c "$native"/calls/*.c "$native"/disk/*.c \
   "$native"/files/*.c "$native"/network/*.c "$native"/snapshot/*.c

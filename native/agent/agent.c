@@ -8,9 +8,8 @@
  */
 #include "agent.h"
 #include "../program.h"
-#include "jvmti.h"
+#include "instances.h"
 #include <asm/unistd.h>
-#include <stdbool.h>
 
 #define ATOMIC "java/util/concurrent/atomic/AtomicLong"
 /* The constructor of each client loads it. Shading changes only the start of the name. */
@@ -23,7 +22,7 @@ static int64_t new_seed(void) {
   return seed | 1;
 }
 
-/* This and the next return NULL for what the JDK lacks. */
+/* This and the next return nullptr for what the JDK lacks. */
 static Handle find_class(Table java, const char *name) {
   Handle found = FIND_CLASS(java, name);
   CLEAR_EXCEPTION(java);
@@ -32,7 +31,7 @@ static Handle find_class(Table java, const char *name) {
 
 static Handle find_field(Table java, const char *owner, const char *name, const char *type) {
   Handle class = find_class(java, owner);
-  Handle found = class ? FIND_FIELD(java, class, name, type) : NULL;
+  Handle found = class ? FIND_FIELD(java, class, name, type) : nullptr;
   CLEAR_EXCEPTION(java);
   return found;
 }
@@ -45,24 +44,9 @@ static void reseed_field(Table java, Handle object, const char *owner, const cha
 /* That static AtomicLong supplies the seeds of new generators. */
 static void reseed_source(Table java, const char *owner, const char *name) {
   Handle class = find_class(java, owner);
-  Handle field = class ? FIND_STATIC(java, class, name, "L" ATOMIC ";") : NULL;
+  Handle field = class ? FIND_STATIC(java, class, name, "L" ATOMIC ";") : nullptr;
   CLEAR_EXCEPTION(java);
   if (field) reseed_field(java, GET_STATIC(java, class, field), ATOMIC, "value");
-}
-
-static int add_tag(int64_t class_tag, int64_t size, int64_t *tag, void *argument) {
-  (void)class_tag, (void)size;
-  *tag = (int64_t)argument;
-  return CONTINUE_ITERATION;
-}
-
-/* Returns how many there are. */
-static int instances_of(Table tool, Handle class, Handle **all) {
-  static int64_t tag;
-  int count = 0;
-  VISIT_INSTANCES(tool, class, TAGGED_OR_NOT, add_tag, (void *)++tag);
-  TAGGED_OBJECTS(tool, 1, &tag, &count, all, NULL);
-  return count;
 }
 
 /* NativePRNG reads the supervisor's bytes, and its setSeed would write to the host's device. */
@@ -77,7 +61,7 @@ static bool is_native(Table java, Handle generator) {
 static void reseed(Table tool, Table java) {
   const char *local = "java/util/concurrent/ThreadLocalRandom";
   const char *splittable = "java/util/SplittableRandom", *thread = "java/lang/Thread";
-  Handle *all = NULL, random = find_class(java, "java/util/Random");
+  Handle *all = nullptr, random = find_class(java, "java/util/Random");
   int count = 0;
   reseed_source(java, "java/util/Random", "seedUniquifier");
   reseed_source(java, local, "seeder");
@@ -114,8 +98,8 @@ static bool is_client(const char *name) {
 
 static void on_class_load(Table tool, Table java, Handle thread, Handle class) {
   (void)java, (void)thread;
-  char *name = NULL;
-  if (CLASS_NAME(tool, class, &name, NULL)) return;
+  char *name = nullptr;
+  if (CLASS_NAME(tool, class, &name, nullptr)) return;
   if (is_client(name)) raw_call(__NR_clock_getres, AGENT_CLOCK, AWAIT_CLOCK);
   DEALLOCATE(tool, name);
 }
@@ -126,15 +110,15 @@ static void on_vm_init(Table tool, Table java, Handle first) {
   Handle constructor = FIND_METHOD(java, class, "<init>", "(Ljava/lang/String;)V");
   Handle thread = NEW_OBJECT(java, class, constructor, NEW_STRING(java, "ordeal-reseed"));
   SET_EVENT(tool, true, EVENT_CLASS_LOAD);
-  RUN_THREAD(tool, thread, await_new_seed, NULL, NORMAL_PRIORITY);
+  RUN_THREAD(tool, thread, await_new_seed, nullptr, NORMAL_PRIORITY);
 }
 
-__attribute__((visibility("default"))) int Agent_OnLoad(Table vm, char *options, void *reserved) {
+[[gnu::visibility("default")]] int Agent_OnLoad(Table vm, char *options, void *reserved) {
   static const uint32_t capabilities[4] = {CAN_TAG_OBJECTS};
   static const Function callbacks[] = {(Function)on_vm_init, [EVENT_CLASS_LOAD - EVENT_VM_INIT] =
                                                                  (Function)on_class_load};
   (void)options, (void)reserved;
-  Table tool = NULL;
+  Table tool = nullptr;
   /* If the JVM has no JVMTI, the supervisor sees no agent, and writes no image. */
   if (GET_ENV(vm, &tool, JVMTI_1_2) || ADD_CAPABILITIES(tool, capabilities)) return 0;
   SET_CALLBACKS(tool, callbacks, sizeof callbacks);

@@ -3,7 +3,6 @@
  * function, so the agent needs no JDK to compile.
  */
 #pragma once
-#include <stddef.h>
 #include <stdint.h>
 
 typedef void (*Function)(void);
@@ -18,19 +17,25 @@ typedef void *Handle;
   CALL(java, index, Handle, (Table, Handle, const char *, const char *), __VA_ARGS__)
 
 #define GET_ENV(vm, ...) CALL(vm, 6, int, (Table, Table *, int), __VA_ARGS__)
+#define ATTACH_AS_DAEMON(vm, java) CALL(vm, 7, int, (Table, Table *, void *), java, nullptr)
 
 #define FIND_CLASS(java, name) CALL(java, 6, Handle, (Table, const char *), name)
 #define CLEAR_EXCEPTION(java) ((void (*)(Table))(*(java))[17])(java)
 #define NEW_OBJECT(java, ...) CALL(java, 28, Handle, (Table, Handle, Handle, ...), __VA_ARGS__)
 #define IS_INSTANCE(java, ...) CALL(java, 32, uint8_t, (Table, Handle, Handle), __VA_ARGS__)
 #define FIND_METHOD(java, ...) MEMBER(java, 33, __VA_ARGS__)
+#define CALL_OBJECT(java, ...) CALL(java, 34, Handle, (Table, Handle, Handle, ...), __VA_ARGS__)
 #define CALL_VOID(java, ...) CALL(java, 61, void, (Table, Handle, Handle, ...), __VA_ARGS__)
 #define FIND_FIELD(java, ...) MEMBER(java, 94, __VA_ARGS__)
 #define GET_OBJECT(java, ...) CALL(java, 95, Handle, (Table, Handle, Handle), __VA_ARGS__)
 #define SET_LONG(java, ...) CALL(java, 110, void, (Table, Handle, Handle, int64_t), __VA_ARGS__)
+#define FIND_STATIC_METHOD(java, ...) MEMBER(java, 113, __VA_ARGS__)
+#define CALL_STATIC(java, ...) CALL(java, 114, Handle, (Table, Handle, Handle, ...), __VA_ARGS__)
 #define FIND_STATIC(java, ...) MEMBER(java, 144, __VA_ARGS__)
 #define GET_STATIC(java, ...) CALL(java, 145, Handle, (Table, Handle, Handle), __VA_ARGS__)
 #define NEW_STRING(java, text) CALL(java, 167, Handle, (Table, const char *), text)
+/* From Java 21 on. */
+#define IS_VIRTUAL(java, thread) CALL(java, 234, uint8_t, (Table, Handle), thread)
 
 #define JVMTI_1_2 0x30010200
 #define CAN_TAG_OBJECTS 1
@@ -44,7 +49,7 @@ typedef void ThreadBody(Table tool, Table java, void *argument);
 typedef int Visitor(int64_t class_tag, int64_t size, int64_t *tag, void *argument);
 
 #define SET_EVENT(tool, is_on, event)                                                              \
-  CALL(tool, 1, int, (Table, int, int, Handle, ...), is_on, event, NULL)
+  CALL(tool, 1, int, (Table, int, int, Handle, ...), is_on, event, nullptr)
 #define RUN_THREAD(tool, ...)                                                                      \
   CALL(tool, 11, int, (Table, Handle, ThreadBody *, void *, int), __VA_ARGS__)
 #define DEALLOCATE(tool, memory) CALL(tool, 46, int, (Table, void *), memory)

@@ -10,7 +10,8 @@
 /* If the agent takes longer, it waits for a thread that in turn waits for the clock. */
 #define RESEEDS_WITHIN (100 * MS)
 
-__asm__(".section .rodata\nagent_start: .incbin \"agent.so\"\nagent_end:\n.previous");
+__asm__(".section .rodata\n.balign 8\nagent_start: .incbin \"agent.so\"\nagent_end:\n"
+        ".globl agent_start\n.hidden agent_start\n.previous");
 extern const char agent_start[] HIDDEN, agent_end[] HIDDEN;
 
 /* src/processes/snapshots/memo.ts has the same values. */

@@ -89,7 +89,12 @@ class Api {
       exchange.sendResponseHeaders(202, -1);
     });
     if (new java.io.File("/ordeal/classes").canWrite()) System.exit(1);
+    if (args.length > 0) server.setExecutor(virtualThreads());
     server.start();
+  }
+  static java.util.concurrent.Executor virtualThreads() throws Exception {
+    var create = java.util.concurrent.Executors.class.getMethod("newVirtualThreadPerTaskExecutor");
+    return (java.util.concurrent.Executor) create.invoke(null);
   }
 }`,
 };
@@ -175,6 +180,15 @@ it.runIf(hasSupervisor() && findProgram('javac', '/')).each([
       digests.push(found.digest);
     }
     expect(digests[0]).toBe(digests[1]);
+  },
+);
+
+it.runIf(hasSupervisor() && findProgram('javac', '/'))(
+  'names the line at which a virtual thread is parked',
+  async () => {
+    const cwd = writePackage(files);
+    execFileSync('javac', ['-d', '.', 'Api.java'], { cwd });
+    expect(await run({ cwd, command: ['java', 'shop.Api', 'virtual'] })).toMatchObject(guilty);
   },
 );
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { virtualStacksIn } from '../../src/processes/stacks/jvm.ts';
 import { keepsLines } from '../../src/processes/stacks/node.ts';
 
 describe('the lines of a file that Node runs', () => {
@@ -35,4 +36,20 @@ const pay = async                  (order   )                => {
   ])('are not kept by a loader that %s', (_, code, line) => {
     expect(keeps(code, line)).toBe(false);
   });
+});
+
+it("reads the agent's stacks of virtual threads, without loaders, modules and ended threads", () => {
+  const frames = [
+    'java.base@25/java.lang.VirtualThread.park(VirtualThread.java:738)',
+    'app//shop.Billing.serve(Billing.java:33)',
+    'Main.run(Unknown Source)',
+  ];
+  const text = `a log line\nordeal-virtual-thread:[]\nordeal-virtual-thread:[${frames.join(', ')}]\n`;
+  expect(virtualStacksIn(text)).toEqual([
+    [
+      { name: 'java.lang.VirtualThread.park', path: 'java/lang/VirtualThread.java', line: 738 },
+      { name: 'shop.Billing.serve', path: 'shop/Billing.java', line: 33 },
+      { name: 'Main.run', path: 'Main.java', line: 0 },
+    ],
+  ]);
 });
