@@ -1,14 +1,17 @@
 // @slowest
 /** The lines of docs/clients.md about @platformatic/kafka, on the release in which they were found. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { propertyLabel } from '../src/report/text/words.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');
-const lines = page.matchAll(/^\| platformatic.*\| `([a-z-]+)` \| `npx ordeal (replay [^`]+)`/gm);
+const lines = page.matchAll(
+  /^\| platformatic.*\| `([a-z-]+)` \| `npx ordeal replay (?:scenarios\/)?([\w/-]+)\S* --seed (\d+) --plan (\S+)`/gm,
+);
 const [release] = /@platformatic\/kafka@[\d.]+\d/.exec(page);
 
 // A copy of the checkout finds that release first, and every other package further up.
@@ -23,8 +26,24 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(top, { recursive: true }));
 
-it.each([...lines].map(([, ...told]) => told))('shows %s with %s', (property, command) => {
-  const words = ['bin/ordeal.js', ...command.split(' ')];
-  const { stdout, stderr } = spawnSync('node', words, { cwd: clone, encoding: 'utf8' });
-  expect(stdout + stderr).toContain(`✗ ${property} `);
+// One process runs all plans, because a cold trial costs several warm ones.
+const script = `
+  await (await import('./bin/build-sources.js')).buildSources();
+  const { readPlan, trial } = await import('./dist/src/index.js');
+  for (const [, name, seed, file] of JSON.parse(process.argv[1])) {
+    const { default: given } = await import('./dist/scenarios/' + name + '.js');
+    const { result } = await trial(given, { seed, plan: await readPlan(file) });
+    console.log(JSON.stringify(result.violations.map((one) => one.property)));
+  }`;
+
+it('each plan breaks the property that its line names', () => {
+  const plans = [...lines].map(([, ...told]) => told);
+  expect(plans).toHaveLength(page.match(/^\| platformatic/gm).length);
+  const words = ['--input-type=module', '--eval', script, JSON.stringify(plans)];
+  const output = execFileSync('node', words, { cwd: clone, encoding: 'utf8' });
+  const broken = output
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line).map((one) => propertyLabel(one)));
+  expect(broken).toEqual(plans.map(([property]) => expect.arrayContaining([property])));
 });
