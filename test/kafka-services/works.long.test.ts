@@ -25,14 +25,21 @@ describe('a service that catches its errors', () => {
     expect(allowed.verdict).toBe('fail');
   });
 
-  it('is not blamed for exits after a call of its own was refused', async () => {
-    expect(await runApp(steps(['exec true', 'exit 1']))).toMatchObject(inconclusive('execSync'));
+  it.each([
+    ['while it worked', ['env MACHINE', 'exec true', 'exit 1']],
+    ['and it never began to work', ['quietExec true', 'exit 1']],
+  ])('is not blamed for exits if a call of its own was refused %s', async (_when, args) => {
+    expect(await runApp(steps(args))).toMatchObject(inconclusive('execSync'));
+  });
+
+  it('is blamed for exits if it worked after its start-up had probed with a refused call', async () => {
+    expect((await runApp(steps(['quietExec true', 'env MACHINE', 'exit 1']))).verdict).toBe('fail');
   });
 
   it("is not blamed for exits while a package's call is refused repeatedly, but is after one probe", async () => {
     const repeated = await runApp(steps(['probe true', 'probe true', 'exit 1']));
     expect(repeated).toMatchObject(inconclusive('execSync'));
-    expect((await runApp(steps(['probe true', 'exit 1']))).verdict).toBe('fail');
+    expect((await runApp(steps(['env MACHINE', 'probe true', 'exit 1']))).verdict).toBe('fail');
   });
 
   it('may call a server that does not listen yet', async () => {

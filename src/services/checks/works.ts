@@ -45,19 +45,23 @@ const mayNotReach = ({ machines }: ServiceContext, service: string, address: str
   parseAddress(address).port <= 0 ||
   (machines[service]!.mayNotReach ?? []).some((one) => addressName(parseAddress(one)) === address);
 
+const hasWorked = (one: ServiceProcess): boolean => one.deliveredUs >= 0 || one.hasEffect;
+
 /**
  * What a service needed and the trial did not provide, each with its remedy. Another service that
- * never listened is not among them. A package's refused call counts if the service failed on it,
- * or if it recurred in one process: a package that probes for a feature does so once.
+ * never listened is not among them. Nor is a refused call that only probed for a feature: a process
+ * makes it once and survives it, in a package or in a start-up after which the service works.
  */
 function lacksOf(context: ServiceContext, service: string): string[] {
   const own = context.processes.all.filter((one) => one.service === service);
   const machines = [...instancesOf(context)].flatMap(([name, all]) => [name, ...all]);
+  const isFatal = ({ error, ownRefusal }: ServiceProcess): boolean =>
+    error.includes(refusalWords) ||
+    ownRefusal === 'working' ||
+    (ownRefusal === 'starting' && !own.some(hasWorked));
   const refusals = context.findings.warnings.all.filter(
     ({ rule, subject, count }) =>
-      rule === 'refused-call' &&
-      subject === service &&
-      (count > own.length || own.some(({ error }) => error.includes(refusalWords))),
+      rule === 'refused-call' && subject === service && (count > own.length || own.some(isFatal)),
   );
   return [
     ...[context.findings.lacks.get(service) ?? []].flat(),
@@ -92,14 +96,15 @@ export function lacksOfServices(context: ServiceContext): Map<string, string> {
 /** A service that catches a refusal takes a path that it does not take in production. */
 export function noteRefusal(
   { findings, sourceRoot, machines }: ServiceContext,
-  { service }: ServiceProcess,
+  caller: ServiceProcess,
   { call, message, site, isOwn }: Refusal,
 ): void {
+  const { service } = caller;
   const where = site ? ` at ${site.file.replace(`${sourceRoot}/`, '')}:${site.line}` : '';
   const hint = realProcessHint(message, machines[service]!, sourceRoot);
   const text = `${service}${where}: ${message}${hint}`;
   findings.warnings.add('refused-call', service, text, 1, call);
-  if (isOwn && !findings.lacks.has(service)) findings.lacks.set(service, text);
+  if (isOwn) caller.ownRefusal = hasWorked(caller) ? 'working' : 'starting';
 }
 
 /** Addresses at which nothing has ever listened. A server that a fault took down is not one. */
