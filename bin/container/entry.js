@@ -10,8 +10,8 @@ const exchange = '/run/ordeal';
 const job = JSON.parse(fs.readFileSync(`${exchange}/job.json`, 'utf8'));
 fs.rmSync(`${exchange}/job.json`);
 const env = { ...process.env, ...job.env };
-if (process.versions.node.localeCompare('20.19', 'en', { numeric: true }) < 0)
-  reject(`the image has Node ${process.versions.node}: use one with 20.19 or later`);
+if (Number.parseInt(process.versions.node, 10) < 26)
+  reject(`the image has Node ${process.versions.node}: use one with Node 26 or later`);
 
 // The user has created that folder, so this is the user's id under any engine: 0 if it is rootless.
 const { uid, gid } = fs.statSync(exchange);
