@@ -64,7 +64,7 @@ function moduleIn(repository: Repository, folder: string, all: readonly string[]
   );
   const buildText = buildFiles.map((one) => repository.text(one)).join('\n');
   // Maven names a module as in `<artifactId>store</artifactId>`, and Gradle as in `":store"`.
-  const names = new Set(buildText.match(/(?<=>)[\w.-]+(?=<)|(?<=:)[\w.-]+/g));
+  const names = new Set(buildText.match(/(?<=<artifactId>)[\w.-]+|(?<=:)[\w.-]+/g));
   return { folder, buildFiles, names, sources };
 }
 
