@@ -120,7 +120,9 @@ export function findAmbientApis(): AmbientApi[] {
   add(Math, ['random'], 'Math.');
   add(Atomics, ['wait', 'waitAsync'], 'Atomics.');
   add(Date.prototype, ofDates, 'Date.prototype.');
-  add(Temporal.Now, functionsOf(Temporal.Now), 'Temporal.Now.');
+  // Node can be built without Temporal.
+  const now = (world.Temporal as Target | undefined)?.Now;
+  add(now, functionsOf(now), 'Temporal.Now.');
   add(URL, ['createObjectURL'], 'URL.');
   add(String.prototype, ['localeCompare'], 'String.prototype.');
   add(world.performance, functionsOf(world.performance), 'performance.');

@@ -505,7 +505,7 @@ describe('what cannot be simulated', () => {
     ['node:ffi.dlopen', `require('node:ffi').dlopen('libc.so.6')`],
     ['node:util.debounce', `require('util').debounce(() => {}, 5)`],
     ['node:crypto.createDiffieHellman', `require('crypto').createDiffieHellman(512)`],
-    ['navigator.locks.request', `navigator.locks.request('a', () => {})`],
+    ['node:v8.promiseHooks.onInit', `require('v8').promiseHooks.onInit(() => {})`],
     ['the option localPort of net.connect', `require('net').connect({ port: 1, localPort: 2 })`],
     [
       'the option buffer of fs.readFile',

@@ -198,13 +198,14 @@ const aliases: Readonly<Record<string, string>> = {
   sys: 'util',
 };
 
-/** Exports of Node 18 to 25 that the simulated modules keep, because services may be older. */
+/** Exports that only Node 18 to 25 have. Services may be older, so each is provided or refused too. */
 const removed: Readonly<Record<string, string>> = {
   buffer: 'SlowBuffer',
+  crypto: 'createCipher createDecipher Cipher Decipher',
   timers: 'enroll unenroll active',
   tls: 'createSecurePair',
   util: `isBoolean isBuffer isDate isError isFunction isNull isNullOrUndefined isNumber isObject
-    isPrimitive isRegExp isString isSymbol isUndefined`,
+    isPrimitive isRegExp isString isSymbol isUndefined log`,
 };
 
 const namesIn = (names: Readonly<Record<string, string>>, module: string): string[] =>
@@ -228,7 +229,12 @@ export const isBuiltin = (specifier: string): boolean =>
 
 export const exportsOf = (module: string): string[] => namesIn(table, module);
 
-/** Whether a module may export the name. Older releases export more constants, so all of those may. */
+export const formerExportsOf = (module: string): string[] => namesIn(removed, module);
+
+/**
+ * Whether an import of the name is accepted. A constant such as `F_OK` always is, because older
+ * releases exported many that the table lacks.
+ */
 export const mayExport = (module: string, name: string): boolean =>
   module === 'constants' ||
   /^(default$|[A-Z\d]+_)/.test(name) ||

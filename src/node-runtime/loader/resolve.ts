@@ -40,6 +40,9 @@ export interface PackageDescription {
   readonly type?: string;
   readonly exports?: unknown;
   readonly imports?: unknown;
+  readonly scripts?: unknown;
+  readonly dependencies?: unknown;
+  readonly devDependencies?: unknown;
   readonly _moduleAliases?: Readonly<Record<string, unknown>>;
 }
 

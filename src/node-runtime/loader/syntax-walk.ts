@@ -29,7 +29,7 @@ export function rewriteCalls(text: MagicString, walk: Walk, countsLoops: boolean
   for (const node of walk.dynamicImports) {
     text.overwrite(node.start, node.start + 'import'.length, '__import');
   }
-  for (const { start, property, optional, mayStop } of walk.comparisons) {
+  for (const { start, property, optional, mayLack, mayStop } of walk.comparisons) {
     const { original } = text;
     const [dot, bracket] = [
       original.lastIndexOf('.', property.start),
@@ -38,7 +38,7 @@ export function rewriteCalls(text: MagicString, walk: Walk, countsLoops: boolean
     const name = `'${original.slice(property.start, property.end)}'`;
     if (mayStop) {
       text.appendLeft(start, `__localizedIfAny(${name}, `);
-      text.overwrite(dot - (optional ? 1 : 0), bracket, ')?.');
+      text.overwrite(dot - (optional ? 1 : 0), bracket, mayLack ? ', true)?.' : ')?.');
       continue;
     }
     const isEmpty = /^\s*\)/.test(original.slice(bracket + 1));
@@ -63,6 +63,8 @@ interface Comparison {
   readonly property: Node;
   /** Written as `?.localeCompare`. */
   readonly optional: boolean;
+  /** Written as `localeCompare?.(…)`. */
+  readonly mayLack: boolean;
   readonly mayStop: boolean;
 }
 
@@ -99,7 +101,13 @@ export class Walk {
     if (isEval && !node.optional && node.arguments.length > 0) this.evals.push(node);
     if (!isComparison(node)) return;
     const { property, optional } = node.callee as MemberExpression;
-    this.comparisons.push({ start: node.start, property, optional, mayStop: mayStop(node) });
+    this.comparisons.push({
+      start: node.start,
+      property,
+      optional,
+      mayLack: node.optional,
+      mayStop: mayStop(node),
+    });
   }
 
   #visit(node: AnyNode, functions: number): void {
@@ -133,10 +141,9 @@ export class Walk {
   }
 }
 
-function isComparison({ callee, optional }: CallExpression): boolean {
+function isComparison({ callee }: CallExpression): boolean {
   if (callee.type !== 'MemberExpression' || callee.computed) return false;
-  if (callee.object.type === 'Super' || callee.property.type !== 'Identifier' || optional)
-    return false;
+  if (callee.object.type === 'Super' || callee.property.type !== 'Identifier') return false;
   return /^(localeCompare|toLocale(String|UpperCase|LowerCase))$/.test(callee.property.name);
 }
 

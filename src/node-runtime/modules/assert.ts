@@ -1,38 +1,52 @@
 /** node:assert: the runtime's own, with messages that do not depend on the real terminal. */
+import { stripVTControlCharacters } from 'node:util';
 import type { MakeModule } from './context.ts';
 import { copyOf, runtimeModule } from './runtime.ts';
 
-type Check = (...values: unknown[]) => void;
+type Check = (...values: unknown[]) => unknown;
 
-/** The assertions whose message has a diff. They only compare, so they can run twice. */
-const hasDiff = /^(strictEqual|deepStrictEqual|partialDeepStrictEqual|equal|deepEqual)$/;
+/** The assertions whose message can have a diff, and the class of their errors. */
+const hasDiff = /Equal$|^(equal|throws|AssertionError)$/;
 
 export const makeAssert: MakeModule = () => {
-  const [loose, strict] = ['assert', 'assert/strict'].map((name) => {
-    const members = copyOf(name);
-    for (const key of Object.keys(members))
-      if (hasDiff.test(key)) members[key] = withoutColors(members[key] as Check);
+  const [loose, strict] = ['assert', 'assert/strict'].map((name) =>
     // A bound function adds no frame, so the message of a failed `assert(x)` quotes its caller.
-    return Object.assign((runtimeModule(name) as unknown as Check).bind(undefined), members);
-  });
+    Object.assign((runtimeModule(name) as unknown as Check).bind(undefined), plain(copyOf(name))),
+  );
   Object.assign(strict!, { strict });
   return Object.assign(loose!, { strict });
 };
 
+/** Changes the functions of the module, or of an instance of `Assert`. */
+function plain(members: Record<string, unknown>): object {
+  const { Assert, rejects } = members as { Assert?: Check; rejects: Check };
+  for (const key in members)
+    if (hasDiff.test(key)) members[key] = withoutColors(members[key] as Check);
+  members.rejects = function (this: unknown, ...values: unknown[]): Promise<unknown> {
+    return (rejects.apply(this, values) as Promise<unknown>).catch((error) => {
+      if (error?.code === 'ERR_ASSERTION') error.message = stripVTControlCharacters(error.message);
+      throw error;
+    });
+  };
+  if (Assert === undefined) return members;
+  const construct = (Real: Check, values: unknown[]): object =>
+    plain(Reflect.construct(Real, values));
+  return Object.assign(members, { Assert: new Proxy(Assert, { construct }) });
+}
+
 /** The runtime colours a diff by the real standard error and the real `FORCE_COLOR`. */
 function withoutColors(check: Check): Check {
-  return (...values) => {
+  const quietly = <T>(run: () => T): T => {
+    const { env } = process;
+    process.env = Object.create(env, { FORCE_COLOR: { value: '0' } });
     try {
-      check(...values);
-    } catch (error) {
-      if (!(error as Error | null)?.message?.includes('\u001b[')) throw error;
-      const { env } = process;
-      process.env = { ...env, FORCE_COLOR: '0' };
-      try {
-        check(...values);
-      } finally {
-        process.env = env;
-      }
+      return run();
+    } finally {
+      process.env = env;
     }
   };
+  return new Proxy(check, {
+    apply: (...call) => quietly(() => Reflect.apply(...call)),
+    construct: (...call) => quietly(() => Reflect.construct(...call)),
+  });
 }

@@ -4,6 +4,7 @@ import { refusing } from '../runtimes/unsupported.ts';
 import type { MakeModule } from './context.ts';
 import { advice, usualAdvice } from './refusals.ts';
 import { runtimeModule } from './runtime.ts';
+import { lockManager } from './web/locks.ts';
 
 type Members = Record<string, unknown>;
 
@@ -41,8 +42,9 @@ export const makeRepl: MakeModule = () => ({
   REPL_MODE_STRICT: Symbol('repl-strict'),
 });
 
-export const makeWorkerThreads: MakeModule = () => ({
-  ...refusedObjects('worker_threads', 'locks'),
+export const makeWorkerThreads: MakeModule = ({ globals }) => ({
+  // The `navigator` of a service for Deno or Bun has none.
+  locks: (globals.navigator as { locks?: object }).locks ?? lockManager(),
   isMainThread: true,
   isInternalThread: false,
   threadId: 0,

@@ -7,7 +7,7 @@ import type { ModuleContext } from './context.ts';
 import { type ConnectOptions, connectArguments } from './net/options.ts';
 import type { Server, ServerClass } from './net/server.ts';
 import type { Socket, SocketClass, SocketOptions } from './net/socket.ts';
-import { refusedCall, refusedMethods } from './refusals.ts';
+import { refusedMethods } from './refusals.ts';
 import { runtimeModule } from './runtime.ts';
 
 interface Secure extends Socket {
@@ -101,7 +101,6 @@ export function makeTls({ module, realm }: ModuleContext): unknown {
     setDefaultCACertificates() {},
     CLIENT_RENEG_LIMIT: 3,
     CLIENT_RENEG_WINDOW: 600,
-    createSecurePair: refusedCall('tls', 'createSecurePair'),
     ...{ DEFAULT_MIN_VERSION, DEFAULT_MAX_VERSION, DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE: 'auto' },
   };
 }

@@ -34,16 +34,16 @@ export function localizers(zone: () => string): Record<string, unknown> {
     if (Array.isArray(value) && method === 'toLocaleString')
       return value.map((one) => (one == null ? '' : localized(method, one, ...given))).join();
     const kind = Object.prototype.toString.call(value);
-    if (kind === '[object Temporal.Instant]')
+    if (/^\[object Temporal\.(Instant|Plain)/.test(kind))
       return call(localesOf(locales), { ...options, timeZone: options?.timeZone ?? zone() });
     const isBuiltIn = /^\[object (Number|BigInt|Temporal\.\w+|\w+\d+\w*Array)\]$/.test(kind);
     return isBuiltIn ? call(localesOf(locales), options) : call(...given);
   };
   return {
     __localized: localized,
-    // For `value?.localeCompare(other)`.
-    __localizedIfAny: (method: string, value: unknown) =>
-      value === undefined || value === null
+    // For `value?.localeCompare(other)`, and with `mayLack` for `value.localeCompare?.(other)`.
+    __localizedIfAny: (method: string, value: Methods | null | undefined, mayLack = false) =>
+      value == null || (mayLack && value[method] == null)
         ? undefined
         : (...given: unknown[]) => localized(method, value, ...given),
   };

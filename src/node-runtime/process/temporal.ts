@@ -1,7 +1,14 @@
 /** `Temporal`: the engine's own, whose `Now` reads the machine's clock and the process's zone. */
+import { refusing } from '../runtimes/unsupported.ts';
+
 type Zone = string | Temporal.ZonedDateTime;
 
-export function simulatedTemporal(nowMs: () => number, zone: () => string): object {
+export function simulatedTemporal(nowMs: () => number, zone: () => string): unknown {
+  if (!('Temporal' in globalThis))
+    return refusing(
+      'Temporal',
+      'the runtime that runs Ordeal was built without it; use an official build',
+    );
   const instant = (): Temporal.Instant =>
     Temporal.Instant.fromEpochMilliseconds(Math.floor(nowMs()));
   const zoned = (given: Zone = zone()): Temporal.ZonedDateTime =>

@@ -7,7 +7,7 @@ import type { ts } from '@ts-morph/common';
 import { projectCache } from '../../base/project-cache.ts';
 import { mapped } from '../deno/resolve.ts';
 import { readText } from '../loader/package-files.ts';
-import { formatOf } from '../loader/resolve.ts';
+import { formatOf, packageAround } from '../loader/resolve.ts';
 import { markedRuntimes } from '../runtimes/markers.ts';
 import { staticImports, userFiles } from '../runtimes/user-files.ts';
 import { syntaxErrorAt } from '../source/syntax-error.ts';
@@ -93,23 +93,24 @@ function formatFor(path: string, source: string, configured: ts.CompilerOptions 
   return emitsModules && !usesCommonJs.test(source) ? 'module' : 'commonjs';
 }
 
-/** Without a build, Node strips the types, and takes a file with `import` or `export` for a module. */
+const otherLoaders = /\b(tsx|ts-node|esbuild|swc)\b/;
+
+/**
+ * Node itself strips the types of a project without a build or a loader, and takes a file with
+ * `import` or `export` for a module.
+ */
 function isModuleForNode(
   path: string,
   source: string,
   configured: ts.CompilerOptions | null,
 ): boolean {
-  const runsUnbuilt =
-    configured === null ||
-    configured.erasableSyntaxOnly ||
-    configured.allowImportingTsExtensions ||
-    configured.rewriteRelativeImportExtensions;
-  return (
-    Boolean(runsUnbuilt) &&
-    path.endsWith('.ts') &&
-    formatOf(path) === 'unsaid' &&
-    /^(import|export)\b/m.test(source)
-  );
+  if (!path.endsWith('.ts') || formatOf(path) !== 'unsaid') return false;
+  const { noEmit, erasableSyntaxOnly, allowImportingTsExtensions } = configured ?? {};
+  const isUnbuilt =
+    configured === null || (noEmit && (erasableSyntaxOnly || allowImportingTsExtensions));
+  const { scripts, dependencies, devDependencies } = packageAround(path) ?? {};
+  const hasLoader = otherLoaders.test(JSON.stringify([scripts, dependencies, devDependencies]));
+  return Boolean(isUnbuilt) && !hasLoader && /^(import|export)\b/m.test(source);
 }
 
 const awaiting = projectCache<boolean>();

@@ -29,3 +29,31 @@ it('accepts an import through _moduleAliases, and no other of that look', () => 
   checkImports(join(folder, 'good.js'), {});
   expect(() => checkImports(join(folder, 'bad.js'), {})).toThrow("cannot import '@library'");
 });
+
+it.each([
+  ['Node runs', {}, 'object'],
+  ['tsx runs', { 'package.json': '{ "scripts": { "start": "tsx main.ts" } }' }, 'function'],
+  [
+    'tsc builds',
+    {
+      'tsconfig.json':
+        '{ "compilerOptions": { "erasableSyntaxOnly": true, "module": "commonjs" } }',
+    },
+    'function',
+  ],
+])('gives TypeScript that %s the default import of that tool', async (_tool, more, type) => {
+  const files = {
+    'package.json': '{}',
+    'node_modules/lib/index.js': 'exports.__esModule = true; exports.default = () => {};',
+    ...more,
+  };
+  const source = "import lib from 'lib';\nconsole.log(typeof lib);";
+  expect(await linesOf(source, { name: 'main.ts', files })).toEqual([type]);
+});
+
+it('imports a function that Node has removed, and is refused its call by name', async () => {
+  const source = `import { createCipher } from 'node:crypto';
+    try { createCipher() } catch (error) { console.log(error.call) }`;
+  checkImports(join(writePackage({ 'main.mjs': source }), 'main.mjs'), {});
+  expect(await linesOf(source, { name: 'main.mjs' })).toEqual(['node:crypto.createCipher']);
+});

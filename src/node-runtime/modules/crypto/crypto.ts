@@ -73,7 +73,10 @@ function refuseLackingAlgorithms(members: Record<string, unknown>): void {
         return create(algorithm, ...values);
       } catch (error) {
         if (typeof algorithm !== 'string' || list().includes(algorithm.toLowerCase())) throw error;
-        throw new RefusedError(`node:crypto.${name} with ${algorithm}`, lackingAdvice);
+        throw new RefusedError(
+          `node:crypto.${name} with ${algorithm}`,
+          `check the name, or else ${lackingAdvice}`,
+        );
       }
     };
   }

@@ -36,7 +36,10 @@ function keyOf(given: unknown, parse: (key: never) => Crypto.KeyObject): Crypto.
 }
 
 const hashOf = (algorithm: string): string =>
-  algorithm.replace(/^(RSA-|ecdsa-with-)|WithRSA.*/gi, '').toLowerCase();
+  algorithm
+    .replace(/^(RSA-|ecdsa-with-)|WithRSA.*|(?<=SHA1)-2$/gi, '')
+    .replace('/', '-')
+    .toLowerCase();
 
 export function signatures({ chance, realm, own }: ModuleContext): object {
   const random = (size: number): Uint8Array => {

@@ -34,7 +34,8 @@ export function glob(
   };
   const isExcluded = (path: string): boolean =>
     typeof exclude === 'function'
-      ? exclude(shown(path))
+      ? // Node passes the function a path or only a name, depending on the pattern.
+        exclude(shown(path)) || (!withFileTypes && exclude(posix.basename(path)))
       : exclude.some((pattern) => posix.matchesGlob(path, pattern));
   const found = new Set<string>();
   const visit = (path: string, segments: readonly string[]): void => {

@@ -29,9 +29,12 @@ export function blobClasses(web: () => Web, nowMs: () => number): { Blob: unknow
       if (Reflect.get(blob, name) === real[name])
         Object.defineProperty(blob, name, { value, writable: true, configurable: true });
     }
+    const value = blob instanceof File ? classes.File : classes.Blob;
+    if (blob.constructor === Blob || blob.constructor === File)
+      Object.defineProperty(blob, 'constructor', { value, writable: true, configurable: true });
     return blob;
   };
-  return {
+  const classes: { Blob: unknown; File: unknown } = {
     Blob: new Proxy(Blob, {
       construct: (Real, values, target) => withMethods(Reflect.construct(Real, values, target)),
     }),
@@ -47,4 +50,5 @@ export function blobClasses(web: () => Web, nowMs: () => number): { Blob: unknow
       },
     }),
   };
+  return classes;
 }

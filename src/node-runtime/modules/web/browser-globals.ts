@@ -1,9 +1,9 @@
 /** The globals that Node has taken over from browsers, and that need no module of Node. */
 import { defaultLocale } from '../../process/locale.ts';
-import { refusing } from '../../runtimes/unsupported.ts';
 import { codedError } from '../coded-error.ts';
 import { refusedFunction } from '../refusals.ts';
 import { lackingAdvice } from '../runtime.ts';
+import { lockManager } from './locks.ts';
 
 type Members = Record<string, unknown>;
 
@@ -22,7 +22,7 @@ export function browserGlobals(version: string): Record<string, () => unknown> {
         languages: Object.freeze([defaultLocale]),
         platform: 'Linux x86_64',
         userAgent: `Node.js/${Number.parseInt(version.slice(1), 10)}`,
-        locks: refusing('navigator.locks', 'use a lock from a package, such as async-mutex'),
+        locks: lockManager(),
       }),
     Storage: () => Storage,
     sessionStorage: () => sessionStorage,

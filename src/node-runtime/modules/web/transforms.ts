@@ -57,6 +57,8 @@ export function compressionStreams(web: Web, { module }: ModuleContext): object 
     if (!Object.hasOwn(formats, format)) throw invalidValue('format', format);
     const zlib = module('zlib') as Record<string, (options: object) => Duplex>;
     const codec = zlib[formats[format]![direction]]!({ rejectGarbageAfterEnd: true });
+    // The standard asks for a TypeError.
+    codec.on('error', (error) => Object.setPrototypeOf(error, TypeError.prototype));
     const { Duplex } = module('stream') as Streams;
     const { readable, writable } = Duplex.toWeb(codec);
     const input = new web.TransformStream({ transform: (chunk, to) => to.enqueue(bytesOf(chunk)) });

@@ -22,6 +22,7 @@ for (const options of [
   console.log(once.equals(streamed), crypto.verify('sha512', Buffer.from('other'), check, once));
   show(once);
 }
+console.log(crypto.createSign('RSA-SHA1-2').update(data).sign(rsa).length);
 const pem = p256.export({ format: 'pem', type: 'pkcs8' });
 console.log(
   crypto.verify(

@@ -19,6 +19,7 @@ let path;
     );
   show('**/*.sql');
   show('sql/**');
+  show('**/*.sql', { exclude: (name) => name === 'old' });
   show(['*.{json,yaml}', './sql/[2-9].sql', 'none/*']);
   show('**/*.sql', { exclude: ['sql/old/**'] });
   console.log(fs.globSync(`${path}/*.json`).join() === `${path}/a.json`);

@@ -37,6 +37,7 @@ console.log(
   await new Response(new Blob([])).text(),
 );
 console.log((await Array.fromAsync(file.textStream())).join(''));
+console.log(file.constructor === File, file.slice().constructor === Blob);
 const wasm = new Response(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0), {
   headers: { 'content-type': 'application/wasm' },
 });

@@ -19,3 +19,6 @@ console.log(
   'i'.toLocaleUpperCase('tr'),
   Float64Array.of(1e4).toLocaleString(),
 );
+console.log((1234.5).toLocaleString?.(), Object.create(null).toLocaleString?.());
+// This time does not exist in São Paulo, which is the real zone in one run of the digests.
+console.log(Temporal.PlainDateTime.from('2017-10-15T00:30').toLocaleString());

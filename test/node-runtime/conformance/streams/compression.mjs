@@ -17,7 +17,7 @@ console.log(gunzipSync(packed).length, packed.constructor.name);
 const withJunk = Buffer.concat([deflateSync('a'), Buffer.from('junk')]);
 for (const input of [Buffer.from('not deflate'), withJunk, 7]) {
   const reading = text(through([input], new DecompressionStream('deflate')));
-  console.log(await reading.catch((error) => error.code));
+  console.log(await reading.catch((error) => `${error.name} ${error.code}`));
 }
 try {
   inflateSync(withJunk, { rejectGarbageAfterEnd: true });

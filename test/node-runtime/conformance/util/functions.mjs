@@ -14,6 +14,22 @@ try {
 } catch (error) {
   console.log(error.code, error instanceof assert.AssertionError, error.message.includes('\u001b'));
 }
+const fail = () => {
+  throw Object.assign(new Error('failed'), { status: 1 });
+};
+for (const check of [
+  () => assert.equal('one text', 'two texts'),
+  () => assert.throws(fail, { status: 2 }),
+  () => assert.rejects(async () => fail(), { status: 2 }),
+  () => new assert.Assert().deepStrictEqual([1], [2]),
+  () =>
+    Promise.reject(
+      new assert.AssertionError({ actual: [1], expected: [2], operator: 'deepStrictEqual' }),
+    ),
+])
+  console.log(
+    await Promise.try(check).catch((error) => `${error.code} ${error.message.includes('\u001b')}`),
+  );
 const own = new Console({
   stdout: process.stdout,
   groupIndentation: 4,
