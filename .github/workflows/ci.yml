@@ -13,7 +13,7 @@ permissions:
 jobs:
   everything:
     if: github.event_name != 'schedule'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -31,7 +31,7 @@ jobs:
   # Every stock scenario on more seeds than one machine has time for.
   trials:
     if: github.event_name != 'schedule'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     timeout-minutes: 30
     strategy:
       fail-fast: false
@@ -51,7 +51,7 @@ jobs:
   whole:
     needs: trials
     if: always() && github.event_name != 'schedule'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -67,7 +67,7 @@ jobs:
   # The randomized tests, with a new seed each night.
   other-seeds:
     if: github.event_name == 'schedule'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     timeout-minutes: 90
     env:
       TEST_SEED: ${{ github.run_number }}
@@ -87,7 +87,7 @@ jobs:
   # Each night begins with the plans of the nights before.
   hunt:
     if: github.event_name == 'schedule'
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     timeout-minutes: 130
     steps:
       - uses: actions/checkout@v7
