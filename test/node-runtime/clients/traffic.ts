@@ -30,6 +30,8 @@ export async function traffic(
   cluster.start(leader);
   const isRead = () => new Set(valuesRead(stage)).size === producers.length * count;
   await stage.runWhile(() => !isRead(), 90);
+  // A commit may still wait for the crashed broker, and platformatic's `close` rejects if it fails.
+  await stage.run(10);
   for (const name of consumers) cluster.world.machine(name).stop();
   await stage.run(20);
   return stage;
