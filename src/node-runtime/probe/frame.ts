@@ -211,12 +211,12 @@ export class Frame extends Attribution {
   }
 
   /** The end of a block with `await using` is about to suspend the function. */
-  beforeDisposal(number: number): Disposable {
+  beforeDisposal(number: number): object {
     return { [Symbol.dispose]: () => void this.next(number) };
   }
 
   /** Nothing was disposed of if the declaration has thrown. */
-  afterDisposal(): Disposable {
+  afterDisposal(): object {
     return { [Symbol.dispose]: () => void (this.isWaiting && this.resumed()) };
   }
 
