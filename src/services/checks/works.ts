@@ -45,23 +45,27 @@ const mayNotReach = ({ machines }: ServiceContext, service: string, address: str
   parseAddress(address).port <= 0 ||
   (machines[service]!.mayNotReach ?? []).some((one) => addressName(parseAddress(one)) === address);
 
+/** It was delivered a record, got a request, wrote a record or reported something. */
 const hasWorked = (one: ServiceProcess): boolean => one.deliveredUs >= 0 || one.hasEffect;
 
 /**
  * What a service needed and the trial did not provide, each with its remedy. Another service that
- * never listened is not among them. Nor is a refused call that only probed for a feature: a process
- * makes it once and survives it, in a package or in a start-up after which the service works.
+ * never listened is not among them. Nor is a refused call that only probed for a feature.
+ * A probe occurs once in a process, and the process survives it. If the service's own code makes it,
+ * it must also come during start-up, and the service must work afterwards.
  */
 function lacksOf(context: ServiceContext, service: string): string[] {
   const own = context.processes.all.filter((one) => one.service === service);
   const machines = [...instancesOf(context)].flatMap(([name, all]) => [name, ...all]);
-  const isFatal = ({ error, ownRefusal }: ServiceProcess): boolean =>
-    error.includes(refusalWords) ||
-    ownRefusal === 'working' ||
-    (ownRefusal === 'starting' && !own.some(hasWorked));
+  const isNeeded = (call: string): boolean =>
+    own.some(
+      ({ error, ownRefusal }) =>
+        error.includes(refusalWords) ||
+        (ownRefusal?.call === call && (ownRefusal.hadWorked || !own.some(hasWorked))),
+    );
   const refusals = context.findings.warnings.all.filter(
-    ({ rule, subject, count }) =>
-      rule === 'refused-call' && subject === service && (count > own.length || own.some(isFatal)),
+    ({ rule, subject, count, detail }) =>
+      rule === 'refused-call' && subject === service && (count > own.length || isNeeded(detail)),
   );
   return [
     ...[context.findings.lacks.get(service) ?? []].flat(),
@@ -104,7 +108,7 @@ export function noteRefusal(
   const hint = realProcessHint(message, machines[service]!, sourceRoot);
   const text = `${service}${where}: ${message}${hint}`;
   findings.warnings.add('refused-call', service, text, 1, call);
-  if (isOwn) caller.ownRefusal = hasWorked(caller) ? 'working' : 'starting';
+  if (isOwn) caller.ownRefusal = { call, hadWorked: hasWorked(caller) };
 }
 
 /** Addresses at which nothing has ever listened. A server that a fault took down is not one. */

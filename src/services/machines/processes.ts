@@ -61,8 +61,8 @@ export abstract class ServiceProcess {
   /** Set if its liveness probe caused the SIGTERM: how the probe failed. */
   probeFailure?: string;
   hasPassedProbe?: boolean;
-  /** Set if a call of the service's own code was refused: whether it had begun to work by then. */
-  ownRefusal?: 'starting' | 'working';
+  /** The last refused call of the service's own code, and whether the process had worked before it. */
+  ownRefusal?: { readonly call: string; readonly hadWorked: boolean };
   end: ProcessEnding | null = null;
   crash: Crash | null = null;
   exitSite: SourceSite | null = null;
