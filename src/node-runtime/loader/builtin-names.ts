@@ -198,7 +198,7 @@ const aliases: Readonly<Record<string, string>> = {
   sys: 'util',
 };
 
-/** Exports that only Node 18 to 25 have. Services may be older, so each is provided or refused too. */
+/** Exports that only Node 18 to 25 have. Services may be older, so they may import these. */
 const removed: Readonly<Record<string, string>> = {
   buffer: 'SlowBuffer',
   crypto: 'createCipher createDecipher Cipher Decipher',
@@ -228,8 +228,6 @@ export const isBuiltin = (specifier: string): boolean =>
     : builtinNames.has(specifier);
 
 export const exportsOf = (module: string): string[] => namesIn(table, module);
-
-export const formerExportsOf = (module: string): string[] => namesIn(removed, module);
 
 /**
  * Whether an import of the name is accepted. A constant such as `F_OK` always is, because older

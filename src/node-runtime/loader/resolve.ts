@@ -40,9 +40,6 @@ export interface PackageDescription {
   readonly type?: string;
   readonly exports?: unknown;
   readonly imports?: unknown;
-  readonly scripts?: unknown;
-  readonly dependencies?: unknown;
-  readonly devDependencies?: unknown;
   readonly _moduleAliases?: Readonly<Record<string, unknown>>;
 }
 

@@ -36,9 +36,9 @@ export function rewriteCalls(text: MagicString, walk: Walk, countsLoops: boolean
       original.indexOf('(', property.end),
     ];
     const name = `'${original.slice(property.start, property.end)}'`;
-    if (mayStop) {
+    if (mayStop || mayLack) {
       text.appendLeft(start, `__localizedIfAny(${name}, `);
-      text.overwrite(dot - (optional ? 1 : 0), bracket, mayLack ? ', true)?.' : ')?.');
+      text.overwrite(dot - (optional ? 1 : 0), bracket, `, ${mayStop}, ${mayLack})?.`);
       continue;
     }
     const isEmpty = /^\s*\)/.test(original.slice(bracket + 1));
@@ -106,7 +106,7 @@ export class Walk {
       property,
       optional,
       mayLack: node.optional,
-      mayStop: mayStop(node),
+      mayStop: mayStop(node.callee as AnyNode),
     });
   }
 

@@ -8,6 +8,9 @@ type Check = (...values: unknown[]) => unknown;
 /** The assertions whose message can have a diff, and the class of their errors. */
 const hasDiff = /Equal$|^(equal|throws|AssertionError)$/;
 
+/** One for each function, because `strict.equal` is `strictEqual`. */
+const quiet = new WeakMap<Check, Check>();
+
 export const makeAssert: MakeModule = () => {
   const [loose, strict] = ['assert', 'assert/strict'].map((name) =>
     // A bound function adds no frame, so the message of a failed `assert(x)` quotes its caller.
@@ -21,7 +24,8 @@ export const makeAssert: MakeModule = () => {
 function plain(members: Record<string, unknown>): object {
   const { Assert, rejects } = members as { Assert?: Check; rejects: Check };
   for (const key in members)
-    if (hasDiff.test(key)) members[key] = withoutColors(members[key] as Check);
+    if (hasDiff.test(key))
+      members[key] = quiet.getOrInsertComputed(members[key] as Check, withoutColors);
   members.rejects = function (this: unknown, ...values: unknown[]): Promise<unknown> {
     return (rejects.apply(this, values) as Promise<unknown>).catch((error) => {
       if (error?.code === 'ERR_ASSERTION') error.message = stripVTControlCharacters(error.message);
@@ -29,8 +33,8 @@ function plain(members: Record<string, unknown>): object {
     });
   };
   if (Assert === undefined) return members;
-  const construct = (Real: Check, values: unknown[]): object =>
-    plain(Reflect.construct(Real, values));
+  const construct = (Real: Check, values: unknown[], target: Check): object =>
+    plain(Reflect.construct(Real, values, target));
   return Object.assign(members, { Assert: new Proxy(Assert, { construct }) });
 }
 

@@ -2,7 +2,7 @@
  * What a simulated machine does not have. A refused module loads and a refused export exists, since
  * many packages import what they may never need. Each call throws an error that names it.
  */
-import { exportsOf, formerExportsOf } from '../loader/builtin-names.ts';
+import { exportsOf } from '../loader/builtin-names.ts';
 import { addonAdvice, RefusedError } from '../loader/refused.ts';
 
 type Members = Record<string, unknown>;
@@ -52,7 +52,7 @@ export const refusedMethods = (module: string, owner: string, names: string): Me
 /** Gives a module a refusal for each export of Node that it does not provide. */
 export function withRefusals(name: string, module: unknown): unknown {
   const members = module as Members;
-  for (const key of [...exportsOf(name), ...formerExportsOf(name)])
+  for (const key of exportsOf(name))
     if (!Object.hasOwn(members, key)) members[key] = refusedCall(name, key);
   return module;
 }

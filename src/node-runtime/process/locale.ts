@@ -41,9 +41,9 @@ export function localizers(zone: () => string): Record<string, unknown> {
   };
   return {
     __localized: localized,
-    // For `value?.localeCompare(other)`, and with `mayLack` for `value.localeCompare?.(other)`.
-    __localizedIfAny: (method: string, value: Methods | null | undefined, mayLack = false) =>
-      value == null || (mayLack && value[method] == null)
+    // The flags stand for the two `?.` of `value?.localeCompare?.(other)`.
+    __localizedIfAny: (method: string, value: Methods, mayBeNull: boolean, mayLack: boolean) =>
+      (mayBeNull && value == null) || (mayLack && value[method] == null)
         ? undefined
         : (...given: unknown[]) => localized(method, value, ...given),
   };

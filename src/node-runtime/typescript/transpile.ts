@@ -4,11 +4,12 @@
  */
 
 import type { ts } from '@ts-morph/common';
+import { join } from '../../base/paths.ts';
 import { projectCache } from '../../base/project-cache.ts';
 import { mapped } from '../deno/resolve.ts';
-import { readText } from '../loader/package-files.ts';
-import { formatOf, packageAround } from '../loader/resolve.ts';
-import { markedRuntimes } from '../runtimes/markers.ts';
+import { isFile, readText } from '../loader/package-files.ts';
+import { formatOf } from '../loader/resolve.ts';
+import { foldersAbove, markedRuntimes } from '../runtimes/markers.ts';
 import { staticImports, userFiles } from '../runtimes/user-files.ts';
 import { syntaxErrorAt } from '../source/syntax-error.ts';
 import { compiler, messageOf } from './compiler.ts';
@@ -105,12 +106,14 @@ function isModuleForNode(
   configured: ts.CompilerOptions | null,
 ): boolean {
   if (!path.endsWith('.ts') || formatOf(path) !== 'unsaid') return false;
-  const { noEmit, erasableSyntaxOnly, allowImportingTsExtensions } = configured ?? {};
-  const isUnbuilt =
-    configured === null || (noEmit && (erasableSyntaxOnly || allowImportingTsExtensions));
-  const { scripts, dependencies, devDependencies } = packageAround(path) ?? {};
-  const hasLoader = otherLoaders.test(JSON.stringify([scripts, dependencies, devDependencies]));
-  return Boolean(isUnbuilt) && !hasLoader && /^(import|export)\b/m.test(source);
+  if (!/^(import|export)\b/m.test(source)) return false;
+  if (configured !== null && !configured.noEmit) return false;
+  // That option exists for Node's stripping alone.
+  if (configured?.erasableSyntaxOnly) return true;
+  if (configured !== null && !configured.allowImportingTsExtensions) return false;
+  return !foldersAbove(path)
+    .map((folder) => join(folder, 'package.json'))
+    .some((manifest) => isFile(manifest) && otherLoaders.test(readText(manifest)));
 }
 
 const awaiting = projectCache<boolean>();

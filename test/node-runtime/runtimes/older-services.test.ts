@@ -51,9 +51,7 @@ it.each([
   expect(await linesOf(source, { name: 'main.ts', files })).toEqual([type]);
 });
 
-it('imports a function that Node has removed, and is refused its call by name', async () => {
-  const source = `import { createCipher } from 'node:crypto';
-    try { createCipher() } catch (error) { console.log(error.call) }`;
-  checkImports(join(writePackage({ 'main.mjs': source }), 'main.mjs'), {});
-  expect(await linesOf(source, { name: 'main.mjs' })).toEqual(['node:crypto.createCipher']);
+it('accepts the import of a function that Node has removed', () => {
+  const folder = writePackage({ 'main.mjs': "import { createCipher } from 'node:crypto';" });
+  expect(() => checkImports(join(folder, 'main.mjs'), {})).not.toThrow();
 });

@@ -33,22 +33,26 @@ export function glob(
       : path;
   };
   const isExcluded = (path: string): boolean =>
-    typeof exclude === 'function'
-      ? // Node passes the function a path or only a name, depending on the pattern.
-        exclude(shown(path)) || (!withFileTypes && exclude(posix.basename(path)))
-      : exclude.some((pattern) => posix.matchesGlob(path, pattern));
+    typeof exclude !== 'function' && exclude.some((pattern) => posix.matchesGlob(path, pattern));
+  /** Node asks a function about the path of a folder that it enters, and about a name under `**`. */
+  const isRejected = (path: string, asked: string): boolean =>
+    typeof exclude === 'function' && exclude(withFileTypes ? shown(path) : asked);
   const found = new Set<string>();
-  const visit = (path: string, segments: readonly string[]): void => {
+  const visit = (path: string, segments: readonly string[], isDeep = false): void => {
     if (!files.exists(place(path)) || (path !== '.' && isExcluded(path))) return;
     const [segment, ...rest] = segments;
     if (segment === undefined) found.add(path);
     else if (!isDirectory(path)) {
       if (segment === '**' && rest.length === 0) found.add(path);
-    } else if (!isPattern(segment)) visit(segment === '' ? path : posix.join(path, segment), rest);
+    } else if (path !== '.' && isRejected(path, path)) return;
+    else if (!isPattern(segment)) visit(segment === '' ? path : posix.join(path, segment), rest);
     else {
-      if (segment === '**') visit(path, rest);
-      for (const { name } of files.list(place(path)).filter((one) => matches(one.name, segment)))
-        visit(posix.join(path, name), segment === '**' ? segments : rest);
+      if (segment === '**') visit(path, rest, true);
+      for (const { name } of files.list(place(path)).filter((one) => matches(one.name, segment))) {
+        const inner = posix.join(path, name);
+        if ((isDeep || segment === '**') && isRejected(inner, name)) continue;
+        visit(inner, segment === '**' ? segments : rest);
+      }
     }
   };
   for (const pattern of [patterns].flat()) {

@@ -20,23 +20,25 @@ export function blobClasses(web: () => Web, nowMs: () => number): { Blob: unknow
       return this.stream().pipeThrough(new (web().TextDecoderStream)() as never);
     },
     slice(...range: [number?, number?, string?]) {
-      return withMethods(Blob.prototype.slice.apply(this, range));
+      return withMethods(Blob.prototype.slice.apply(this, range), classes.Blob);
     },
   };
   /** The prototype is shared with the runtime, so each instance gets them. A subclass keeps its own. */
-  const withMethods = (blob: Blob): Blob => {
+  const withMethods = (blob: Blob, made: unknown): Blob => {
     for (const [name, value] of Object.entries(methods)) {
       if (Reflect.get(blob, name) === real[name])
         Object.defineProperty(blob, name, { value, writable: true, configurable: true });
     }
-    const value = blob instanceof File ? classes.File : classes.Blob;
-    if (blob.constructor === Blob || blob.constructor === File)
-      Object.defineProperty(blob, 'constructor', { value, writable: true, configurable: true });
-    return blob;
+    return Object.defineProperty(blob, 'constructor', {
+      value: made,
+      writable: true,
+      configurable: true,
+    });
   };
   const classes: { Blob: unknown; File: unknown } = {
     Blob: new Proxy(Blob, {
-      construct: (Real, values, target) => withMethods(Reflect.construct(Real, values, target)),
+      construct: (Real, values, target) =>
+        withMethods(Reflect.construct(Real, values, target), target),
     }),
     File: new Proxy(File, {
       // On Bun, files and blobs have one prototype, and only the class itself tells them apart.
@@ -46,7 +48,7 @@ export function blobClasses(web: () => Web, nowMs: () => number): { Blob: unknow
           : Reflect.get(Real, key),
       construct(Real, [parts, name, options], target) {
         const dated = { ...options, lastModified: options?.lastModified ?? nowMs() };
-        return withMethods(Reflect.construct(Real, [parts, name, dated], target));
+        return withMethods(Reflect.construct(Real, [parts, name, dated], target), target);
       },
     }),
   };

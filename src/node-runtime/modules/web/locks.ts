@@ -1,4 +1,5 @@
 /** `navigator.locks`: named locks between the tasks of one process, granted in the order of request. */
+import { invalidValue } from '../arguments.ts';
 import { refuseOptions } from '../refusals.ts';
 
 interface Lock {
@@ -31,10 +32,11 @@ export function lockManager(): object {
     }
   };
   return {
-    async request(name: string, first: Options | Task, second?: Task): Promise<unknown> {
+    async request(name: string, first: Options | Task = {}, second?: Task): Promise<unknown> {
       const [options, task] = typeof first === 'function' ? [{}, first] : [first, second!];
       refuseOptions('navigator.locks.request', options, { steal: 'wait for the lock instead' });
       const { mode = 'exclusive', ifAvailable, signal }: Options = options;
+      if (mode !== 'exclusive' && mode !== 'shared') throw invalidValue('options.mode', mode);
       signal?.throwIfAborted();
       const lock = { name: `${name}`, mode };
       if (ifAvailable && !isFree(lock, pending.keys())) return Promise.resolve(null).then(task);
@@ -44,6 +46,7 @@ export function lockManager(): object {
       grantWaiting();
       try {
         await promise;
+        signal?.throwIfAborted();
         return await task(lock);
       } finally {
         pending.delete(lock);

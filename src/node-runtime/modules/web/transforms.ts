@@ -1,5 +1,5 @@
 /** The web streams that encode text, and those that compress it with the simulated node:zlib. */
-import type { Duplex } from 'node:stream';
+import type { Transform } from 'node:stream';
 import { types } from 'node:util';
 import { invalidType, invalidValue } from '../arguments.ts';
 import type { ModuleContext } from '../context.ts';
@@ -55,10 +55,14 @@ const formats: Readonly<Record<string, readonly [string, string]>> = {
 export function compressionStreams(web: Web, { module }: ModuleContext): object {
   const pairOf = (format: string, direction: 0 | 1): object => {
     if (!Object.hasOwn(formats, format)) throw invalidValue('format', format);
-    const zlib = module('zlib') as Record<string, (options: object) => Duplex>;
+    const zlib = module('zlib') as Record<string, (options: object) => Transform>;
     const codec = zlib[formats[format]![direction]]!({ rejectGarbageAfterEnd: true });
-    // The standard asks for a TypeError.
-    codec.on('error', (error) => Object.setPrototypeOf(error, TypeError.prototype));
+    const transform = codec._transform.bind(codec);
+    // The standard asks for a TypeError if the input is damaged.
+    codec._transform = (chunk, encoding, done) =>
+      transform(chunk, encoding, (error) =>
+        done(error && Object.setPrototypeOf(error, TypeError.prototype)),
+      );
     const { Duplex } = module('stream') as Streams;
     const { readable, writable } = Duplex.toWeb(codec);
     const input = new web.TransformStream({ transform: (chunk, to) => to.enqueue(bytesOf(chunk)) });

@@ -30,6 +30,11 @@ try {
   console.log(error.name, error.code);
 }
 
+const controller = new AbortController();
+const endless = new ReadableStream().pipeThrough(new CompressionStream('gzip'), controller);
+controller.abort();
+console.log(await text(endless).catch((error) => error.name), controller.signal.reason.name);
+
 const [left, right] = ReadableStream.from(['x', 'y']).tee();
 console.log(isDisturbed(left));
 await pipeline(left, new WritableStream({ write: (chunk) => console.log(chunk) }));
