@@ -75,7 +75,12 @@ export async function consume(handle) {
   let work;
   async function finish(message) {
     await handle(message);
-    if (!isTransactional) await message.commit();
+    if (isTransactional) return;
+    // `message.commit()` can wait for ever: see docs/clients.md.
+    const { topic, partition, offset } = message;
+    await consumer.commit({
+      offsets: [{ topic, partition, offset: offset + 1n, leaderEpoch: -1 }],
+    });
   }
   async function run() {
     for await (const message of stream) {
