@@ -1,5 +1,5 @@
 // @slowest
-/** The lines of docs/clients.md about @platformatic/kafka, on the release in which they were found. */
+/** The lines of docs/clients.md about @platformatic/kafka, on the release that has the bugs. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -198,7 +198,7 @@ const aliases: Readonly<Record<string, string>> = {
   sys: 'util',
 };
 
-/** Exports that only Node 18 to 25 have. Services may be older, so they may import these. */
+/** Exports that only Node 18 to 25 have. An older service may still import them. */
 const removed: Readonly<Record<string, string>> = {
   buffer: 'SlowBuffer',
   crypto: 'createCipher createDecipher Cipher Decipher',

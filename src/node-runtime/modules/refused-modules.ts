@@ -1,4 +1,4 @@
-/** The exports of refused modules that are no functions, and the facts that code asks before a call. */
+/** What refused modules still provide: values, and facts that code asks for before a call. */
 import { defineLazily } from '../process/globals.ts';
 import { refusing } from '../runtimes/unsupported.ts';
 import type { MakeModule } from './context.ts';

@@ -8,7 +8,7 @@ import { abortError } from './arguments.ts';
 import type { MakeModule, ModuleContext } from './context.ts';
 import { refusedMethods } from './refusals.ts';
 import { addWebAdapters } from './web/adapters.ts';
-import type { Web } from './web/streams.ts';
+import type { Web } from './web/web.ts';
 
 export type Streams = typeof NodeStream;
 

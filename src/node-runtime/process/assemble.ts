@@ -17,7 +17,7 @@ import { withRefusals } from '../modules/refusals.ts';
 import { runtimeModules } from '../modules/registry.ts';
 import { globalTimers } from '../modules/timers.ts';
 import { browserGlobals } from '../modules/web/browser-globals.ts';
-import type { Web } from '../modules/web/streams.ts';
+import type { Web } from '../modules/web/web.ts';
 import { keepCausesIn } from '../probe/libraries.ts';
 import type { CodeObservers } from '../probe/probe.ts';
 import { resolvers } from '../runtimes/detect.ts';

@@ -5,7 +5,7 @@
 
 import { refusedFunction } from '../modules/refusals.ts';
 import { blobClasses } from '../modules/web/blobs.ts';
-import type { Web } from '../modules/web/streams.ts';
+import type { Web } from '../modules/web/web.ts';
 import { simulatedAtomics } from './atomics.ts';
 import { cloneWithDates } from './dates.ts';
 import { eventGlobals } from './event-times.ts';

@@ -1,6 +1,6 @@
 /**
- * The JVM prints its platform threads at SIGQUIT, and goes on. native/agent/virtual-threads.c prints
- * the virtual ones.
+ * The JVM prints its platform threads at SIGQUIT, and goes on.
+ * native/agent/virtual-threads.c prints the virtual ones.
  */
 
 import { readFileSync } from 'node:fs';

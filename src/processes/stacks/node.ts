@@ -36,7 +36,8 @@ const script = `(async (require) => {
     if (!texts.has(scriptId))
       texts.set(scriptId, (await post('Debugger.getScriptSource', { scriptId })).scriptSource.split('\\n'));
     const path = url.startsWith('/') ? url : require('url').fileURLToPath(url);
-    const running = texts.get(scriptId).slice(Math.max(0, line - ${comparedLines}), line).map((one) => one.slice(0, ${mostColumns}));
+    const running = texts.get(scriptId).slice(Math.max(0, line - ${comparedLines}), line)
+      .map((one) => one.slice(0, ${mostColumns}));
     stacks.set(scriptId + ':' + line, [{ name: '', path, line, running }]);
   }
   process._rawDebug('${marker}' + JSON.stringify([...stacks.values()]));

@@ -1,4 +1,4 @@
-/** Prints two digests for each conformance program: of its events, and of its output with the times. */
+/** Prints two digests for each conformance program: of its events, and of its timed output. */
 
 import { createHash } from 'node:crypto';
 import { nodeProgram } from '../../../src/node-runtime/node-program.ts';

@@ -1,4 +1,4 @@
-/** Finds the jar of a Maven or Gradle module, and reads from its manifest whether it is a program. */
+/** Finds the jar of a Maven or Gradle module, whose manifest says whether it is a program. */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { unzipSync } from 'fflate';

@@ -18,7 +18,7 @@ type AnyFunction = (...values: unknown[]) => unknown;
 
 /** These use the real machine's randomness or show its state. Those not simulated are refused. */
 const usesHost =
-  /^(random|generate|getRandomValues|checkPrime|encapsulate|decapsulate|secureHeapUsed|set)|.DiffieH|^DiffieH/;
+  /^(random|generate|getRandomValues|checkPrime|(en|de)capsulate|secureHeapUsed|set)|DiffieH/;
 /** What has a form that waits and one that calls back. */
 const derivations = ['pbkdf2', 'scrypt', 'hkdf', 'argon2'];
 const isSimulated = (key: string): boolean =>

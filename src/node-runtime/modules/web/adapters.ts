@@ -3,7 +3,7 @@
 import type * as NodeStream from 'node:stream';
 import type { Duplex, Readable, Writable } from 'node:stream';
 import { abortError } from '../arguments.ts';
-import type { Web } from './streams.ts';
+import type { Web } from './web.ts';
 
 type Streams = typeof NodeStream;
 type Done = (error?: Error | null) => void;

@@ -1,5 +1,5 @@
 /** `Blob` and `File`: the runtime's own, with the process's streams and clock. */
-import type { Web } from './streams.ts';
+import type { Web } from './web.ts';
 
 const real = Blob.prototype as unknown as Record<string, unknown>;
 
@@ -23,7 +23,7 @@ export function blobClasses(web: () => Web, nowMs: () => number): { Blob: unknow
       return withMethods(Blob.prototype.slice.apply(this, range), classes.Blob);
     },
   };
-  /** The prototype is shared with the runtime, so each instance gets them. A subclass keeps its own. */
+  /** The prototype is the runtime's, so each instance gets them. A subclass keeps its own. */
   const withMethods = (blob: Blob, made: unknown): Blob => {
     for (const [name, value] of Object.entries(methods)) {
       if (Reflect.get(blob, name) === real[name])

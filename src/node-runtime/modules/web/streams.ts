@@ -5,8 +5,7 @@
 import type * as WebStreams from 'node:stream/web';
 import type { MakeModule } from '../context.ts';
 import { compressionStreams, textStreams } from './transforms.ts';
-
-export type Web = typeof WebStreams;
+import type { Web } from './web.ts';
 
 /** The package's own fields of a readable or writable stream. */
 interface Inside {

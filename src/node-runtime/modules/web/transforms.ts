@@ -4,7 +4,7 @@ import { types } from 'node:util';
 import { invalidType, invalidValue } from '../arguments.ts';
 import type { ModuleContext } from '../context.ts';
 import type { Streams } from '../stream.ts';
-import type { Web } from './streams.ts';
+import type { Web } from './web.ts';
 
 type Controller = { enqueue(chunk: unknown): void };
 type DecoderOptions = { fatal?: boolean; ignoreBOM?: boolean };

@@ -1,4 +1,4 @@
-import library from './library.cjs';
+import library from '#library';
 import './using.ts';
 
 console.log(Object.keys(library as object).join());
