@@ -152,7 +152,7 @@ export function findAmbientApis(): AmbientApi[] {
   return apis;
 }
 
-/** Named imports of the runtime's modules are as the modules are from now on; on Node alone. */
+/** Named imports of the runtime's modules are as the modules are from now on, except on Deno. */
 export function syncNamedImports(): void {
   for (const [, module] of runtimeModules(['module'])) {
     (module.syncBuiltinESMExports as (() => void) | undefined)?.();

@@ -136,8 +136,8 @@ describe('the guard', () => {
     expect(() => void fs.readFileSync(import.meta.filename)).toThrow(EscapeError);
   });
 
-  it.runIf(runtime === 'node')('holds the named imports of the runtime’s modules, on Node', () => {
-    expect(() => readFileSync(import.meta.filename)).toThrow(EscapeError);
+  it.runIf(runtime !== 'deno')('holds the named imports of the runtime’s modules', () => {
+    expect(() => void readFileSync(import.meta.filename)).toThrow(EscapeError);
   });
 
   it('is gone for those who kept a function of a guarded time', () => {

@@ -46,7 +46,8 @@ const attempts: Record<string, () => unknown> = {
   fetch: () => fetch(`http://${host}:${port}`),
   listen: () => createServer().listen(0, host),
   udp: () => early.createSocket('udp4').bind(0, host),
-  lookup: () => early.lookup('localhost', () => {}),
+  // Bun's lookup ends in nothing that can be replaced, so only its import is guarded.
+  lookup: () => (Bun ? lookup : early.lookup)('localhost', () => {}),
   'promised lookup': () => promises.lookup('localhost'),
   spawn: () => early.spawn('touch', [marker]),
   // Deno's synchronous calls end in nothing that can be replaced.
