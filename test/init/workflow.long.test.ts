@@ -49,6 +49,15 @@ it('installs each package with the manager of its lock file', () => {
   ]);
 });
 
+it.each([
+  ['10', {}],
+  ['10.34.10', { 'node_modules/.modules.yaml': 'packageManager: pnpm@10.34.10' }],
+  ['12.31.0', { 'node_modules/.modules.yaml': '{ "packageManager": "pnpm@12.31.0" }' }],
+])('takes pnpm %s, by the release that has installed the project', (version, files) => {
+  const project = projectWith({ 'pnpm-lock.yaml': "lockfileVersion: '9.0'", ...files });
+  expect(installs(project)).toEqual([`npx --yes pnpm@${version} install --frozen-lockfile`]);
+});
+
 it('installs the real servers and builds the real processes of the scenario', () => {
   const project = projectWith({
     'worker/requirements.txt': 'confluent-kafka\npymongo',

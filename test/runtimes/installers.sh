@@ -37,7 +37,8 @@ for manager in ${*:-npm pnpm yarn bun deno}; do
     quietly deno run -A npm:npm@11 install --save-dev "$tarball"
   else
     cp "$tarball" ../outside.tgz
-    quietly $manager add -D ../outside.tgz
+    allow=$([ $manager != pnpm ] || echo --allow-build=esbuild)
+    quietly $manager add -D $allow ../outside.tgz
     quietly $ordeal init --example
     rm -r node_modules ../outside.tgz scenarios/orders.ts
     quietly env CI=true sh -ec "$(sed -n '/npx ordeal/q; s/^ *- run: //p' .github/workflows/ordeal.yml)"

@@ -85,10 +85,7 @@ function installFolder(root: string, folder: string): string {
 function installerOf(folder: string): Installer | null {
   const [declared, version] =
     /^(\w+)@([\d.]+)/.exec(String(manifestOf(folder).packageManager))?.slice(1) ?? [];
-  const lockVersion = Number(
-    /lockfileVersion: '?(\d+)/.exec(textOf(folder, 'pnpm-lock.yaml'))?.[1],
-  );
-  const pnpm = `npx --yes pnpm@${declared === 'pnpm' ? version : ({ 5: 7, 6: 8 }[lockVersion] ?? 12)} install`;
+  const pnpm = `npx --yes pnpm@${declared === 'pnpm' ? version : pnpmVersion(folder)} install`;
   const yarn = textOf(folder, 'yarn.lock').includes('\n__metadata:')
     ? withFlags(
         `YARN_NODE_LINKER=node-modules npx --yes --package @yarnpkg/cli-dist@${declared === 'yarn' ? version : 4} yarn install`,
@@ -116,6 +113,18 @@ function installerOf(folder: string): Installer | null {
   ];
   const found = all.filter(([, files]) => files.some((file) => existsSync(join(folder, file))));
   return (found.find(([name]) => name === declared) ?? found[0])?.[2] ?? null;
+}
+
+/**
+ * The release that has installed the folder, or else one that reads its lock file. That is never
+ * the latest, which fails on an unapproved install script, such as esbuild's.
+ */
+function pnpmVersion(folder: string): string | number {
+  const installed = /packageManager\W+pnpm@([\d.]+)/.exec(
+    textOf(folder, 'node_modules/.modules.yaml'),
+  );
+  const lockVersion = /lockfileVersion: '?(\d+)/.exec(textOf(folder, 'pnpm-lock.yaml'))?.[1];
+  return installed?.[1] ?? { 5: 7, 6: 8 }[Number(lockVersion)] ?? 10;
 }
 
 const withFlags = (command: string, frozen: string, updating = ''): Installer => ({
