@@ -116,8 +116,8 @@ function installerOf(folder: string): Installer | null {
 }
 
 /**
- * The release that has installed the folder, or else one that reads its lock file. That is never
- * the latest, which fails on an unapproved install script, such as esbuild's.
+ * The release that has installed the folder, or else one that reads its lock file. pnpm 12 is no
+ * default, because it fails on an install script that the project has not approved.
  */
 function pnpmVersion(folder: string): string | number {
   const installed = /packageManager\W+pnpm@([\d.]+)/.exec(

@@ -7,9 +7,9 @@ import type { ts } from '@ts-morph/common';
 import { join } from '../../base/paths.ts';
 import { projectCache } from '../../base/project-cache.ts';
 import { mapped } from '../deno/resolve.ts';
-import { isFile, readText } from '../loader/package-files.ts';
-import { formatOf } from '../loader/resolve.ts';
-import { foldersAbove, markedRuntimes } from '../runtimes/markers.ts';
+import { readText } from '../loader/package-files.ts';
+import { formatOf, packageAround } from '../loader/resolve.ts';
+import { markedRuntimes } from '../runtimes/markers.ts';
 import { staticImports, userFiles } from '../runtimes/user-files.ts';
 import { syntaxErrorAt } from '../source/syntax-error.ts';
 import { compiler, messageOf } from './compiler.ts';
@@ -94,11 +94,12 @@ function formatFor(path: string, source: string, configured: ts.CompilerOptions 
   return emitsModules && !usesCommonJs.test(source) ? 'module' : 'commonjs';
 }
 
-const otherLoaders = /\b(tsx|ts-node|esbuild|swc)\b/;
+/** A script such as `node --env-file=.env src/main.ts`, which names no loader. */
+const startsWithNode = /["&;] *(\w+=\S+ )*node( --(?!import|require|loader)[^\s"]+)* [^\s"]+\.ts\b/;
 
 /**
- * Node itself strips the types of a project without a build or a loader, and takes a file with
- * `import` or `export` for a module.
+ * Whether the project says that Node itself strips its types. Node takes a file with `import` or
+ * `export` for a module, where tsx and tsc would make CommonJS of it.
  */
 function isModuleForNode(
   path: string,
@@ -106,21 +107,19 @@ function isModuleForNode(
   configured: ts.CompilerOptions | null,
 ): boolean {
   if (!path.endsWith('.ts') || formatOf(path) !== 'unsaid') return false;
-  if (!/^(import|export)\b/m.test(source)) return false;
-  if (configured !== null && !configured.noEmit) return false;
-  // That option exists for Node's stripping alone.
+  if (!/^(import|export)\b/m.test(source) || (configured !== null && !configured.noEmit))
+    return false;
   if (configured?.erasableSyntaxOnly) return true;
-  if (configured !== null && !configured.allowImportingTsExtensions) return false;
-  return !foldersAbove(path)
-    .map((folder) => join(folder, 'package.json'))
-    .some((manifest) => isFile(manifest) && otherLoaders.test(readText(manifest)));
+  const { directory } = packageAround(path) ?? {};
+  return directory !== undefined && startsWithNode.test(readText(join(directory, 'package.json')));
 }
 
 const awaiting = projectCache<boolean>();
 
-/** Deno and Bun need no `"type": "module"`, so in their projects a file's imports can decide. */
+/** A project without a build needs no `"type": "module"`, so a file's imports can decide. */
 function importsAsModule(path: string): boolean {
-  if (markedRuntimes(path).every((name) => name === 'node')) return false;
+  const namesSources = staticImports(path).some((one) => one.endsWith('.ts'));
+  if (!namesSources && markedRuntimes(path).every((name) => name === 'node')) return false;
   if (staticImports(path).some((one) => /^(npm|jsr):/.test(mapped(one, path)))) return true;
   return userFiles(path, staticImports).some((file) => {
     if (!awaiting.has(file)) awaiting.set(file, needsModule(file, readText(file), false));

@@ -31,7 +31,13 @@ it('accepts an import through _moduleAliases, and no other of that look', () => 
 });
 
 it.each([
-  ['Node runs', {}, 'object'],
+  ['Node runs', { 'package.json': '{ "scripts": { "start": "node --watch main.ts" } }' }, 'object'],
+  ['an unnamed tool runs', {}, 'function'],
+  [
+    'a loader of Node runs',
+    { 'package.json': '{ "scripts": { "start": "node --import=tsx main.ts" } }' },
+    'function',
+  ],
   ['tsx runs', { 'package.json': '{ "scripts": { "start": "tsx main.ts" } }' }, 'function'],
   [
     'tsc builds',
@@ -49,6 +55,12 @@ it.each([
   };
   const source = "import lib from 'lib';\nconsole.log(typeof lib);";
   expect(await linesOf(source, { name: 'main.ts', files })).toEqual([type]);
+});
+
+it('runs TypeScript whose import awaits at its top level, in a project that names no tool', async () => {
+  const files = { 'package.json': '{}', 'db.ts': 'export const pool: number = await 7;' };
+  const source = "import { pool } from './db.ts';\nconsole.log(pool);";
+  expect(await linesOf(source, { name: 'main.ts', files })).toEqual(['7']);
 });
 
 it('accepts the import of a function that Node has removed', () => {
