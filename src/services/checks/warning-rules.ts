@@ -58,6 +58,11 @@ export const warningRules = {
     class: 'not-checked',
     remedy: 'Configure the service so that it does not need that call',
   },
+  'version-refused': {
+    kind: 'warning',
+    class: 'not-checked',
+    remedy: 'Upgrade the client, or let the brokers serve the versions of Kafka 3',
+  },
   'loss-not-checked': {
     kind: 'warning',
     class: 'not-checked',
