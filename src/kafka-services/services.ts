@@ -292,12 +292,6 @@ export class KafkaServices extends Services<KafkaContext> {
     );
     isolated(serviceChecks.skips, () => this.#checkSkips());
     isolated(serviceChecks.works, () => noteSchemaMismatches(context));
-    for (const [index, problem] of this.load.exhausted)
-      findings.warnings.add(
-        'load-exhausted',
-        `load.${index}`,
-        `${problem}, so that load ended early. Send an intended bad input within chaosMs`,
-      );
     for (const [index, unsent] of this.load.unsent) {
       const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
       if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);

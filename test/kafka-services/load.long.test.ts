@@ -79,7 +79,8 @@ describe('load', () => {
   });
 
   it.each([
-    [(n) => ({ value: n === 3 ? n.x.y : 'v' }), /record 3 for orders was not written: TypeError/],
+    [(n) => ({ value: n === 3 ? n.x.y : 'v' }), /^load.0.record threw TypeError.* for n = 3/],
+    [() => {}, /^load.0.record returned nothing for n = 0/],
     [() => 'text', /expected \{ value \}/],
     [() => ({ value: 'v', partition: 9 }), /record 0 for orders was not written/],
     [() => ({ value: String(Math.random()) }), /Math\.random/],

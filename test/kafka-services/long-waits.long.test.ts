@@ -3,7 +3,6 @@
 import { describe, expect, it } from 'vitest';
 import { flow } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
-import { checkedNote } from '../../src/report/checked-note.ts';
 import { withoutLine } from '../../src/report/left-out-fault.ts';
 import { base, billing, id, order, paid, passes, program, run, script } from './kit.ts';
 import { pause, restart, small, watchPause } from './recovery-kit.ts';
@@ -100,132 +99,6 @@ it('does not take the backlog at the start of a control for a batch', async () =
     expect: paid({ deadLetter: 'dead' }),
   });
   expect(found).toEqual(['service-recovers flow']);
-});
-
-it.each([
-  ['a list that alternates with generated inputs', (n) => order(n % 2 || n < 30 ? n : undefined)],
-  [
-    'a list that supplies every tenth id',
-    (n) => ({ value: { id: n % 10 > 0 || n < 30 ? `o${n}` : undefined } }),
-  ],
-  [
-    'a list of header values',
-    (n) => ({ ...order(n), headers: { user: `${n < 30 ? n : undefined}` } }),
-  ],
-])('ends the load at the end of %s', async (_, record) => {
-  const { warned, verdict } = await run(billing(), {
-    ...small,
-    ...script({ ...pause, atMs: 0, durationMs: 60_000 }, { ...restart, afterRecovery: true }),
-    load: [{ topic: 'orders', perSecond: 2, record }],
-    expect: paid({ delivery: 'at-most-once' }),
-  });
-  expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', true]);
-});
-
-describe.each([3, 10, 40])('a list that supplies one input in %i', (share) => {
-  const withLoad = (record, service, expected) =>
-    run(service, {
-      ...small,
-      ...script({ ...pause, atMs: 0, durationMs: 60_000 }, { ...restart, afterRecovery: true }),
-      load: [{ topic: 'orders', perSecond: 4, record }],
-      expect: expected,
-    });
-  const last = (n) => n % share === share - 1;
-  const firstAfterList = share * Math.ceil(80 / share) + share - 1;
-  const exhaustion = ({ warnings }) => warnings.find(({ rule }) => rule === 'load-exhausted');
-
-  it('ends the load before the first input that lacks its value', async () => {
-    const record = (n) => ({
-      value: { id: `o${n}`, amount: last(n) && n >= firstAfterList ? undefined : 5 },
-    });
-    const service = billing(({ value }) => JSON.parse(value).amount.toFixed(2) === '');
-    const outcome = await withLoad(record, service, paid());
-    expect(outcome).toMatchObject(passes);
-    expect(exhaustion(outcome).message).toContain(
-      `input ${firstAfterList} and others lack the field "amount"`,
-    );
-  });
-
-  it('ends the load before its ids start over', async () => {
-    const lap = firstAfterList - share + 1;
-    const record = (n) => ({ value: { id: last(n) ? `vip${n % lap}` : `o${n}`, n } });
-    const outcome = await withLoad(record, billing(), paid({ delivery: 'at-most-once' }));
-    expect(outcome).toMatchObject(passes);
-    expect(exhaustion(outcome).message).toContain(`input ${firstAfterList} and others repeat`);
-  });
-});
-
-it('ends the load at the end of a list of two entries', async () => {
-  const amountOf = (n) => (n % 40 > 0 ? 5 : [700, 900][n / 40]);
-  const { verdict, warnings, result } = await run(billing(), {
-    ...small,
-    ...script({ ...pause, atMs: 0, durationMs: 60_000 }, { ...restart, afterRecovery: true }),
-    load: [
-      {
-        topic: 'orders',
-        perSecond: 4,
-        record: (n) => ({ value: { id: `o${n}`, amount: amountOf(n) } }),
-      },
-    ],
-  });
-  expect(verdict).toBe('pass');
-  expect(warnings.find(({ rule }) => rule === 'load-exhausted').message).toMatch(
-    /^input 80 and others .* within chaosMs$/,
-  );
-  expect(checkedNote([result])).toContain('inputs ended early in load.0');
-});
-
-describe('a rare input after the planned ones is sent', () => {
-  const rare = (record, service, expected) =>
-    run(service, {
-      ...small,
-      ...script({ ...pause, atMs: 0, durationMs: 30_000 }, { ...restart, afterRecovery: true }),
-      load: [{ topic: 'orders', perSecond: 2, record }],
-      expect: expected,
-    });
-  const needsAmount = billing(
-    ({ value }, { commit }) => !value.includes('amount') && commit().then(() => true),
-  );
-
-  const withAmount = (n, hasAmount) => ({
-    value: { id: `o${n}`, ...(hasAmount && { amount: 5 }) },
-  });
-  it.each([
-    ['one input', (n) => withAmount(n, n !== 30), 1],
-    ['three inputs in a row', (n) => withAmount(n, n < 30 || n > 32), 3],
-    ['two inputs far apart', (n) => withAmount(n, n !== 30 && n !== 52), 2],
-    ['every 30th input', (n) => withAmount(n, n === 0 || n > 90 || n % 30 > 0), 3],
-  ])('if a field is missing in %s', async (_, record, count) => {
-    const { about, warned } = await rare(record, needsAmount, paid());
-    expect([about.id, about.count]).toEqual(['o30', count]);
-    expect(warned).not.toContain('load-exhausted');
-  });
-
-  it('if it lacks a field, and the list of all inputs ends later', async () => {
-    const inputs = Array.from({ length: 45 }, (_, n) => withAmount(n, n !== 30));
-    const { about, warned } = await rare((n) => inputs[n], needsAmount, paid());
-    expect([about.id, warned.includes('load-exhausted')]).toEqual(['o30', true]);
-  });
-
-  it('if it repeats an earlier input', async () => {
-    const record = (n) => order(n === 30 ? 0 : n);
-    const { about } = await rare(record, billing(), paid({ delivery: 'at-most-once' }));
-    expect(about).toMatchObject({ id: 'o0', outputs: 2 });
-  });
-});
-
-it('goes on with a load whose planned inputs repeat ids on purpose', async () => {
-  const record = (n) => ({ value: { id: `o${n % 3 === 2 ? n - 2 : n}`, n } });
-  const service = billing(
-    ({ value }, { commit }) => JSON.parse(value).n % 3 === 2 && commit().then(() => true),
-  );
-  const { verdict, warned } = await run(service, {
-    ...small,
-    ...script({ ...pause, atMs: 0, durationMs: 30_000 }, { ...restart, afterRecovery: true }),
-    load: [{ topic: 'orders', perSecond: 2, record }],
-    expect: paid({ delivery: 'at-most-once' }),
-  });
-  expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', false]);
 });
 
 it('spreads the nowMs of the inputs of a backlog', async () => {
@@ -339,30 +212,6 @@ it('sends a scripted backlog that is larger than the planned inputs', async () =
   const burst = { kind: 'burst', target: 'load', inputs: 100, durationMs: 0 };
   const { result } = await run(billing(), { ...small, ...script(burst) });
   expect(result.faults[0].struck[0].effect).toEqual({ inputs: 100 });
-});
-
-it.each([
-  ['passes if each invoice is sent', -1, []],
-  ['fails if one invoice is lost', 8, ['inv-108']],
-])('an id that reads what the service has done %s', async (_, lost, ids) => {
-  const invoices = new Map();
-  const service = billing(async ({ n, key }, { send, commit, sleep }) => {
-    await sleep(800);
-    invoices.set(`o${n}`, 100 + n);
-    if (n !== lost) await send('payments', { key, value: `inv-${100 + n}` });
-    await commit();
-    return true;
-  });
-  const from = { topic: 'orders', id: (record) => `inv-${invoices.get(id(record))}` };
-  const { result } = await run(service, {
-    ...small,
-    ...waiting,
-    phases: { ...phases, chaosMs: 40_000 },
-    load: [{ ...small.load[0], count: 12 }],
-    expect: [flow({ from, to: 'payments', id: ({ value }) => value })],
-  });
-  expect(result.violations.map(({ about }) => about.id)).toEqual(ids);
-  expect(result.verdict).toBe(lost < 0 ? 'pass' : 'fail');
 });
 
 it('reports an id that throws for a row, and not the loss of that row', async () => {

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { handled } from '../../src/index.ts';
 import { describeFailure } from '../../src/report/terminal.ts';
 import { base, billing, order, paid, passes, program, run, script, topics } from './kit.ts';
 import { pause, restart, small, watchPause } from './recovery-kit.ts';
@@ -371,7 +370,11 @@ describe('under the default faults, a correct service passes', () => {
 
   it.each([
     [100, 'a flow', {}],
-    [50, 'a finite load and no flow', { expect: [], load: [{ ...base.load[0], count: 80 }] }],
+    [
+      50,
+      'a finite load and no flow',
+      { expect: [], load: [{ ...base.load[0], count: 80 }], complete: false },
+    ],
   ])('if it commits only every %i records and at SIGTERM, with %s', async (batch, _, more) => {
     const service = program((api) => {
       const commits = new Map();
@@ -387,37 +390,6 @@ describe('under the default faults, a correct service passes', () => {
     expect(await run(service, { ...mixed, ...more })).toMatchObject(passes);
   });
 
-  it('if its list of inputs runs out, and its filter accepts each id once', async () => {
-    const [inputs, seen] = [Array.from({ length: 200 }, (_, n) => order(n)), new Set()];
-    const load = [{ topic: 'orders', perSecond: 2, record: (n) => inputs[n] }];
-    const filter = ({ value }) => !seen.has(value) && seen.add(value);
-    const outcome = await run(billing(), { ...mixed, load, expect: paid({ filter }) });
-    expect(outcome).toMatchObject(passes);
-    expect(outcome.warned).toContain('load-exhausted');
-  });
-
-  it.each([
-    ['records', order],
-    ['ids', (n, { nowMs }) => ({ value: { id: n, nowMs, retries: 0 } })],
-  ])('if the %s of its load start over, but only after the planned inputs', async (_, make) => {
-    const service = billing(async (record, { commit, send }) => {
-      await commit();
-      return send('payments', record);
-    });
-    const wrapping = (ids) =>
-      run(service, {
-        ...mixed,
-        faults: { service: { without: ['pauses'] } },
-        load: [{ topic: 'orders', perSecond: 2, record: (n, context) => make(n % ids, context) }],
-        expect: paid({ delivery: 'at-most-once' }),
-      });
-    expect(await wrapping(100)).toMatchObject({
-      ...passes,
-      warned: expect.arrayContaining(['load-exhausted']),
-    });
-    expect((await wrapping(30)).found[0]).toMatch(/^flow-at-most-once/);
-  });
-
   it('if the backlog of an added partition takes longer than its catchUpWithinMs', async () => {
     const service = billing(({ partition }, { sleep }) => partition > 1 && sleep(3_000));
     const load = [{ topic: 'orders', perSecond: 4, record: (n) => ({ ...order(n), key: `${n}` }) }];
@@ -425,48 +397,12 @@ describe('under the default faults, a correct service passes', () => {
     expect(await run(service, { ...mixed, seed: 8, load, machine })).toMatchObject(passes);
   });
 
-  it.each([
-    ['have no id, which ends the load', true, () => ({ value: {} })],
-    ['have the id "undefined", which ends the load', true, () => order(undefined)],
-    ['lack an optional field, which does not end the load', false, order],
-  ])('if the inputs after the planned ones %s', async (_, ends, later) => {
-    const record = (n) =>
-      n < 100 ? { value: { id: `o${n}`, note: n % 2 ? undefined : '' } } : later(n);
-    const load = [{ topic: 'orders', perSecond: 2, record }];
-    // The skipped record makes `handled` run a control, which must get the same inputs.
-    const service = billing(({ n }, { commit }) => {
-      if (Number.isNaN(n)) throw new Error('no id');
-      return n === 1 && commit().then(() => true);
-    });
-    const given = { ...mixed, load, expect: [handled({ from: 'orders' })] };
-    const { verdict, warned } = await run(service, given);
-    expect([verdict, warned.includes('load-exhausted')]).toEqual(['pass', ends]);
-  });
-
-  it.each([
-    ['all but the first record', (n) => n >= 1],
-    ['the first ten records', (n) => n < 10],
-  ])('if a filter with a counter accepts %s (losing one of them fails)', async (_, accepts) => {
-    const losing = (lost, calls = 0) =>
-      run(
-        billing(({ n }, { commit }) => (n === lost || !accepts(n)) && commit().then(() => true)),
-        {
-          ...mixed,
-          seed: 1,
-          load: [{ topic: 'orders', perSecond: 2, record: (n) => ({ ...order(n), key: 'a' }) }],
-          expect: paid({ filter: () => accepts(calls++) }),
-        },
-      );
-    expect(await losing(-1)).toMatchObject(passes);
-    expect((await losing(5)).found[0]).toMatch(/^flow-at-least-once/);
-  });
-
   it('if its filter depends on what the service has declined', async () => {
     const declined = new Set();
     const service = billing(
       ({ n, value }, { commit }) => n % 3 === 0 && declined.add(value) && commit().then(() => true),
     );
-    const load = [{ topic: 'orders', perSecond: 2, count: 30, record: order }];
+    const load = [{ topic: 'orders', perSecond: 2, record: order }];
     const flows = paid({ filter: ({ value }) => !declined.has(value) });
     expect(await run(service, { ...mixed, seed: 1, load, expect: flows })).toMatchObject(passes);
   });
@@ -476,15 +412,4 @@ describe('under the default faults, a correct service passes', () => {
     const short = [{ name: 'orders', partitions: 2, configs }, ...topics('payments')];
     expect(await run(billing(), { ...mixed, seed: 8, topics: short })).toMatchObject(passes);
   });
-});
-
-it('sends the repeated inputs of a load in a small seed too', async () => {
-  const { warned, found } = await run(billing(), {
-    faults: undefined,
-    phases: { chaosMs: 30_000 },
-    load: [{ topic: 'orders', perSecond: 2, record: (n) => order(n % 8) }],
-    expect: paid({ delivery: 'exactly-once' }),
-  });
-  expect(found[0]).toMatch(/^flow-at-most-once/);
-  expect(warned).not.toContain('load-exhausted');
 });

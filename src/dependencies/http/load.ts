@@ -4,8 +4,7 @@ import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import type { HttpCall, HttpResponse } from '../../services/flow/calls.ts';
-import type { Content } from '../../services/load/flaws.ts';
-import { type LoadState, pace } from '../../services/load/pace.ts';
+import { type LoadState, type Pace, pace, userInput } from '../../services/load/pace.ts';
 import type { Router } from '../../services/machines/router.ts';
 import { describeOutcome, exchange, type Outcome } from './client.ts';
 import type { EncodedRequest, HttpRequest } from './message.ts';
@@ -21,8 +20,8 @@ export interface RequestContext {
   readonly state: any;
 }
 
-/** `n` counts from 0. */
-export type MakeRequest = (n: number, context: RequestContext) => HttpRequest;
+/** `n` counts from 0. Returning nothing ends the load. */
+export type MakeRequest = (n: number, context: RequestContext) => HttpRequest | null | undefined;
 
 /** `send` resolves with a response of any status, and rejects if there is none. */
 export type SetUp = (send: (request: HttpRequest) => Promise<HttpResponse>) => unknown;
@@ -90,15 +89,17 @@ export class HttpLoads {
     state.settingUp--;
     const problemOf = (n: number, error: unknown): string =>
       `load.${index}: request ${n} was not sent: ${String(error)}`;
-    pace(this.#host, { state, index, perSecond, total, isPaused, problemOf }, (n, nowMs) => {
-      const given = this.#make(load, index, session, n, nowMs);
+    const paced: Pace = { state, index, field: 'request', perSecond, total, isPaused, problemOf };
+    pace(this.#host, paced, (n, nowMs) => {
+      const given = userInput(paced, n, () => this.#make(load, index, session, n, nowMs));
+      if (given === undefined || given === null) return null;
       const defaults = { ...load, headers: headersOf(load, session) };
       const request = encodeRequest(load.http, defaults, given);
       const send = (): void =>
         void this.#send(load, index, request, given.key ?? null, n).catch((error) => {
           state.problem ??= problemOf(n, error);
         });
-      return { key: given?.key, content: () => contentOf(request), send };
+      return { key: given.key, send };
     });
   }
 
@@ -120,7 +121,13 @@ export class HttpLoads {
     return session;
   }
 
-  #make(load: HttpLoad, index: number, session: Session, n: number, nowMs: number): HttpRequest {
+  #make(
+    load: HttpLoad,
+    index: number,
+    session: Session,
+    n: number,
+    nowMs: number,
+  ): ReturnType<MakeRequest> {
     const contents = this.#host.random.stream(`contents/${index}`);
     const context = { random: () => contents.next(), nowMs, state: session.state };
     return load.request === undefined ? {} : load.request(n, context);
@@ -163,14 +170,6 @@ export class HttpLoads {
     return outcome;
   }
 }
-
-const contentOf = ({ call: { url, body, headers }, bytes }: EncodedRequest): Content => ({
-  key: null,
-  value: body,
-  headers,
-  url,
-  bytes: [bytes],
-});
 
 const headersOf = ({ headers }: HttpLoad, { cookies }: Session): HttpRequest['headers'] =>
   cookies.size === 0 ? headers : { cookie: [...cookies.values()].join('; '), ...headers };

@@ -35,8 +35,8 @@ export interface LoadContext {
   readonly key: number | null;
 }
 
-/** `n` counts from 0. */
-export type MakeRecord = (n: number, context: LoadContext) => LoadRecord;
+/** `n` counts from 0. Returning nothing ends the load. */
+export type MakeRecord = (n: number, context: LoadContext) => LoadRecord | null | undefined;
 
 const schemaChoice = z.strictObject({
   /** A subject in the scenario's `schemaRegistry()`. */
@@ -54,7 +54,7 @@ export const loadSchema = z.strictObject({
   perSecond: z.number().min(0.001).max(10_000).default(10),
   /** If true, the content of the inputs is a [guess](services.md#guessed-values). */
   guessed: z.boolean().optional(),
-  /** Makes record number `n`. Give this or `file`. */
+  /** Makes record number `n`, or returns nothing to end the load. Give this or `file`. */
   record: aFunction<MakeRecord>().optional(),
   /**
    * A file of JSON Lines, or one JSON array. Each entry is `{ key, value, headers, partition }`, a

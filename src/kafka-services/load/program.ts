@@ -6,9 +6,14 @@ import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import type { Producer } from '../../kafka/client/produce/producer.ts';
 import type { Warnings } from '../../services/checks/warnings.ts';
-import type { Content } from '../../services/load/flaws.ts';
-import { type LoadState, pace, sendInput } from '../../services/load/pace.ts';
-import type { Input } from '../../services/load/supply.ts';
+import {
+  type Input,
+  type LoadState,
+  type Pace,
+  pace,
+  sendInput,
+  userInput,
+} from '../../services/load/pace.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { recordOfLine, recordsOfFile } from './file.ts';
 import { encodeRecord, type Load, loadMachine } from './load.ts';
@@ -63,10 +68,13 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   const { partitions, replicationFactor } = role.topics.find(({ name }) => name === topic)!;
   const contents = host.random.stream(`contents/${index}`);
   const ranks = keys === undefined ? null : new Zipf(keys.count, keys.skew);
-  const make = (n: number, nowMs: number): EncodedRecord => {
+  const make = (n: number, nowMs: number): EncodedRecord | null => {
     const key = ranks?.draw(host.random.stream(`keys/${index}`)) ?? null;
     const context = { random: () => contents.next(), nowMs, key };
-    const given = lines ? recordOfLine(lines[n]!, hasSchema) : record!(n, context);
+    const given = lines
+      ? recordOfLine(lines[n]!, hasSchema)
+      : userInput(paced, n, () => record!(n, context));
+    if (given === undefined || given === null) return null;
     const made = encodeRecord(given, withSchema);
     if (key === null || made.key !== null) return made;
     const text = String(key);
@@ -94,29 +102,29 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       });
     }
   };
-  const inputOf = (n: number, nowMs: number): Input => {
+  const inputOf = (n: number, nowMs: number): Input | null => {
     const made = make(n, nowMs);
+    if (made === null) return null;
     if ((made.partition ?? 0) >= partitions)
       throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
-    return { key: made.key, content: () => contentOf(made), send: () => produce(n, made) };
+    return { key: made.key, send: () => produce(n, made) };
   };
   const { isPaused } = role;
-  const given = { state, index, perSecond, total, isQueued: true, isPaused, problemOf };
+  const paced: Pace = {
+    state,
+    index,
+    field: 'record',
+    perSecond,
+    total,
+    isQueued: true,
+    isPaused,
+    problemOf,
+  };
   if (preload)
-    for (let n = 0; n < total && state.problem === null; n++)
-      sendInput(given, n, () => inputOf(n, host.clock.wallMs()));
-  else pace(host, given, inputOf);
+    for (let n = 0; n < total && state.problem === null && !state.ended.has(index); n++)
+      sendInput(paced, n, () => inputOf(n, host.clock.wallMs()));
+  else pace(host, paced, inputOf);
 }
-
-const textOf = (bytes: Uint8Array | null): string | null =>
-  bytes && new TextDecoder().decode(bytes);
-
-const contentOf = ({ key, value, headers }: EncodedRecord): Content => ({
-  key: textOf(key),
-  value: textOf(value)!,
-  headers: Object.fromEntries(headers.map((one) => [one.key, textOf(one.value)])),
-  bytes: [key, value, ...headers.map((one) => one.value)],
-});
 
 const sizeOf = ({ key, value, headers }: EncodedRecord): number =>
   [key, value, ...headers.map((one) => one.value)].reduce(

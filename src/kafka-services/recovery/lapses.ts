@@ -67,9 +67,9 @@ export class Lapses {
     return [...lanesOfRoutes(this.#subjects.context), ...this.#flowLanes];
   }
 
-  askFiltersUntil(untilUs: Micros, hasLoadEnded: boolean): void {
+  askFiltersUntil(untilUs: Micros): void {
     for (const one of this.#subjects.flows)
-      if (one instanceof FlowCheck) one.askFilterUntil(untilUs, hasLoadEnded);
+      if (one instanceof FlowCheck) one.askFilterUntil(untilUs);
   }
 
   /** The routes that have served no request since the fault ended, or fail since `cutoffUs`. */

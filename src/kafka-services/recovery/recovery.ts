@@ -186,9 +186,9 @@ export class Recovery {
     const isScripted = graceUs > inFlightUs;
     wait.lapses = this.#look(wait, withRecords, isScripted);
     if (this.#asksFilters(wait, isScripted || nowUs >= deadlineUs)) {
-      // The newest inputs are left for the end, where they can show that a filter counts its calls.
+      // The services may still be handling the newest inputs.
       const untilUs = nowUs >= deadlineUs ? nowUs : nowUs - beforeFiltersUs / 2;
-      this.#lapses.askFiltersUntil(Math.max(wait.cutoffUs, untilUs), this.#subjects.load.hasEnded);
+      this.#lapses.askFiltersUntil(Math.max(wait.cutoffUs, untilUs));
       wait.lapses = this.#look(wait, withRecords, isScripted);
     }
     if (wait.lapses.length > 0 && nowUs < Math.max(deadlineUs, wait.beganUs + backlogUs))
@@ -203,7 +203,7 @@ export class Recovery {
     return this.hasRunOut;
   }
 
-  /** A filter may keep state, so its first early call is put off for as long as possible. */
+  /** A filter may read what a stub has seen, so it is called only when nothing else is missing. */
   #asksFilters(wait: Wait, isUrgent: boolean): boolean {
     const nowUs = this.#subjects.context.now();
     const filtered = wait.lapses.filter(({ lane }) => lane?.hasFilter);
@@ -211,7 +211,7 @@ export class Recovery {
     wait.onlyFilteredUs = isOnlyFiltered ? (wait.onlyFilteredUs ?? nowUs) : null;
     if (filtered.length === 0) return false;
     this.#hasAskedFilters ||= isUrgent || nowUs - (wait.onlyFilteredUs ?? nowUs) > beforeFiltersUs;
-    return this.#hasAskedFilters;
+    return this.#hasAskedFilters && (isUrgent || isOnlyFiltered);
   }
 
   #recovered({ endUs, beganUs }: Wait, withRecords: boolean): void {

@@ -37,7 +37,7 @@ import type { DeclaredEnd, Ends } from './ends.ts';
 import { endsOf, nameOfEnds } from './ends.ts';
 import { Filter } from './filter.ts';
 import type { Flow } from './flow.ts';
-import { CallbackError, describe, Items } from './items.ts';
+import { CallbackError, Items } from './items.ts';
 import { byId, intact, missingIds, ofUnidentified, repeatedIds, withoutSpoiled } from './match.ts';
 import { checkOrder } from './order.ts';
 import { writesSeen } from './outlets.ts';
@@ -57,8 +57,6 @@ export class FlowCheck {
   readonly #ends: Ends<End>;
   readonly #items: Items;
   readonly #filter: Filter;
-  /** The inputs that existed at the last call of `requireInputs`, before the filter. */
-  #due: readonly Item[] = [];
   /** The inputs that must have their outputs by the end. */
   #required: readonly Item[] = [];
   #problem: string | null = null;
@@ -72,7 +70,7 @@ export class FlowCheck {
     this.#flow = flow;
     this.#ends = { name, from: open(from), to: to.map(open), deadLetter: open(deadLetter) };
     this.#items = new Items(context, this.#ends.deadLetter);
-    this.#filter = new Filter(flow, this.#items);
+    this.#filter = new Filter(flow);
   }
 
   get lanes(): Lane[] {
@@ -80,8 +78,7 @@ export class FlowCheck {
   }
 
   /** Makes the lanes leave out the inputs up to `untilUs` that the filter rejects. */
-  askFilterUntil(untilUs: Micros, hasLoadEnded: boolean): void {
-    this.#filter.hasLoadEnded = hasLoadEnded;
+  askFilterUntil(untilUs: Micros): void {
     this.#filter.earlyUntilUs = Math.max(this.#filter.earlyUntilUs, untilUs);
   }
 
@@ -89,34 +86,11 @@ export class FlowCheck {
   requireInputs(): number {
     if (this.#required.length === 0) this.#items.afterLoad();
     this.#unlessBroken(() => {
-      for (const end of this.#ends.from) this.#items.settleIds(end, false);
-      this.#due = this.#items.at(this.#ends.from).filter((one) => !one.spoiled && !one.isOptional);
-      this.#filter.settle(this.#due);
-      this.#required = this.#due.filter((one) => this.#filter.passes(one));
+      this.#required = this.#items
+        .at(this.#ends.from)
+        .filter((one) => !one.spoiled && !one.isOptional && this.#filter.passes(one));
     });
     return this.#required.length;
-  }
-
-  /** Takes the final answers of `id` and `filter`, and reports those that leave a doubt. */
-  #settleCallbacks(): void {
-    const { name, from, to, deadLetter } = this.#ends;
-    const ends = [...from, ...to.flat(), ...deadLetter];
-    // Each record gets its first call before any gets a second.
-    this.#items.at(ends);
-    this.#refreshIds();
-    for (const [callback, changed] of [
-      ['id', ends.flatMap((end) => this.#items.settleIds(end, true))],
-      ['filter', this.#filter.settle(this.#due)],
-    ] as const) {
-      if (changed[0] === undefined) continue; // no case
-      const message = `${callback} gave two answers for ${describe(changed[0].record)}, so the trial cannot tell which output it needs. Let ${callback} depend only on its record`;
-      this.#context.findings.warnings.add('callback-changed', name, message, changed.length);
-    }
-  }
-
-  #refreshIds(): void {
-    const { from, to } = this.#ends;
-    this.#items.refreshIds(from, to);
   }
 
   /** Whether a required input still lacks an output. */
@@ -130,7 +104,6 @@ export class FlowCheck {
     const { to, deadLetter } = this.#ends;
     let missing: string[] = [];
     this.#unlessBroken(() => {
-      this.#refreshIds();
       const [required, dead] = [byId(this.#required), byId(this.#items.at(deadLetter))];
       missing = to.flatMap((ends) =>
         missingIds(this.#flow, required, byId(this.#items.at(ends)), dead),
@@ -154,8 +127,6 @@ export class FlowCheck {
     const ends = this.#ends;
     const { warnings } = this.#context.findings;
     const all = this.#items.at(ends.from);
-    this.#settleCallbacks();
-    this.#required = this.#due.filter((one) => this.#filter.passes(one));
     const inputs = byId(all.filter((one) => this.#filter.passes(one)));
     const dead = this.#items.at(ends.deadLetter);
     this.outputs = this.deadLetters = dead;

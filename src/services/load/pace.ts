@@ -3,7 +3,6 @@
 import type { Micros } from '../../base/ids.ts';
 import { microsPerSecond } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
-import { Exhausted, type Input, type Supply } from './supply.ts';
 
 /** The machine that writes the load. */
 export const loadMachine = 'load';
@@ -12,6 +11,12 @@ const gibibyte = 1_073_741_824;
 const mostBytes = 2 * gibibyte;
 /** Of fewer inputs, the mean size says too little. */
 const leastSample = 50;
+
+/** An input that is made, but not yet sent. */
+export interface Input {
+  readonly key: unknown;
+  send(): void;
+}
 
 /** An active `burst` fault. */
 export interface Burst {
@@ -49,12 +54,10 @@ export class LoadState {
   settingUp = 0;
   /** By entry of `load`, the inputs of a file or a count that were not sent. */
   readonly unsent = new Map<number, number>();
-  /** Set by the runner: the faults can ask for many more inputs than the scenario plans. */
-  mayRunOut = false;
-  /** The entries that could make no more inputs after the planned ones, with the reason. */
-  readonly exhausted = new Map<number, string>();
-  /** Set by the runner, for the endless entries of `load`. */
-  readonly supplies = new Map<number, Supply>();
+  /** The entries that have sent their last input. */
+  readonly ended = new Set<number>();
+  /** Set by the runner: called when an entry has sent its last input. */
+  onEnd: (index: number) => void = () => {};
   /** Set by the runner: the inputs of an entry in warm-up and chaos, at its full rate. */
   planned: (index: number) => number = () => Infinity;
   /** Why the load is not what the scenario declares. */
@@ -108,6 +111,8 @@ export interface Pace {
   /** Its inputs wait until a service takes them, as records do. */
   readonly isQueued?: boolean;
   isPaused(): boolean;
+  /** The scenario's function that makes the inputs. */
+  readonly field: 'record' | 'request' | 'row' | 'document';
   /** The message for an error of input `n`. */
   problemOf(n: number, error: unknown): string;
 }
@@ -124,26 +129,43 @@ function sizeOf(order: Burst, { state, index, perSecond, total, isQueued }: Pace
   if (order.inputs === undefined) return (perSecond * order.durationMs) / 1000;
   if (!isQueued || total !== Infinity) return 0;
   const fitting = (mostBacklogBytes * state.sent(index)) / Math.max(1, state.bytes(index));
-  // The mix asks for no more than the planned inputs, because a load may not have many more ids.
+  // The mix asks for no more than the planned inputs, so as not to use up a list.
   const available = order.isGenerated ? state.planned(index) : Infinity;
   return Math.min(order.inputs, perSecond * mostBacklogSeconds, fitting, available);
 }
 
-/** `nowMs` is the wall clock for the scenario's function. */
-type MakeAt = (n: number, nowMs: number) => Input;
+/** `nowMs` is the wall clock for the scenario's function. Null ends the load. */
+type MakeAt = (n: number, nowMs: number) => Input | null;
 
-/** Sends input `n`, and returns its key. After the planned inputs, an error only ends this load. */
-export function sendInput(given: Pace, n: number, take: () => Input): unknown {
-  const { state, index, total, problemOf } = given;
+class UserError extends Error {}
+
+/** Calls the scenario's function for input `n`, and names that function if it throws. */
+export function userInput<T>({ index, field }: Pace, n: number, call: () => T): T {
   try {
-    const input = take();
-    input.send();
-    return input.key;
+    return call();
   } catch (error) {
-    if (error instanceof Exhausted) state.exhausted.set(index, error.message);
-    else if (total === Infinity && state.mayRunOut && n >= state.planned(index))
-      state.exhausted.set(index, problemOf(n, error));
-    else state.problem ??= problemOf(n, error);
+    throw new UserError(
+      `load.${index}.${field} threw ${String(error)} for n = ${n}. Correct it. To end the load, return nothing`,
+    );
+  }
+}
+
+/** Sends input `n`, and returns its key. */
+export function sendInput(given: Pace, n: number, make: () => Input | null): unknown {
+  const { state, index, field, total, problemOf } = given;
+  try {
+    const input = make();
+    if (input === null && n === 0)
+      state.problem ??= `load.${index}.${field} returned nothing for n = 0, so that load is empty`;
+    input?.send();
+    if (input === null || n + 1 === total) {
+      state.ended.add(index);
+      state.unsent.delete(index);
+      state.onEnd(index);
+    }
+    return input?.key;
+  } catch (error) {
+    state.problem ??= error instanceof UserError ? error.message : problemOf(n, error);
     return undefined;
   }
 }
@@ -159,20 +181,19 @@ export function pace(host: Host, given: Pace, makeAt: MakeAt): void {
   const quietShare = Math.max(0.1, 1 / perSecond);
   let due = 0;
   const isOver = (): boolean =>
-    state.isFinished || state.problem !== null || next === total || state.exhausted.has(index);
-  /** The least `nowMs` of the next input. It keeps inputs apart that are made ahead of time. */
+    state.isFinished || state.problem !== null || next === total || state.ended.has(index);
+  /** The least `nowMs` of the next input. It keeps the inputs of a backlog apart. */
   let leastMs = 0;
-  const make = (n: number, isEarly: boolean): Input => {
+  const make = (n: number, isBacklog: boolean): Input | null => {
     const nowMs = Math.max(host.clock.wallMs(), leastMs);
     // Later inputs stay 1 ms apart until the clock catches up, which it cannot at 1,000 a second.
-    if (isEarly || (nowMs === leastMs && perSecond < 1_000)) leastMs = nowMs + 1;
+    if (isBacklog || (nowMs === leastMs && perSecond < 1_000)) leastMs = nowMs + 1;
     return makeAt(n, nowMs);
   };
   const sendNext = (isBacklog = false): unknown => {
-    const [n, supply] = [next++, state.supplies.get(index)];
+    const n = next++;
     if (Number.isFinite(total)) state.unsent.set(index, total - next);
-    const own = (at: number): Input => make(at, isBacklog || at > n);
-    const key = sendInput(given, n, () => supply?.take(n, own) ?? own(n));
+    const key = sendInput(given, n, () => make(n, isBacklog));
     if (isOver()) state.sending--;
     return key;
   };

@@ -10,9 +10,8 @@ import type { Host } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import type { ServerLogin } from '../servers/login.ts';
 import { LocalLine } from '../servers/own-line.ts';
-import { type LoadState, type Pace, pace, sendInput } from './pace.ts';
+import { type Input, type LoadState, type Pace, pace, userInput } from './pace.ts';
 import type { Insert, Row, RowClient } from './row-client.ts';
-import type { Input } from './supply.ts';
 
 export interface RowContext {
   /** A seeded number in [0, 1). */
@@ -21,8 +20,8 @@ export interface RowContext {
   readonly nowMs: number;
 }
 
-/** `n` counts from 0. */
-export type MakeRow = (n: number, context: RowContext) => Row;
+/** `n` counts from 0. Returning nothing ends the load. */
+export type MakeRow = (n: number, context: RowContext) => Row | null | undefined;
 
 export interface RowLoadRole {
   readonly state: LoadState;
@@ -80,6 +79,7 @@ export class RowLoad {
     this.#role = role;
     this.#pace = {
       ...role,
+      field: noun,
       isQueued: true,
       isPaused: () => role.isPaused() || this.#queue.length >= (this.#hasInserted ? mostQueued : 1),
       problemOf: (n, error) =>
@@ -91,17 +91,17 @@ export class RowLoad {
     pace(this.#host, this.#pace, (n, nowMs) => this.#inputOf(n, nowMs));
   }
 
-  #inputOf(n: number, nowMs: number): Input {
+  #inputOf(n: number, nowMs: number): Input | null {
     const { state, index, table, make, client, perSecond, total, seconds } = this.#role;
     const contents = this.#host.random.stream(`contents/${index}`);
-    const row = make(n, { random: () => contents.next(), nowMs });
-    if (typeof row !== 'object' || row === null || 'then' in row || Array.isArray(row))
+    const row = userInput(this.#pace, n, () => make(n, { random: () => contents.next(), nowMs }));
+    if (row === undefined || row === null) return null;
+    if (typeof row !== 'object' || 'then' in row || Array.isArray(row))
       throw new Error('expected an object, such as { id: n }, and no promise or list');
     const value = JSON.stringify(row, (_, one) => (typeof one === 'bigint' ? String(one) : one));
     const insert = client.insertOf(table, row, { serial: index * 0x1_0000_0000 + n, nowMs });
     return {
       key: null,
-      content: () => ({ key: null, value, headers: {}, bytes: [Buffer.from(value)] }),
       send: () => {
         state.count(index, value.length, Math.min(total, perSecond * seconds));
         state.pending++;
@@ -115,10 +115,7 @@ export class RowLoad {
     for (let next = this.#queue[0]; next !== undefined; next = this.#queue[0]) {
       const error = await this.#insert(next);
       state.pending -= this.#queue.splice(0, error === null ? 1 : Infinity).length;
-      if (error !== null)
-        sendInput(this.#pace, next.n, () => {
-          throw new Error(error);
-        });
+      if (error !== null) state.problem ??= this.#pace.problemOf(next.n, new Error(error));
     }
   }
 

@@ -18,7 +18,6 @@ export function lanesOfFlow(
   const isObserved = (ends: readonly End[]): boolean =>
     ends.every(({ read, source }) => read === undefined && !source.problem && !source.unread);
   try {
-    items.refreshIds(from, to.filter(isObserved));
     const intact = items
       .at(from)
       .filter((one) => !one.spoiled && !one.isOptional && one.ids.length > 0);

@@ -95,7 +95,6 @@ export function beginRecovery(
       (one.afterRecovery && one.mixPart === 'added-partitions') ||
       (one.afterRecovery && 'actions' in one && one.actions.some(isHang)),
   );
-  services.load.mayRunOut = recovery.isPlanned;
   arena.faultPoints.isRecovering = () => awaitsRecovery(experiment, { afterRecovery: true });
 }
 

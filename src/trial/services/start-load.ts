@@ -3,24 +3,19 @@
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { HttpLoads, httpFaults, recordAttempt } from '../../dependencies/registry.ts';
 import type { Host, Program } from '../../host/host.ts';
-import { type Load, loadMachine, rowsEndOf, targetOf } from '../../kafka-services/load/load.ts';
+import { loadMachine } from '../../kafka-services/load/load.ts';
 import { type LoadRole, writeRecords } from '../../kafka-services/load/program.ts';
 import type { Spoiling } from '../../kafka-services/load/spoil.ts';
-import { isFlow } from '../../kafka-services/results/declare.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import { nodeSettings } from '../../kafka-suite/config/settings.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { awaitCommands, isAnyStarting, startsWithinUs } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
-import { mentions } from '../../services/effects/table/words.ts';
-import { type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
-import { Flaws } from '../../services/load/flaws.ts';
-import { Repeats } from '../../services/load/repeats.ts';
 import { RowLoad } from '../../services/load/rows.ts';
-import { Supply } from '../../services/load/supply.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
 import type { Experiment } from '../run/experiment.ts';
 import { growTopic } from './grow-topic.ts';
+import { noteLoadEnd } from './load-end.ts';
 import { rowLoadsOf } from './row-loads.ts';
 
 /** A consumer that starts at the latest offset would miss records that are written before this. */
@@ -51,8 +46,9 @@ export async function preload(
   services: KafkaServices,
   orders: Orders,
 ): Promise<Host | undefined> {
-  if (!experiment.scenario.load.some((one) => one.preload)) return undefined;
   const { load: state } = services;
+  state.onEnd = (index) => noteLoadEnd(experiment, services, index);
+  if (!experiment.scenario.load.some((one) => one.preload)) return undefined;
   let started: Host | undefined;
   experiment.world.addMachine(loadMachine).start((host) => {
     started = host;
@@ -107,7 +103,6 @@ export async function startLoad(
   // The plan of a small seed overrides the phases, so count by the declared ones.
   const { warmUpMs, chaosMs } = (experiment.given ?? scenario).phases;
   state.planned = (index) => (scenario.load[index]!.perSecond * (warmUpMs + chaosMs)) / 1000;
-  watchExhaustion(experiment, role);
   const rowLoads = await rowLoadsOf(scenario, context, role);
   const program: Program = (host) => {
     const client = writeRecords(host, role, false);
@@ -134,28 +129,6 @@ export async function startLoad(
   await experiment.runUntil(world.now + loadBeforeChaosUs);
   await pollWhile(experiment, () => state.settingUp > 0, setUpWithinUs);
   if (state.settingUp > 0) state.problem ??= 'load: setUp did not finish within 300 s';
-}
-
-function hasInputsOf(load: Load, { kind, name }: DeclaredEnd): boolean {
-  const rows = rowsEndOf(load);
-  if (rows === undefined) return name === targetOf(load);
-  return kind === rows.kind && mentions(name, rows.name.split('.').at(-1)!);
-}
-
-function watchExhaustion({ scenario, plan }: Experiment, { state }: LoadRole): void {
-  if (!plan.faults.some(({ afterRecovery }) => afterRecovery)) return;
-  const flows = scenario.expect.filter(isFlow);
-  const inputs = flows.flatMap((flow) => endsOf(flow).from);
-  const unique = flows
-    .filter(({ delivery = 'at-least-once' }) => delivery !== 'at-least-once')
-    .flatMap((flow) => (flow.repeatedIds === 'separate' ? [] : endsOf(flow).from))
-    .map((end) => ({ end, repeats: new Repeats() }));
-  for (const [index, load] of scenario.load.entries()) {
-    if (load.count !== undefined || load.file !== undefined) continue;
-    const input = inputs.find((end) => hasInputsOf(load, end));
-    const own = unique.find(({ end }) => hasInputsOf(load, end));
-    state.supplies.set(index, new Supply(new Flaws(input, own), state.planned(index)));
-  }
 }
 
 function spoilingOf({ arena, scenario, world }: Experiment, { context }: KafkaServices): Spoiling {
