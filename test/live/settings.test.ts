@@ -226,6 +226,16 @@ describe('broker settings', () => {
   });
 
   it.each([
+    'delete.topic.enable=TRUE',
+    'max.connections.per.ip.overrides=',
+    'max.connections=5',
+    'log.cleaner.threads=2',
+    'group.coordinator.rebalance.protocols=classic,consumer',
+  ])('%s is accepted, because the cluster behaves as Kafka does with it', (flag) => {
+    expect(() => configured(set(flag))).not.toThrow();
+  });
+
+  it.each([
     [['num.partitions=many'], 'num.partitions: expected a whole number, at least 1'],
     [['num.partitions'], '--set number 1: expected name=value'],
     [['node.id=x'], 'node.id: expected a whole number'],
@@ -252,7 +262,12 @@ describe('broker settings', () => {
     [['delete.topic.enable=false'], 'delete.topic.enable: it is not supported'],
     [['remote.log.storage.system.enable=true'], 'there is no remote storage'],
     [['create.topic.policy.class.name=my.Policy'], 'no classes are loaded'],
-    [['max.connections.per.ip=0'], 'max.connections.per.ip: it is not supported'],
+    [['max.connections.per.ip=10'], 'max.connections.per.ip: it is not supported'],
+    [['max.connections.per.ip.overrides=127.0.0.1:0'], 'overrides: it is not supported'],
+    [['max.connections=0'], 'max.connections: expected at least 1'],
+    [['controlled.shutdown.enable=false'], 'controlled.shutdown.enable: it is not supported'],
+    [['log.cleaner.threads=0'], 'log.cleaner.threads: it is not supported'],
+    [['group.coordinator.rebalance.protocols=classic'], 'protocols: it is not supported'],
   ])('%j are rejected', (flags, message) => {
     expect(() => configured(set(...flags))).toThrow(message);
   });

@@ -190,7 +190,7 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['log.cleaner.enable', boolean, 'true'],
     ['transaction.two.phase.commit.enable', boolean, 'false'],
   ]),
-  family('The protocols of groups.', 'streams groups are not supported', [
+  family('The protocols of groups.', 'classic and consumer are always on, and streams never', [
     ['group.coordinator.rebalance.protocols', anyList, 'classic,consumer,streams'],
   ]),
   family('Used when log.retention.ms is not set.', alwaysSo, [

@@ -32,6 +32,7 @@ import { isSecuritySetting } from './security-settings.ts';
 import { throttleConfigs } from './throttle-configs.ts';
 import { type TopicConfig, topicConfigs, unlimited } from './topic-configs.ts';
 import { settingText } from './topic-settings.ts';
+import { isUnsupported } from './unsupported-settings.ts';
 
 /** What of a node's own configuration is told. */
 export type StartedNode = Omit<NodeConfig, 'clusterId'>;
@@ -531,6 +532,7 @@ export function brokerConfigsProblem(values: ReadonlyMap<string, string>): strin
     if (!config?.dynamic) return `Cannot update these configs dynamically: ${name}`;
     const wrong = valueProblem(config, value);
     if (wrong !== null) return wrong;
+    if (isUnsupported(config, value)) return `${name} is not supported (${config.idle}): remove it`;
   }
   return null;
 }

@@ -1,5 +1,5 @@
 /**
- * Warnings about settings that are accepted and change nothing. A warning never contains a value,
+ * Warnings about tuning that is accepted and changes nothing. A warning never contains a value,
  * because the value of an unknown setting may be a secret.
  */
 

@@ -5,6 +5,7 @@ import { brokerConfig } from '../../kafka/metadata/broker-configs.ts';
 import { valueProblem } from '../../kafka/metadata/config-def.ts';
 import { brokerSettingWarning } from '../../kafka/metadata/config-warnings.ts';
 import { isSecuritySetting } from '../../kafka/metadata/security-settings.ts';
+import { isUnsupported } from '../../kafka/metadata/unsupported-settings.ts';
 import { dottedSetting, expectedOf } from '../../kafka-suite/config/dotted-settings.ts';
 import { changeableSchema } from '../../kafka-suite/config/settings.ts';
 import type { Layout } from '../layout.ts';
@@ -25,10 +26,10 @@ export function readNodeSettings(given: GivenSettings): NonNullable<Layout['sett
       if (config !== undefined && valueProblem(config, text) !== null) {
         throw given.error(name, `expected ${expectedOf(config.kind)}`);
       }
-      const warning = brokerSettingWarning(name, text);
-      if (warning !== null && isEssential(name, text)) {
-        throw given.error(name, `it is not supported (${config?.idle}): remove it`);
+      if (config !== undefined && isUnsupported(config, text)) {
+        throw given.error(name, `it is not supported (${config.idle}): remove it`);
       }
+      const warning = brokerSettingWarning(name, text);
       if (warning !== null) given.warn(name, warning);
       continue;
     }
@@ -41,28 +42,14 @@ export function readNodeSettings(given: GivenSettings): NonNullable<Layout['sett
   return { ...settings, topicDefaults };
 }
 
-/** They decide who is in the cluster, where data lives, what is kept and what is permitted. */
-const essential: ReadonlySet<string> = new Set([
-  'controller.quorum.auto.join.enable',
-  'cordoned.log.dirs',
-  'remote.log.storage.system.enable',
-  'log.cleaner.enable',
-  'delete.topic.enable',
-  'create.topic.policy.class.name',
-  'alter.config.policy.class.name',
-  'client.quota.callback.class',
-]);
-
-/** A limit of 0 connections turns `max.connections.per.ip.overrides` into an allow list. */
-const isEssential = (name: string, value: string): boolean =>
-  value !== '' && (essential.has(name) || (name === 'max.connections.per.ip' && value === '0'));
-
 type Field = keyof typeof changeableSchema.shape;
 
 const unlimitedIfNegative = ['queued.max.request.bytes', 'connections.max.idle.ms'];
+/** Another value would admit a client or a request that the user wants to keep out. */
+const limitsOfAccess = ['max.connections', 'socket.request.max.bytes'];
 const largest = 2 ** 31 - 1;
 
-/** A number that Kafka accepts and a node here does not is moved to the nearest bound. */
+/** A time or a size that Kafka accepts and a node here does not is moved to the nearest bound. */
 function supported(given: GivenSettings, name: string, field: Field, value: unknown): unknown {
   if (value === defaultNodeSettings[field]) return value;
   if (unlimitedIfNegative.includes(name) && Number(value) < 0) return largest;
@@ -73,6 +60,7 @@ function supported(given: GivenSettings, name: string, field: Field, value: unkn
     throw given.error(name, issue.message);
   }
   const bound = Number(issue.code === 'too_small' ? issue.minimum : issue.maximum);
+  if (limitsOfAccess.includes(name)) throw given.error(name, `expected at least ${bound}`);
   given.warn(name, `${name} is outside the range that Ordeal supports, so ${bound} is used`);
   return bound;
 }

@@ -145,6 +145,13 @@ describe('describing a broker', () => {
     expect(problem('ssl.client.auth', 'required')).toMatch(/^Cannot update/);
   });
 
+  it('accepts tuning without effect, and refuses a limit that it would not enforce', () => {
+    const problem = (name: string, value: string) => brokerConfigsProblem(new Map([[name, value]]));
+    expect(problem('num.io.threads', '16')).toBeNull();
+    expect(problem('max.connections.per.ip.overrides', '127.0.0.1:0')).toMatch(/is not supported/);
+    expect(problem('max.connections', '5')).toMatch(/is not supported \(read only at startup\)/);
+  });
+
   it('accepts an unknown name, and hides its value', () => {
     expect(brokerConfigsProblem(new Map([['my.plugin.key', 'secret']]))).toBeNull();
     const image = imageWith([4, '', 'my.plugin.key', 'secret']);
