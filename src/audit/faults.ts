@@ -15,6 +15,8 @@ import {
 export interface AuditedFault {
   readonly id: string;
   readonly title: string;
+  /** Without `--require`, no write may be lost under it. */
+  readonly isOfOneBroker?: true;
   readonly situations: readonly Situation[];
 }
 
@@ -22,17 +24,24 @@ export const auditedFaults: readonly AuditedFault[] = [
   {
     id: 'broker-crash',
     title: 'broker crash',
+    isOfOneBroker: true,
     situations: [...ofOneBroker({ kind: 'crash' }), lastInSync],
   },
   {
     id: 'isolated-leader',
     title: 'isolated leader',
+    isOfOneBroker: true,
     situations: [
       ...ofOneBroker({ kind: 'isolate', from: 'nodes' }),
       longOutage({ kind: 'isolate', from: 'everybody' }, leader, "the leader's whole network"),
     ],
   },
-  { id: 'power-loss-broker', title: 'power loss of one broker', situations: ofOneBroker(power) },
+  {
+    id: 'power-loss-broker',
+    title: 'power loss of one broker',
+    isOfOneBroker: true,
+    situations: ofOneBroker(power),
+  },
   { id: 'power-loss-rack', title: 'power loss of a rack', situations: ofRack },
   {
     id: 'power-loss-all',
@@ -47,7 +56,12 @@ export const auditedFaults: readonly AuditedFault[] = [
       afterLag(power, 'all nodes', 'every machine'),
     ],
   },
-  { id: 'lost-disk', title: 'lost disk', situations: ofOneBroker({ kind: 'wipe' }) },
+  {
+    id: 'lost-disk',
+    title: 'lost disk',
+    isOfOneBroker: true,
+    situations: ofOneBroker({ kind: 'wipe' }),
+  },
   {
     id: 'consumer-crash',
     title: 'consumer crash',

@@ -33,7 +33,7 @@ const needsAcks = ({ configuration }: Model): string | null =>
 const needsRetries = (model: Model): string | null =>
   needsAcks(model) ?? (model.retries ? null : 'retries=0 is not modelled');
 
-const noLoss: Guarantee = {
+export const noLoss: Guarantee = {
   id: 'no-loss',
   title: 'no acknowledged write lost',
   subject: 'records',
@@ -73,6 +73,8 @@ export const guarantees: readonly Guarantee[] = [
     subject: 'processing',
     properties: ['processed-at-least-once'],
     meaning: () => 'The group skips no record that is in the log.',
+    whyUntestable: ({ resets }) =>
+      resets ? null : 'only auto.offset.reset=earliest and latest are modelled',
   },
   {
     id: 'available',

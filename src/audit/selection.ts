@@ -2,13 +2,13 @@
 
 import { exitCode, UsageError } from '../sweep/exit.ts';
 import { type AuditedFault, auditedFaults } from './faults.ts';
-import { type Guarantee, guarantees } from './guarantees.ts';
+import { type Guarantee, guarantees, noLoss } from './guarantees.ts';
 import type { AuditResult, Cell } from './report/result.ts';
 
 export interface Selection {
   readonly guarantees: readonly Guarantee[];
   readonly faults: readonly AuditedFault[];
-  /** Cells as `guarantee:fault`; null without `--require`. */
+  /** Cells as `guarantee:fault`. Null if no selected cell is required. */
   readonly required: readonly string[] | null;
 }
 
@@ -40,7 +40,15 @@ export function selectionOf(flags: SelectionFlags): Selection {
         `--require: ${item}: that fault cannot affect that guarantee: remove it`,
       );
     });
-  return { guarantees: rows, faults: columns, required: required ?? null };
+  // Not every cell, because Kafka's defaults lose records when all machines lose power.
+  const byDefault = columns
+    .filter(({ isOfOneBroker }) => isOfOneBroker && rows.includes(noLoss))
+    .map(({ id }) => `${noLoss.id}:${id}`);
+  return {
+    guarantees: rows,
+    faults: columns,
+    required: required ?? (byDefault[0] ? byDefault : null),
+  };
 }
 
 const itemsOf = (values: readonly string[]): string[] =>

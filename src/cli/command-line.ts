@@ -420,7 +420,8 @@ function addAudit(ordeal: Command, done: Done): void {
     .option(
       '--require <cells>',
       'exit with 1 if one of these cells breaks, or 2 if it is untested: all, <guarantee>, ' +
-        '<guarantee>:<fault> or all:<fault>, separated by commas',
+        '<guarantee>:<fault> or all:<fault>, separated by commas (default: no-loss under the ' +
+        'faults of one broker)',
       collect,
     )
     .option(

@@ -9,7 +9,6 @@ import { rejectUnread } from '../../src/audit/settings/unread.ts';
 const sample = (name: string): string =>
   readFileSync(join(import.meta.dirname, '../fixtures/audit', name), 'utf8');
 
-/** As with `--require`. */
 function gated(files: Record<string, string>, ...sets: string[]): Model {
   const given = Object.entries(files).map(([path, text]) => parseInput(path, text));
   const inputs = [...given, parseSets(sets)];
@@ -60,7 +59,7 @@ describe("Spring Boot's settings", () => {
   });
 });
 
-describe('--require', () => {
+describe('an audit', () => {
   it("accepts a Spring service's import or JSON that does not name Kafka", () => {
     const f = 'KAFKA_NODE_ID=1\nSPRING_CONFIG_IMPORT=file:a.yml\nSPRING_APPLICATION_JSON={}';
     expect(() => gated({ f })).not.toThrow();
@@ -120,6 +119,34 @@ describe('--require', () => {
     ['f', 'group.id=a\ntopic.request.required.acks=1', 'f:2: acks is not read'],
     ['f.yml', 'kafka:\n  producers:\n    a:\n      acks: 1', 'f.yml:4: acks is not read'],
     ['f.yml', 'log.dirs: a\nk:\n  defaultReplicationFactor: 1', 'f.yml:3: default.replication'],
+    [
+      'f',
+      'KAFKA_LINGER_MS=1\nJAVA_TOOL_OPTIONS=-Dspring.kafka.producer.acks=hunter2',
+      'f:2: acks is',
+    ],
+    ['f', 'KAFKA_LINGER_MS=1\nJAVA_OPTS=-Xmx1g -Dacks=1', 'f:2: acks is not read inside'],
+    ['f', 'KAFKA_LINGER_MS=1\nKAFKA_CONF={"retries":0}', 'f:2: retries is not read inside'],
+    ['f', 'KAFKA_LINGER_MS=1\nAPP_ENABLEIDEMPOTENCE=false', 'f:2: enable.idempotence is not'],
+    ['f', 'linger.ms=1\napp.acks.level=1', 'f:2: acks is not read'],
+    ['f', 'linger.ms=1\ntransaction.outbox.acks=1', 'f:2: acks is not read'],
+    ['f', 'bootstrap.servers=kafka://a:hunter2@b?acks=1', 'f:1: acks is not read inside'],
+    ['f.yml', 'spring.kafka.client-id: a\nargs: [--acks, 1]', 'f.yml:2: acks is not read inside'],
+    ['order-server.properties', 'group.id=a\nacks=1', ':2: acks is not read here (a producer'],
+    ['f', 'FROM a\nENV KAFKA_ACKS=all\nCMD java -Dacks=1', 'f:3: acks is not read inside'],
+    ['f', 'docker run -e KAFKA_NODE_ID=1 a \\\n --override min.insync.replicas=1', 'f:1: min.in'],
+    [
+      'f.yml',
+      'services:\n  k:\n    environment: [KAFKA_NODE_ID=1]\n    command: kafka-topics --replication-factor 1',
+      'f.yml:4: replication.factor is not read inside',
+    ],
+    ['f', 'transactional.id=hunter2', 'f:1: transactional.id: transactions are not modelled'],
+    ['f', 'broker.session.timeout.ms=1', 'f:1: broker.session.timeout.ms: the value cannot be'],
+    ['f', 'Topic: a ReplicationFactor: 3 Configs: remote.storage.enable=true', 'tiered storage'],
+    [
+      'f',
+      'min.insync.replicas=2\nTopic: __consumer_offsets ReplicationFactor: 3 Configs: min.insync.replicas=1',
+      'f:2: min.insync.replicas: the simulated __consumer_offsets follows',
+    ],
     ['f', 'mp.messaging.outgoing.a.connector=hunter2', 'f: it has no setting that the audit knows'],
   ])('refuses %s: %j', (path, text, message) => {
     expect(() => gated({ [path]: text })).toThrow(message);
@@ -139,6 +166,12 @@ describe('--require', () => {
     'zookeeper.session.timeout.ms=18000\nshare.coordinator.state.topic.replication.factor=1',
     'KAFKA_CONFLUENT_LICENSE_TOPIC_REPLICATION_FACTOR=1\nCONNECT_STORAGE_REPLICATION_FACTOR=1',
     'acks=all\nconsumer.request.timeout.ms=5000\nhttp.retries=3',
+    'acks=all\nserver.tomcat.max-connections=200\nKAFKA_TOPIC=orders-retries',
+    'KAFKA_NODE_ID=1\nKAFKA_OPTS=-Dzookeeper.session.timeout.ms=1 # acks=1',
+    'docker run \\\n -e KAFKA_NODE_ID=1 \\\n -e KAFKA_MIN_INSYNC_REPLICAS=1 a',
+    'FROM a\nENV KAFKA_NODE_ID=1 \\\n KAFKA_MIN_INSYNC_REPLICAS=1',
+    'x-a: &a\n  KAFKA_ACKS: 1\nservices:\n  a:\n    environment: *a\n    healthcheck: { retries: 5 }',
+    'log.cleaner.io.max.bytes.per.second=1.7976931348623157E308\nqueued.max.request.bytes=-1',
   ])('accepts %j', (text) => {
     expect(() => gated({ f: text })).not.toThrow();
   });
@@ -146,5 +179,21 @@ describe('--require', () => {
   it('accepts a part of a Compose file, and a prefixed setting that --set gives', () => {
     expect(workloadOf({ 'f.yml': 'environment:\n  KAFKA_PRODUCER_ACKS: 1' }).acks).toBe(1);
     expect(workloadOf({ f: 'group.id=a\nproducer.override.acks=1' }, 'acks=1').acks).toBe(1);
+  });
+
+  it.each([
+    ['KAFKA_LINGER_MS=1\nJAVA_OPTS=-Dacks=1', 'acks=1'],
+    ['transactional.id=a', 'transactional.id=', 'enable.idempotence=true'],
+    [
+      'Topic: a ReplicationFactor: 3 Configs: remote.storage.enable=true',
+      'remote.storage.enable=false',
+    ],
+    [
+      'Topic: __consumer_offsets ReplicationFactor: 3 Configs: min.insync.replicas=2',
+      'broker.min.insync.replicas=2',
+    ],
+  ])('accepts %j with the flags that its error names', (f, ...sets) => {
+    expect(() => gated({ f })).toThrow(`--set ${sets[0]!.split('=')[0]}=`);
+    expect(() => gated({ f }, ...sets)).not.toThrow();
   });
 });

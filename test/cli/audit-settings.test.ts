@@ -82,9 +82,7 @@ describe('the files of an audit', () => {
     const { configuration, given } = model({ 'producer.properties': text });
     expect(configuration.cluster.settings).toEqual({ offsetsTopicNumPartitions: 1 });
     expect(configuration.workload.requestTimeoutMs).toBe(5_000);
-    expect(given.unmodelled).toMatchObject([
-      { reason: 'a broker setting has no effect in a producer file' },
-    ]);
+    expect(given.unmodelled).toMatchObject([{ reason: 'a broker setting in a producer file' }]);
   });
 
   it('show no part of a secret that spans lines', () => {
@@ -120,6 +118,23 @@ it('--require names cells that run and that a fault can affect', () => {
   expect(() => selectionOf({ require: ['order:consumer-crash'] })).toThrow('cannot affect');
   const outside = { require: ['order:lost-disk'], faults: ['broker-crash'] };
   expect(() => selectionOf(outside)).toThrow('"lost-disk" is not one of all, broker-crash');
+});
+
+it('without --require, no write may be lost under the fault of one broker', () => {
+  expect(selectionOf({}).required).toEqual([
+    'no-loss:broker-crash',
+    'no-loss:isolated-leader',
+    'no-loss:power-loss-broker',
+    'no-loss:lost-disk',
+  ]);
+  expect(selectionOf({ faults: ['power-loss-all'] }).required).toBeNull();
+  expect(selectionOf({ guarantees: ['order'] }).required).toBeNull();
+});
+
+it('an offset reset that is not modelled leaves at-least-once untested', () => {
+  const [{ whyUntestable }] = selectionOf({ guarantees: ['at-least-once'] }).guarantees;
+  expect(whyUntestable(model({ f: 'auto.offset.reset=none' }))).toMatch(/auto.offset.reset/);
+  expect(whyUntestable(model({ f: 'auto.offset.reset=latest' }))).toBeNull();
 });
 
 describe('cluster.settings', () => {

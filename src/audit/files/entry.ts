@@ -31,6 +31,8 @@ export interface Input {
   readonly entries: readonly Entry[];
   /** The nested keys of a YAML file of unknown purpose. `entries` ignores their nesting. */
   readonly nested?: readonly Entry[];
+  /** The text of each line that no entry has, as a value: a command, or a label. */
+  readonly rest?: readonly Entry[];
 }
 
 export const invalid = ({ source, name }: Entry, problem: string): UsageError =>

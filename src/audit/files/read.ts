@@ -2,7 +2,13 @@
 import { yamlLeaves } from '../../formats/yaml-leaves.ts';
 import { isCompose } from '../../kafka/config-files/compose.ts';
 import { settingsIn } from '../../kafka/config-files/file.ts';
-import { linesOf, looksLikeSetting, parseSetting } from '../../kafka/config-files/lines.ts';
+import {
+  isComment,
+  linesOf,
+  looksLikeSetting,
+  parseSetting,
+} from '../../kafka/config-files/lines.ts';
+import { type FileSetting, logicalLine } from '../../kafka/config-files/properties.ts';
 import { printable } from '../../report/printable.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { mebibyte, readTextFile } from '../../sweep/files/text-file.ts';
@@ -53,8 +59,9 @@ export function parseInput(path: string, text: string): Input {
   // Spring separates the documents of a properties file with a comment.
   let document = 0;
   const documentOf = lines.map((line) => (/^[#!]---\s*$/.test(line) ? ++document : document));
+  const settings = settingsIn(lines, reject);
   const entries = withSpringSettings(
-    settingsIn(lines, reject).flatMap(({ name, value, line, variable, service }): Entry[] => {
+    settings.flatMap(({ name, value, line, variable, service }): Entry[] => {
       const source = sourceOf(line);
       const [key, part] = [variable ?? name, service ?? documentOf[line - 1]!];
       return (
@@ -68,7 +75,28 @@ export function parseInput(path: string, text: string): Input {
         'variables, a Spring Boot application.yml, or the output of kafka-topics --describe',
     );
   const nested = leaves.filter(({ key, isNested }) => isNested && !/\.KAFKA_\w+$/.test(key));
-  return { path, entries, nested };
+  return { path, entries, nested, rest: restOf(lines, settings, sourceOf) };
+}
+
+function restOf(
+  lines: readonly string[],
+  settings: readonly FileSetting[],
+  sourceOf: (line: number) => string,
+): Entry[] {
+  const byLine = Map.groupBy(settings, ({ line }) => line);
+  const rest: Entry[] = [];
+  for (let at = 0; at < lines.length; at++) {
+    if (isComment(lines[at]!)) continue;
+    const { text, length } = logicalLine(lines, at);
+    const own = Array.from({ length }, (_, next) => byLine.get(at + next + 1) ?? []).flat();
+    const value = own.reduce(
+      (left, { name, variable, value }) => left.replace(variable ?? name, '').replace(value, ''),
+      text.replace(/\s#.*/, ''),
+    );
+    if (!text.startsWith('Topic:')) rest.push({ name: '', value, source: sourceOf(at + 1) });
+    at += length - 1;
+  }
+  return rest;
 }
 
 /** `flags` are the values of `--set`. Throws a UsageError. */

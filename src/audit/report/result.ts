@@ -69,6 +69,6 @@ export interface AuditResult {
   readonly warnings: readonly string[];
   /** All trials, including those for shrinking and for remedies. */
   readonly trials: number;
-  /** Null without `--require`. `unmet` lists cells as `guarantee:fault`. */
+  /** Null if no cell is required. `unmet` lists cells as `guarantee:fault`. */
   readonly required: { readonly unmet: readonly string[] } | null;
 }

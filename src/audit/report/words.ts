@@ -54,5 +54,5 @@ export function summaryText(result: AuditResult): string {
   const summary = `${cells}, in ${counted(result.trials, 'trial')}`;
   if (result.required === null) return summary;
   const { unmet } = result.required;
-  return `${summary}; --require: ${unmet.length === 0 ? 'met' : `not met by ${unmet.join(', ')}`}`;
+  return `${summary}; required cells: ${unmet.length === 0 ? 'met' : `not met by ${unmet.join(', ')}`}`;
 }

@@ -1,7 +1,8 @@
 /** The settings that an audit models, by role and name. */
 
 import { assignorNames } from '../../kafka/client/group/assign/assignors.ts';
-import { topicConfig } from '../../kafka/metadata/topic-configs.ts';
+import { brokerConfigs } from '../../kafka/metadata/broker-configs.ts';
+import { topicConfig, topicConfigs } from '../../kafka/metadata/topic-configs.ts';
 import { compressions } from '../../kafka/records/batch.ts';
 import { dottedSetting, expectedOf } from '../../kafka-suite/config/dotted-settings.ts';
 import type { Role } from '../files/entry.ts';
@@ -141,3 +142,13 @@ function brokerSetting(name: string): Known | undefined {
   if (setting === undefined || setting.unitMs === 1) return setting;
   return { ...setting, read: (text) => (setting.read(text) === null ? null : Number(text)) };
 }
+
+/** The names of all modelled settings of Kafka and its clients. */
+export const modelledNames: readonly string[] = [
+  ...brokerConfigs.map(({ name }) => name).filter((name) => knownSetting('broker', name)),
+  ...topicConfigs.map(({ name }) => name).filter((name) => knownSetting('topic', name)),
+  ...(['producer', 'consumer', 'topic'] as const).flatMap((role) =>
+    Object.keys(clientSettings[role]!),
+  ),
+  ...javaNames.keys(),
+];

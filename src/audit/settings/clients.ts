@@ -14,11 +14,18 @@ export interface Producer {
 }
 
 export function producerOf(given: GivenSettings): Producer {
+  const transactional = given.find('producer', 'transactional.id');
+  if (transactional?.value)
+    throw invalid(
+      transactional.entry,
+      'transactions are not modelled: to audit plain writes, add --set transactional.id= ' +
+        '--set enable.idempotence=true',
+    );
+  given.leaveOut('producer', 'transactional.id', 'it is empty');
   const isLibrdkafka = given.usesLibrdkafka('producer');
   const acks = given.value<Workload['acks']>('producer', 'acks') ?? 'all';
   const retries = given.value('producer', 'retries') !== 0;
   const idempotent = isIdempotent(given, isLibrdkafka);
-  given.leaveOut('producer', 'transactional.id', 'the audit writes no transactions');
   given.leaveOut('producer', 'retries', 'the producer retries until delivery.timeout.ms');
   const lingerMs = given.within('producer', 'linger.ms', 5, 0, 60_000);
   const request = given.within('producer', 'request.timeout.ms', 30_000, 100, hourMs / 2);
@@ -41,8 +48,7 @@ export function producerOf(given: GivenSettings): Producer {
 /** Java enables idempotence unless another setting conflicts with it (KIP-679). */
 function isIdempotent(given: GivenSettings, isLibrdkafka: boolean): boolean {
   const stated = given.find('producer', 'enable.idempotence');
-  const transactional = given.find('producer', 'transactional.id');
-  const demand = stated?.value === true ? stated : transactional?.value ? transactional : undefined;
+  const demand = stated?.value === true ? stated : undefined;
   const conflict = [
     given.find('producer', 'acks'),
     given.find('producer', 'retries'),
@@ -57,7 +63,7 @@ function isIdempotent(given: GivenSettings, isLibrdkafka: boolean): boolean {
       `it conflicts with ${conflict.name}=${conflict.value} (${conflict.source}): idempotence ` +
         'needs acks=all, retries above 0 and at most 5 requests in flight',
     );
-  if (demand !== undefined || stated !== undefined) return demand !== undefined;
+  if (stated !== undefined) return demand !== undefined;
   if (conflict !== undefined && !isLibrdkafka)
     given.assumptions.push(`${conflict.name}=${conflict.value} turns idempotence off.`);
   return conflict === undefined && !isLibrdkafka;

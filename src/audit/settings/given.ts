@@ -2,6 +2,7 @@
 
 import { looksLikeSetting } from '../../kafka/config-files/lines.ts';
 import { offsetsTopic } from '../../kafka/metadata/internal-topics.ts';
+import { topicConfig } from '../../kafka/metadata/topic-configs.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { type Entry, type Input, invalid, type Role } from '../files/entry.ts';
 import type { ModelledSetting, UnmodelledSetting } from '../report/result.ts';
@@ -12,6 +13,9 @@ export interface Setting extends ModelledSetting {
   readonly role: Role;
   readonly entry: Entry;
 }
+
+const durability =
+  /^(min\.insync\.replicas|unclean\.leader\.election\.enable|flush\.(ms|messages))$/;
 
 export class GivenSettings {
   readonly unmodelled: UnmodelledSetting[] = [];
@@ -44,6 +48,7 @@ export class GivenSettings {
         throw invalid(entry, `invalid value: expected ${expected}. ${remedyFor(entry)}`);
       this.#settings.set(key, { role: role!, name, value, source: entry.source, entry });
     }
+    for (const entry of inputs.flatMap(({ entries }) => entries)) this.#checkOffsetsTopic(entry);
   }
 
   get all(): Setting[] {
@@ -84,6 +89,16 @@ export class GivenSettings {
         : `The ${role} has librdkafka's defaults, because of ${sign.source} (--set client=java).`,
     );
     return sign !== undefined;
+  }
+
+  /** The simulated offsets topic follows the broker's defaults, so the described one must too. */
+  #checkOffsetsTopic(entry: Entry): void {
+    if (entry.topic !== offsetsTopic || !durability.test(entry.name)) return;
+    const { broker, fallback } = topicConfig(entry.name)!;
+    const ofBroker = this.find('broker', broker!)?.entry;
+    if (ofBroker?.source === '--set' || entry.value === (ofBroker?.value ?? fallback)) return;
+    const remedy = `give its value with --set broker.${broker}=VALUE`;
+    throw invalid(entry, `the simulated ${offsetsTopic} follows the broker's default: ${remedy}`);
   }
 
   #add(placed: Placed, latest: Map<string, Placed>): void {

@@ -1,6 +1,11 @@
 /** The simulated cluster, topic and clients that stand for the user's configuration. */
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import { dottedSetting, unsupportedValue } from '../../kafka-suite/config/dotted-settings.ts';
+import {
+  dottedSetting,
+  isUnlimited,
+  largestSetting,
+  unsupportedValue,
+} from '../../kafka-suite/config/dotted-settings.ts';
 import type { Configuration } from '../../kafka-suite/config/scenario.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import type { ScenarioInput } from '../../trial/scenario/scenario.ts';
@@ -17,12 +22,27 @@ export interface Model {
   readonly given: GivenSettings;
   readonly configuration: Configuration;
   readonly retries: boolean;
+  /** Whether the simulated group follows `auto.offset.reset`. */
+  readonly resets: boolean;
 }
 
 /** Throws a UsageError that names the file and line of a wrong setting. */
 export function modelOf(inputs: readonly Input[], topic?: string): Model {
   const given = new GivenSettings(inputs, topic);
   const { fields, retries } = producerOf(given);
+  const tiered = inputs
+    .flatMap(({ entries }) => entries)
+    .findLast(
+      (one) =>
+        one.name === 'remote.storage.enable' && (one.topic ?? topic) === (topic ?? one.topic),
+    );
+  if (/^true$/i.test(tiered?.value ?? ''))
+    throw invalid(
+      tiered!,
+      'tiered storage is not modelled: to audit the topic without it, add --set ' +
+        'remote.storage.enable=false',
+    );
+  const resets = given.value('consumer', 'auto.offset.reset') !== 'other';
   const group = { ...groupOf(given), name: groupName, members: 2, processingMs: 50 };
   const input: ScenarioInput = {
     name: scenarioName,
@@ -44,7 +64,12 @@ export function modelOf(inputs: readonly Input[], topic?: string): Model {
   };
   try {
     const { cluster, topics, phases, network, workload } = scenario(input);
-    return { given, retries, configuration: { cluster, topics, phases, network, workload } };
+    return {
+      given,
+      retries,
+      resets,
+      configuration: { cluster, topics, phases, network, workload },
+    };
   } catch (error) {
     throw error instanceof InvalidInputError ? inKafkaNames(error, given) : error;
   }
@@ -53,12 +78,15 @@ export function modelOf(inputs: readonly Input[], topic?: string): Model {
 function clusterOf(given: GivenSettings): Pick<ScenarioInput, 'cluster' | 'topics'> {
   for (const name of ['num.partitions', 'offsets.topic.num.partitions'])
     given.leaveOut('broker', name, 'the audit uses one partition');
-  for (const { role, name, value } of given.all) {
-    const isUnused = role === 'broker' && /^(transaction|add\.partitions|auto\.create)/.test(name);
-    const problem = role === 'broker' ? unsupportedValue(dottedSetting(name)!, value) : null;
-    if (isUnused) given.leaveOut(role, name, 'the workload does not use it');
-    else if (problem !== null)
-      given.leaveOut(role, name, 'the simulation does not support the value');
+  const ofBrokers: Record<string, string> = {};
+  for (const { role, name, value, entry } of given.all) {
+    if (role !== 'broker') continue;
+    const problem = unsupportedValue(dottedSetting(name)!, value);
+    if (/^(transaction|add\.partitions|auto\.create)/.test(name))
+      given.leaveOut(role, name, 'the workload does not use it');
+    else if (problem === null) ofBrokers[name] = entry.value;
+    else if (isUnlimited(name, Number(value))) ofBrokers[name] = String(largestSetting);
+    else throw invalid(entry, `the value cannot be simulated (${problem}): choose one with --set`);
   }
   const ofTopic =
     given.find('topic', 'replication.factor') ?? given.find('broker', 'default.replication.factor');
@@ -86,19 +114,18 @@ function clusterOf(given: GivenSettings): Pick<ScenarioInput, 'cluster' | 'topic
       ? []
       : ["The topic has Kafka's default of 1 replica (--set replication.factor=N)."]),
   );
-  const textsOf = (role: string): Record<string, string> =>
-    Object.fromEntries(
-      given.all
-        .filter((one) => one.role === role && one.name !== 'replication.factor')
-        .map(({ name, value, entry }) => [name, role === 'topic' ? String(value) : entry.value]),
-    );
+  const configs = Object.fromEntries(
+    given.all
+      .filter((one) => one.role === 'topic' && one.name !== 'replication.factor')
+      .map(({ name, value }) => [name, String(value)]),
+  );
   return {
     cluster: {
       ...{ brokers, controllers: 1 },
       racks: Array.from({ length: racks }, (_, index) => `r${index + 1}`),
-      settings: { ...textsOf('broker'), offsetsTopicNumPartitions: 1 },
+      settings: { ...ofBrokers, offsetsTopicNumPartitions: 1 },
     },
-    topics: [{ name: topicName, partitions: 1, replicationFactor, configs: textsOf('topic') }],
+    topics: [{ name: topicName, partitions: 1, replicationFactor, configs }],
   };
 }
 

@@ -52,7 +52,7 @@ export function placeEntries({ path, entries }: Input): Placed[] {
     if (named.length > 0) {
       const placed = within(named);
       if (placed.role !== null || sharedNames.has(name)) return placed;
-      return { ...placed, reason: `a ${roles[0]} setting has no effect in a ${named[0]} file` };
+      return { ...placed, reason: `a ${roles[0]} setting in a ${named[0]} file` };
     }
     if (!sharedNames.has(name) || javaNames.has(given.name)) return within(roles);
     const isOfClient = evident.has('producer') || evident.has('consumer');

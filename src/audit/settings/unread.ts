@@ -1,11 +1,14 @@
-/** Refuses the files of which `--require` would check Kafka's defaults instead of the content. */
+/**
+ * Refuses the inputs of which the audit would check Kafka's defaults instead of the content: those
+ * that name a modelled setting, in a key or in a value, where it is not read.
+ */
 import { brokerConfig } from '../../kafka/metadata/broker-configs.ts';
 import { topicConfig } from '../../kafka/metadata/topic-configs.ts';
 import { printable } from '../../report/printable.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import type { Entry, Input } from '../files/entry.ts';
 import { isOfSpring, settingsInJson } from '../files/spring.ts';
-import { isOfLibrdkafka, javaNames, sharedNames } from './catalog.ts';
+import { isOfLibrdkafka, javaNames, modelledNames, sharedNames } from './catalog.ts';
 import { evidentRoles, type Placed, placeEntries, rolesOfName } from './roles.ts';
 
 /** Families of Kafka's own names. Some end like a modelled one: `zookeeper.session.timeout.ms`. */
@@ -15,50 +18,101 @@ const families = [
   /^(security\.protocol|client\.(id|rack)|batch\.size|buffer\.memory|isolation\.level)$/,
 ];
 
+/** Other software has these too, so they count only beside a word of Kafka's. */
+const common =
+  /^(retries|preallocate|replication\.factor|max\.connections|compression\.type|(request|session)\.timeout\.ms)$/;
+
 /** Throws a UsageError. A setting that `--set` gives is known, whatever the files say. */
 export function rejectUnread(inputs: readonly Input[]): void {
   const flags = inputs.filter(({ path }) => path === null).flatMap(placeEntries);
   for (const input of inputs) {
     const placed = placeEntries(input);
-    const others = placed.filter((one) => !isKafkas(one)).map(({ entry }) => entry);
-    const isUsed = input.path === null || others.length < placed.length || others.some(isOfSpring);
-    const inJson = input.entries.flatMap((entry) => settingsInJson(entry) ?? []);
-    for (const entry of [...others, ...(input.nested ?? []), ...inJson]) {
-      const name = modelledEnding(entry);
-      if (name === undefined || flags.some((one) => one.role && one.name === name)) continue;
+    const isUsed = input.path === null || placed.some(isKafkas);
+    const [unread] = unreadIn(input, placed).filter(
+      ({ name }) => !flags.some((one) => one.role && one.name === name),
+    );
+    if (unread !== undefined) {
+      const { name, source, where } = unread;
+      const flag = `--set ${sharedNames.has(name) ? 'ROLE.' : ''}${name}=VALUE`;
       throw new UsageError(
-        `${entry.source}: ${name} is not read under this prefix or spelling, so --require cannot ` +
-          `check it: give it with --set ${name}=VALUE${isUsed ? '' : ' instead of this file'}`,
+        `${source}: ${name} is not read ${where}, and can change a guarantee: give it with ` +
+          `${flag}${isUsed ? '' : ' instead of this file'}` +
+          (sharedNames.has(name) ? ', where ROLE is broker, topic or producer' : ''),
       );
     }
     if (!isUsed)
       throw new UsageError(
-        `${printable(input.path)}: it has no setting that the audit knows as Kafka's, so ` +
-          '--require cannot check it: leave the file out, and give its settings with --set',
+        `${printable(input.path)}: it has no setting that the audit knows as Kafka's: leave the ` +
+          'file out, and give its settings with --set',
       );
   }
+}
+
+interface Unread {
+  readonly name: string;
+  readonly source: string;
+  readonly where: string;
+}
+
+function unreadIn({ entries, nested = [], rest = [] }: Input, placed: readonly Placed[]): Unread[] {
+  const at = ({ source }: Entry, where: string, names: readonly string[]): Unread[] =>
+    names.map((name) => ({ name, source, where }));
+  const inKey = (entry: Entry, name: string, key = entry.key ?? entry.name): Unread[] =>
+    at(entry, 'under this prefix or spelling', namesIn(key, name, key));
+  const inValue = (entry: Entry): Unread[] => at(entry, 'inside this text', namesInText(entry));
+  const unplaced = placed.filter(({ role }) => role === null);
+  const inJson = entries.flatMap((entry) => settingsInJson(entry) ?? []);
+  return [
+    ...unplaced.flatMap(({ entry, name, reason }) => {
+      if (reason !== undefined) return at(entry, `here (${reason})`, [name]);
+      const isKnown = entry.role ?? entry.rank ?? brokerConfig(name) ?? topicConfig(name);
+      return isKnown !== undefined || sharedNames.has(name) ? [] : inKey(entry, name);
+    }),
+    ...[...nested, ...inJson].flatMap((entry) => inKey(entry, '')),
+    ...[...unplaced.map(({ entry }) => entry), ...nested, ...rest].flatMap(inValue),
+  ];
 }
 
 const isKafkas = ({ entry, name, role }: Placed): boolean =>
   (role ?? entry.role ?? entry.rank ?? brokerConfig(name) ?? topicConfig(name)) !== undefined ||
   sharedNames.has(name) ||
   isOfLibrdkafka(entry.name) ||
+  isOfSpring(entry) ||
   families.some((family) => family.test(name)) ||
   evidentRoles(rolesOfName(name).length > 0 ? entry : { ...entry, name }).length > 0;
 
-/** The modelled setting that a name ends with, in any case and with any separators. */
-function modelledEnding({ name, key = name }: Entry): string | undefined {
-  const words =
-    key
-      .replace(/([a-z])([A-Z])/g, '$1.$2')
-      .toLowerCase()
-      .match(/[a-z0-9]+/g) ?? [];
-  const ending = [8, 7, 6, 5, 4, 3, 2, 1]
-    .map((count) => words.slice(-count).join('.'))
-    .find((one) => rolesOfName(one).some((role) => role !== 'audit'));
-  if (ending === undefined) return undefined;
-  // Other software has retries, timeouts and replicas too.
-  const isCommon = /^(retries|replication\.factor|(request|session)\.timeout\.ms)$/.test(ending);
-  const isForeign = isCommon && !/kafka|producer|consumer|messaging|topics/i.test(key);
-  return isForeign ? undefined : (javaNames.get(ending) ?? ending);
+/** Such as `-Dacks=1`, `--override min.insync.replicas=1` or `{"acks":1}`. */
+const namesInText = ({ key = '', value }: Entry): string[] =>
+  [...value.matchAll(/(-D(?=[a-z])|-*)(\w[\w.-]*)(\W?\s?[=:])?/g)].flatMap(
+    ([, flag, word = '', assigns]) => {
+      const isOwn = brokerConfig(word) !== undefined;
+      if (isOwn && rolesOfName(word).length === 0) return [];
+      // A topic called orders-retries is no setting.
+      return namesIn(word, isOwn ? '' : word, flag || assigns ? `${key} ${value}` : '');
+    },
+  );
+
+const bySpelling = new Map(modelledNames.map((name) => [name.replaceAll('.', ''), name]));
+const mostWords = 10;
+
+/**
+ * The modelled settings in a key, in any case and with any separators. `dotted` is the key as
+ * Kafka would spell it, and `context` is the text around it.
+ */
+function namesIn(key: string, dotted: string, context: string): string[] {
+  const words = key.split(/[^a-zA-Z0-9]+|(?<=[a-z])(?=[A-Z])/).map((word) => word.toLowerCase());
+  const found: string[] = [];
+  for (let from = 0; from < words.length; from++)
+    for (let count = Math.min(mostWords, words.length - from); count > 0; count--) {
+      const name = bySpelling.get(words.slice(from, from + count).join(''));
+      if (name === undefined) continue;
+      found.push(javaNames.get(name) ?? name);
+      from += count - 1;
+      break;
+    }
+  if (families.some((family) => family.test(dotted)))
+    return found.filter((name) => !common.test(name) && /^(prod|cons)/.test(rolesOfName(name)[0]!));
+  return found.filter(
+    (name) => !common.test(name) || /kafka|producer|consumer|messaging|topics/i.test(context),
+  );
 }

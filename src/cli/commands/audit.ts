@@ -37,7 +37,7 @@ export async function audit(files: readonly string[], flags: AuditFlags): Promis
   const inputs = [...files.map(readInput), parseSets(flags.set ?? [])];
   const { topic, shrink: shrinks } = flags;
   const options = { ...selectionOf(flags), inputs, topic, rounds, shrinks, outputDirectory };
-  if (options.required !== null) rejectUnread(inputs);
+  rejectUnread(inputs);
   const folder = auditFolder(outputDirectory);
   saveFiles(folder, {});
   const workers = new Workers(workersOf(flags.workers), { atOnce: 0 });

@@ -66,6 +66,13 @@ export function dottedSetting(given: string): DottedSetting | undefined {
   };
 }
 
+export const largestSetting = 2 ** 31 - 1;
+
+/** Whether the value means no limit in practice, so that `largestSetting` can stand for it. */
+export const isUnlimited = (name: string, value: number): boolean =>
+  value > largestSetting ||
+  (value < 0 && ['queued.max.request.bytes', 'connections.max.idle.ms'].includes(name));
+
 /** Why the simulation does not support a value that Kafka accepts; null if it does. */
 export function unsupportedValue(setting: DottedSetting, value: Value): string | null {
   const own = { [setting.field]: value };

@@ -6,7 +6,12 @@ import { valueProblem } from '../../kafka/metadata/config-def.ts';
 import { brokerSettingWarning } from '../../kafka/metadata/config-warnings.ts';
 import { isSecuritySetting } from '../../kafka/metadata/security-settings.ts';
 import { isUnsupported } from '../../kafka/metadata/unsupported-settings.ts';
-import { dottedSetting, expectedOf } from '../../kafka-suite/config/dotted-settings.ts';
+import {
+  dottedSetting,
+  expectedOf,
+  isUnlimited,
+  largestSetting,
+} from '../../kafka-suite/config/dotted-settings.ts';
 import { changeableSchema } from '../../kafka-suite/config/settings.ts';
 import type { Layout } from '../layout.ts';
 import type { GivenSettings } from './given.ts';
@@ -44,15 +49,13 @@ export function readNodeSettings(given: GivenSettings): NonNullable<Layout['sett
 
 type Field = keyof typeof changeableSchema.shape;
 
-const unlimitedIfNegative = ['queued.max.request.bytes', 'connections.max.idle.ms'];
 /** Another value would admit a client or a request that the user wants to keep out. */
 const limitsOfAccess = ['max.connections', 'socket.request.max.bytes'];
-const largest = 2 ** 31 - 1;
 
 /** A time or a size that Kafka accepts and a node here does not is moved to the nearest bound. */
 function supported(given: GivenSettings, name: string, field: Field, value: unknown): unknown {
   if (value === defaultNodeSettings[field]) return value;
-  if (unlimitedIfNegative.includes(name) && Number(value) < 0) return largest;
+  if (Number(value) < 0 && isUnlimited(name, Number(value))) return largestSetting;
   const whole = typeof value === 'number' ? Math.round(value) : value;
   const issue = changeableSchema.shape[field].safeParse(whole).error?.issues.at(-1);
   if (issue === undefined) return whole;
