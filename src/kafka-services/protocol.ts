@@ -82,7 +82,7 @@ function requestOf(frame: Buffer, nameOf: NameOf): RequestFrame {
   const handling = api && handlings[api.name];
   if (!handling) return { length, id: null };
   const [version, id] = [frame.readInt16BE(6), frame.readInt32BE(8)];
-  if (version < api.minVersion || version > api.maxVersion) return { length, id: null };
+  if (version < api.oldestVersion || version > api.maxVersion) return { length, id: null };
   const decode = () => decodeRequest(api, version, frame, 4);
   if (handling === acknowledging && !acknowledges(decode().body as ShareRequest))
     return { length, id, effect: api.name === 'ShareFetch' ? shareFetching : undefined };

@@ -115,6 +115,8 @@ export interface NodeSettings extends Partial<ShareSettings> {
   readonly transactionRemoveExpiredTransactionCleanupIntervalMs: number;
   /** The transaction protocol of a new cluster; 2 is KIP-890. */
   readonly transactionVersion: number;
+  /** Also serves the request versions that Kafka 4 removed (KIP-896). */
+  readonly serveKafka3Versions: boolean;
   // groups whose broker assigns (KIP-848)
   readonly groupConsumerSessionTimeoutMs: number;
   readonly groupConsumerHeartbeatIntervalMs: number;
@@ -282,6 +284,7 @@ export const defaultNodeSettings: NodeSettings = {
   transactionAbortTimedOutTransactionCleanupIntervalMs: 10_000,
   transactionRemoveExpiredTransactionCleanupIntervalMs: 3_600_000,
   transactionVersion: 2,
+  serveKafka3Versions: false,
   groupConsumerSessionTimeoutMs: 45_000,
   groupConsumerHeartbeatIntervalMs: 5000,
   groupConsumerMinSessionTimeoutMs: 45_000,

@@ -19,8 +19,15 @@ const families = [
 ];
 
 /** Other software has these too, so they count only beside a word of Kafka's. */
-const common =
-  /^(retries|preallocate|replication\.factor|max\.connections|compression\.type|(request|session)\.timeout\.ms)$/;
+const common: ReadonlySet<string> = new Set([
+  'compression.type',
+  'max.connections',
+  'preallocate',
+  'replication.factor',
+  'request.timeout.ms',
+  'retries',
+  'session.timeout.ms',
+]);
 
 /** Throws a UsageError. A setting that `--set` gives is known, whatever the files say. */
 export function rejectUnread(inputs: readonly Input[]): void {
@@ -111,8 +118,8 @@ function namesIn(key: string, dotted: string, context: string): string[] {
       break;
     }
   if (families.some((family) => family.test(dotted)))
-    return found.filter((name) => !common.test(name) && /^(prod|cons)/.test(rolesOfName(name)[0]!));
+    return found.filter((name) => !common.has(name) && /^(prod|cons)/.test(rolesOfName(name)[0]!));
   return found.filter(
-    (name) => !common.test(name) || /kafka|producer|consumer|messaging|topics/i.test(context),
+    (name) => !common.has(name) || /kafka|producer|consumer|messaging|topics/i.test(context),
   );
 }

@@ -133,6 +133,11 @@ export class Observer {
     return this.effects.originOfPeer(peer);
   }
 
+  /** The process of a service at the other end of a broker's connection. */
+  serviceAt(peer: string): KafkaProcess | undefined {
+    return this.#requestOf({ machine: '', peer, request: null, answer: null })?.service;
+  }
+
   isWorkload(machine: string): boolean {
     return this.#options.workload.includes(machine);
   }

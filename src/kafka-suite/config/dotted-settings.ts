@@ -66,7 +66,7 @@ export function dottedSetting(given: string): DottedSetting | undefined {
   };
 }
 
-export const largestSetting = 2 ** 31 - 1;
+export const largestSetting = 2_147_483_647;
 
 /** Whether the value means no limit in practice, so that `largestSetting` can stand for it. */
 export const isUnlimited = (name: string, value: number): boolean =>

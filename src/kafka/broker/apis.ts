@@ -137,8 +137,15 @@ const imageReaders = [
   servedListConfigResources,
 ];
 
-export const brokerApis = (context: BrokerContext): readonly ListedApi[] =>
-  withApiVersions(context.image, bound(context, brokerHandlers), context.config);
+/** Also the versions that Kafka 4 removed (KIP-896). */
+const asInKafka3 = brokerHandlers.map((one) =>
+  one.minVersion > one.api.minVersion ? one : { ...one, minVersion: one.api.oldestVersion },
+);
+
+export function brokerApis(context: BrokerContext): readonly ListedApi[] {
+  const handlers = context.config.settings.serveKafka3Versions ? asInKafka3 : brokerHandlers;
+  return withApiVersions(context.image, bound(context, handlers), context.config);
+}
 
 export const controllerApis = (
   image: MetadataImage,

@@ -28,6 +28,8 @@ export class Forwarder {
       if (response !== null) request.respond(response as ResponseInput<A>);
       else request.respond(refuseAll(request.body, errorCode.requestTimedOut));
     });
-    this.#channel.send(request.api, request.version, body, this.#expiresInUs, relay);
+    // A controller serves no version of Kafka 3. The first one of Kafka 4 means the same.
+    const version = Math.max(request.version, request.api.minVersion);
+    this.#channel.send(request.api, version, body, this.#expiresInUs, relay);
   }
 }

@@ -16,4 +16,6 @@ export interface PartitionCommit {
   readonly offset: Offset;
   readonly leaderEpoch: LeaderEpoch;
   readonly metadata: string;
+  /** If absent, the coordinator's clock gives it. */
+  readonly commitTimestamp?: number;
 }

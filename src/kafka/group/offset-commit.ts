@@ -45,7 +45,7 @@ export function commitOffsets(
       offset,
       leaderEpoch,
       metadata,
-      commitTimestamp,
+      commitTimestamp: part.commitTimestamp ?? commitTimestamp,
       expireTimestamp,
       topicId,
     };

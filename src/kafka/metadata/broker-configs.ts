@@ -42,6 +42,7 @@ export interface BrokerConfig extends ConfigDef {
   readonly dynamic: boolean;
   /** As the node was started; null where it says nothing. */
   readonly started: (node: StartedNode) => string | null;
+  readonly isListedOnlyIfSet?: true;
   /** What goes where this is not given (`log.retention.hours`). */
   readonly otherwise?: { readonly name: string; readonly value: string };
 }
@@ -341,6 +342,14 @@ const nodeConfigs: readonly BrokerConfig[] = [
   },
   fixed('replicaSocketTimeoutMs', int(), "Timeout of a follower's requests."),
   fixed('requestTimeoutMs', int(), "Timeout of a broker's requests to the controller."),
+  {
+    ...fixed(
+      'serveKafka3Versions',
+      boolean,
+      'Whether brokers also serve the request versions that Kafka 4 removed (KIP-896). Ordeal only, and listed only when set.',
+    ),
+    isListedOnlyIfSet: true,
+  },
   fixed('socketRequestMaxBytes', int(1), 'Maximum size of a request.'),
   fixed(
     'transactionAbortTimedOutTransactionCleanupIntervalMs',

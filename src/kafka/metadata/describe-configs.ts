@@ -76,10 +76,12 @@ function startedValue({ setting, fallback }: TopicConfig, node: StartedNode): st
 
 /** Everything about this node, sorted by name. */
 export function describeBroker(image: MetadataImage, node: StartedNode): ConfigEntry[] {
-  const known = brokerConfigs.map((config) => {
-    const synonyms = brokerSynonyms(image, config, node, true);
-    return entryOf(config, synonyms, config.started(node), !config.dynamic);
-  });
+  const known = brokerConfigs
+    .filter((one) => !one.isListedOnlyIfSet || one.started(node) !== one.fallback)
+    .map((config) => {
+      const synonyms = brokerSynonyms(image, config, node, true);
+      return entryOf(config, synonyms, config.started(node), !config.dynamic);
+    });
   return withUnknown(known, image, [String(node.nodeId), '']);
 }
 

@@ -4,7 +4,8 @@ import { int8, string } from './schema.ts';
 export const aclFields = {
   resourceType: int8(),
   resourceName: string(),
-  patternType: int8(),
+  /** Version 0 knows only literal names. */
+  patternType: int8({ since: 1, default: 3 }),
   principal: string(),
   host: string(),
   operation: int8(),

@@ -217,9 +217,11 @@ export function defineMessage<const F extends Fields>(
 export interface Api<Req = unknown, ReqIn = unknown, Res = unknown, ResIn = unknown> {
   readonly key: number;
   readonly name: string;
-  /** Versions that can be encoded and decoded. */
+  /** The versions of Kafka 4. */
   readonly minVersion: number;
   readonly maxVersion: number;
+  /** First version that can be encoded and decoded: one of Kafka 3 (KIP-896), or `minVersion`. */
+  readonly oldestVersion: number;
   /** First version to advertise; lower than `minVersion` where old clients need to see it. */
   readonly advertisedFrom: number;
   readonly flexibleFrom: number;
@@ -237,6 +239,8 @@ export interface ApiDefinition<Req extends Fields, Res extends Fields> {
   readonly name: string;
   readonly versions: readonly [min: number, max: number];
   readonly advertisedFrom?: number;
+  /** First version that `serve.kafka3.versions` serves. */
+  readonly kafka3From?: number;
   readonly flexibleFrom: number;
   readonly request: Req;
   readonly response: Res;
@@ -245,13 +249,16 @@ export interface ApiDefinition<Req extends Fields, Res extends Fields> {
 export function defineApi<const Req extends Fields, const Res extends Fields>(
   definition: ApiDefinition<Req, Res>,
 ): Api<Decoded<Req>, Encodable<Req>, Decoded<Res>, Encodable<Res>> {
-  const { key, name, versions, flexibleFrom } = definition;
+  const { key, name, flexibleFrom } = definition;
+  const [minVersion, maxVersion] = definition.versions;
+  const versions = [definition.kafka3From ?? minVersion, maxVersion] as const;
   return {
     key,
     name,
-    minVersion: versions[0],
-    maxVersion: versions[1],
-    advertisedFrom: definition.advertisedFrom ?? versions[0],
+    minVersion,
+    maxVersion,
+    oldestVersion: versions[0],
+    advertisedFrom: definition.advertisedFrom ?? minVersion,
     flexibleFrom,
     request: defineMessage({
       name: `${name}Request`,

@@ -31,7 +31,7 @@ import type { ConnectionControl, Request, ServerOptions } from './contract.ts';
 import { FrameSplitter } from './framing.ts';
 import { ServerRequest } from './server-request.ts';
 import { ConnectionSession } from './session.ts';
-import { type RpcTap, tapOf, tell } from './tap.ts';
+import { type RefusedRequest, type RpcTap, tapOf, tell } from './tap.ts';
 
 interface Frame {
   readonly bytes: Uint8Array;
@@ -276,10 +276,12 @@ export class ServerConnection implements ConnectionHandler, ConnectionControl, R
       header = decodeRequestHeader(bytes, start, end);
       const { apiKey, apiVersion, correlationId } = header;
       const served = this.#options.apis.get(apiKey);
-      if (served === undefined) throw new MalformedError('it is not served here');
+      if (served === undefined) throw this.#notServed(header, null);
       const { api } = served;
-      const least = Math.max(served.minVersion, api.minVersion);
-      if (apiVersion < least || apiVersion > Math.min(served.maxVersion, api.maxVersion)) {
+      const least = Math.max(served.minVersion, api.oldestVersion);
+      const most = Math.min(served.maxVersion, api.maxVersion);
+      if (apiVersion < least || apiVersion > most) {
+        if (api.key !== apiVersionsApi.key) throw this.#notServed(header, [least, most]);
         this.#unknownVersion(api, apiVersion, correlationId, frame);
         return null;
       }
@@ -292,12 +294,16 @@ export class ServerConnection implements ConnectionHandler, ConnectionControl, R
     }
   }
 
+  #notServed({ apiKey, apiVersion }: RequestHeader, served: RefusedRequest['served']): Error {
+    this.tap?.onRefused?.({ peer: this.peer, apiKey, version: apiVersion, served });
+    return new MalformedError(`${served === null ? 'it' : 'its version'} is not served here`);
+  }
+
   /**
    * Only ApiVersions has an answer to that: version 0 with its own versions, so that the peer can
    * choose. Its header must be whole all the same.
    */
   #unknownVersion(api: Api, version: number, correlationId: number, frame: Frame): void {
-    if (api.key !== apiVersionsApi.key) throw new MalformedError('its version is not served here');
     decodeHeaderTail(api, version, frame.bytes, frame.start, frame.end);
     const answer = unsupportedVersionAnswer(this.#options.apis);
     tell('answered', this, { api, version, correlationId }, answer);

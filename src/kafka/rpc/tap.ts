@@ -97,6 +97,16 @@ export interface Said extends Omit<End, 'tap'> {
   readonly version?: number | undefined;
 }
 
+/** A request whose API or version is not served. Its connection is closed. */
+export interface RefusedRequest {
+  readonly peer: string;
+  readonly apiKey: number;
+  readonly version: number;
+  /** Null if no version of the API is served. */
+  readonly served: readonly [least: number, most: number] | null;
+  readonly isByApache?: true;
+}
+
 type Readers = Map<string, (said: Said) => void>;
 
 /** The `tap` of the hosts of a trial. */
@@ -108,6 +118,7 @@ export class RpcTap {
   readonly takenUp: Readers = new Map();
   readonly answered: Readers = new Map();
   readonly timedOut: Readers = new Map();
+  onRefused?: (request: RefusedRequest) => void;
 }
 
 export const tapOf = (host: Host): RpcTap | undefined => host.tap as RpcTap | undefined;

@@ -20,6 +20,7 @@ import { logDirectoriesOf, nodeFiles, nodeMachine } from './node-command.ts';
 import { relayingRequests } from './request-relay.ts';
 import type { RealStorage } from './segment-files.ts';
 import { Senders } from './senders.ts';
+import { isBefore } from './versions.ts';
 
 const pollUs = 100_000;
 const startsWithinUs = 180_000_000;
@@ -39,6 +40,7 @@ export class ApacheNodes {
   readonly #exitsSinceHealing = new Map<string, number>();
   /** The nodes that have written to no partition since they stopped in order. */
   readonly #stopped = new Set<string>();
+  readonly #versions = new Map<string, string>();
   readonly #files = new Map<string, Record<string, string>>();
 
   constructor(experiment: Experiment, apache: ApacheKafka) {
@@ -102,6 +104,7 @@ export class ApacheNodes {
         const accept = relayingRequests({
           host,
           intercept: nodes.requests.interceptOf(host),
+          refusesOldVersions: !isBefore(this.#versions.get(name)!, '4.0'),
           onArrival: (request) => {
             const sender = cluster.nodes.find((one) =>
               request.session.peer.startsWith(`${one.machine}:`),
@@ -162,6 +165,7 @@ export class ApacheNodes {
 
   /** From its next start on, the node runs this release. Returns the files that say so. */
   use(machine: string, release: ApacheKafka): Record<string, string> {
+    this.#versions.set(machine, release.version);
     const { cluster, scenario } = this.#experiment;
     const { config } = cluster.nodes.find((one) => one.machine === machine)!;
     const files = getOrCreate(this.#files, machine, () => ({}));

@@ -183,7 +183,9 @@ export function nodeProperties(
 ): string {
   const changed = brokerConfigs.flatMap(({ name, started, fallback }) => {
     const value = started(config);
-    const isOwn = /^(broker\.id|log\.dirs?|transaction\.version)$/.test(name);
+    const isOwn = /^(broker\.id|log\.dirs?|transaction\.version|serve\.kafka3\.versions)$/.test(
+      name,
+    );
     return value === null || value === fallback || isOwn ? [] : [[name, value] as const];
   });
   const { groupConsumerSessionTimeoutMs, groupConsumerMinSessionTimeoutMs } = config.settings;

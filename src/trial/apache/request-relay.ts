@@ -25,6 +25,8 @@ import type { Link, Stage } from '../../services/effects/intercept.ts';
 export interface RelayParts {
   readonly host: Host;
   readonly intercept: Intercept;
+  /** Whether the node's release closes a connection at a version of Kafka 3 (KIP-896). */
+  readonly refusesOldVersions?: boolean;
   /** Called when a request has arrived, and when the node gets it. */
   onArrival?(request: Request): void;
   onRequest?(request: Request): void;
@@ -133,7 +135,13 @@ class Relay implements Origin {
   #decode(frame: Buffer): ServerRequest | null {
     const { apiKey, apiVersion: version, correlationId } = decodeRequestHeader(frame, lengthBytes);
     const api = apiByKey.get(apiKey);
-    if (api === undefined || version < api.minVersion || version > api.maxVersion) return null;
+    if (api === undefined || version > api.maxVersion) return null;
+    if (version < api.minVersion && this.#parts.refusesOldVersions) {
+      const served = [api.minVersion, api.maxVersion] as const;
+      this.tap?.onRefused?.({ peer: this.peer, apiKey, version, served, isByApache: true });
+      return null;
+    }
+    if (version < api.oldestVersion) return null;
     const { clientId, body } = decodeRequest(api, version, frame, lengthBytes);
     this.session.clientId = clientId;
     return new ServerRequest(this, api, version, correlationId, body);

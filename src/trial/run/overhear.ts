@@ -1,6 +1,7 @@
 /** Connects requests to the event channel, and the channel to services, coverage and the trace. */
 
 import { apiByKey } from '../../kafka/protocol/apis.ts';
+import { noteRefusedRequest } from '../../kafka-services/observe/refusals.ts';
 import { sightOf } from '../../kafka-suite/faults/sights.ts';
 import type { RpcKind, RpcMessage } from '../../kafka-suite/model/events.ts';
 import { observationsTo } from '../../kafka-suite/model/events.ts';
@@ -9,7 +10,11 @@ import { momentOf } from '../faults/rules.ts';
 import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
 
 /** Emits the requests and responses that somebody has subscribed to. Call it after all have. */
-export function overhear({ arena, cluster, events, observer, tap, world }: Experiment): void {
+export function overhear(experiment: Experiment): void {
+  const { arena, cluster, events, observer, tap, world } = experiment;
+  tap.onRefused = (request) => {
+    if (experiment.services) noteRefusedRequest(experiment.services.context, request);
+  };
   const ofServices: [kind: string, show: (message: RpcMessage) => void][] = [];
   observer.listen((when, api, show) =>
     ofServices.push([`${when === 'request' ? 'receive' : 'response'} ${api}`, show]),

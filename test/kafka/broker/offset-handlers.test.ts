@@ -62,7 +62,7 @@ describe('ListOffsets', () => {
         timestamp: -1,
       },
     ]);
-    expect(answer.topics[0]?.partitions).toEqual([
+    expect(answer.topics[0]?.partitions).toMatchObject([
       { partitionIndex: 0, errorCode: 0, timestamp: 1000, offset: 42, leaderEpoch: 5 },
     ]);
   });

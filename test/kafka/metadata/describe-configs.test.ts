@@ -172,7 +172,7 @@ describe('describing a broker', () => {
 
   it('tells every setting of a node', () => {
     const names = new Set(entries.map(({ name }) => name));
-    const { topicDefaults: _, ...own } = defaultNodeSettings;
+    const { topicDefaults: _, serveKafka3Versions: __, ...own } = defaultNodeSettings;
     for (const key of Object.keys(own)) {
       expect(names).toContain(key.replace(/[A-Z]/g, (letter) => `.${letter.toLowerCase()}`));
     }

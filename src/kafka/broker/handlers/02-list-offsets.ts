@@ -9,6 +9,8 @@
  *   isolation level that does not exist is UNKNOWN_SERVER_ERROR, as in Kafka.
  * - A new leader whose high watermark is still behind is OFFSET_NOT_AVAILABLE, below version 5
  *   LEADER_NOT_AVAILABLE.
+ * 0, only for Kafka 3: at most one offset. A real timestamp is UNSUPPORTED_VERSION, because Kafka
+ * answers it from the times of its segment files.
  * 2: isolation level; 4: leader epochs, for fencing and in the answer.
  */
 import { getOrCreate } from '../../../base/collections.ts';
@@ -26,8 +28,8 @@ type PartitionAnswer = TopicAnswer['partitions'][number];
 
 /** From which version on a special timestamp is understood. */
 const specialSince: ReadonlyMap<number, number> = new Map([
-  [-1, 1],
-  [-2, 1],
+  [-1, 0],
+  [-2, 0],
   [-3, 7],
   [-4, 8],
   [-5, 9],
@@ -60,12 +62,12 @@ function answerFor(
   body: Body,
   version: number,
   topic: string,
-  { partitionIndex, currentLeaderEpoch, timestamp }: PartitionQuestion,
+  { partitionIndex, currentLeaderEpoch, timestamp, maxNumOffsets }: PartitionQuestion,
 ): PartitionAnswer {
   if (body.isolationLevel !== 0 && body.isolationLevel !== 1) {
     return { partitionIndex, errorCode: errorCode.unknownServerError };
   }
-  if (timestamp < 0 && version < (specialSince.get(timestamp) ?? Number.POSITIVE_INFINITY)) {
+  if (version < (timestamp < 0 ? (specialSince.get(timestamp) ?? Number.POSITIVE_INFINITY) : 1)) {
     return { partitionIndex, errorCode: errorCode.unsupportedVersion };
   }
   const found = context.replicas.listOffset({
@@ -79,7 +81,15 @@ function answerFor(
   });
   const { errorCode: code, offset, timestamp: foundTimestamp, leaderEpoch } = found;
   if (code !== errorCode.none) return { partitionIndex, errorCode: codeFor(code, version) };
-  return { partitionIndex, errorCode: code, offset, timestamp: foundTimestamp, leaderEpoch };
+  const oldStyleOffsets = version === 0 && maxNumOffsets > 0 ? [offset] : [];
+  return {
+    partitionIndex,
+    errorCode: code,
+    offset,
+    oldStyleOffsets,
+    timestamp: foundTimestamp,
+    leaderEpoch,
+  };
 }
 
 const codeFor = (code: number, version: number): number =>

@@ -10,6 +10,7 @@
  *   same.
  * - Answered when the commit is replicated; what may not be so in time is
  *   COORDINATOR_NOT_AVAILABLE.
+ * 1, only for Kafka 3: the client may give the time of the commit.
  * 2–4: the client says how long offsets are kept; 6: leader epochs (KIP-320); 7: static members; 9:
  * members of the consumer protocol (KIP-848); 10: topic ids.
  */
@@ -114,6 +115,7 @@ const commitOf = ({ id, name }: KnownTopic, part: Partition): PartitionCommit =>
   offset: part.committedOffset,
   leaderEpoch: part.committedLeaderEpoch,
   metadata: part.committedMetadata ?? '',
+  ...(part.commitTimestamp !== -1 && { commitTimestamp: part.commitTimestamp }),
 });
 
 export const servedOffsetCommit = serve(offsetCommitApi, [2, 10], handleOffsetCommit);

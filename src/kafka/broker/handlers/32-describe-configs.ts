@@ -12,7 +12,7 @@
  * 1: synonyms, on demand; 3: types, and documentation on demand.
  */
 
-import { configResource } from '../../metadata/config-def.ts';
+import { configResource, configSource } from '../../metadata/config-def.ts';
 import {
   type ConfigEntry,
   describeAllBrokers,
@@ -107,6 +107,7 @@ function described(resource: Resource, entries: readonly ConfigEntry[], body: Bo
     resourceName,
     configs: asked.map((entry) => ({
       ...entry,
+      isDefault: entry.configSource === configSource.default,
       synonyms: body.includeSynonyms ? entry.synonyms : [],
       documentation: body.includeDocumentation ? entry.documentation : null,
     })),

@@ -1,13 +1,14 @@
 /** An ACL is added. */
 import { aclFields } from '../../protocol/acl-fields.ts';
 import { defineRecord, type RecordOf } from '../../protocol/record-schema.ts';
-import { uuid } from '../../protocol/schema.ts';
+import { int8, uuid } from '../../protocol/schema.ts';
 
 export const accessControlEntryRecord = defineRecord({
   key: 18,
   name: 'AccessControlEntryRecord',
   versions: [0, 0],
-  fields: { id: uuid(), ...aclFields },
+  // Unlike the first version of the requests, that of the record has a pattern type.
+  fields: { id: uuid(), ...aclFields, patternType: int8() },
 });
 
 export type AccessControlEntryRecord = RecordOf<typeof accessControlEntryRecord>;

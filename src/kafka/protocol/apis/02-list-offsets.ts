@@ -12,12 +12,22 @@
  * - 11: −6
  */
 import type { RequestOf, ResponseOf } from '../schema.ts';
-import { arrayOfStructs, defineApi, int8, int16, int32, int64, string } from '../schema.ts';
+import {
+  arrayOf,
+  arrayOfStructs,
+  defineApi,
+  int8,
+  int16,
+  int32,
+  int64,
+  string,
+} from '../schema.ts';
 
 export const listOffsetsApi = defineApi({
   key: 2,
   name: 'ListOffsets',
   versions: [1, 11],
+  kafka3From: 0,
   flexibleFrom: 6,
   request: {
     replicaId: int32(),
@@ -28,6 +38,7 @@ export const listOffsetsApi = defineApi({
         partitionIndex: int32(),
         currentLeaderEpoch: int32({ since: 4, default: -1 }),
         timestamp: int64(),
+        maxNumOffsets: int32({ until: 0, default: 1 }),
       }),
     }),
     timeoutMs: int32({ since: 10 }),
@@ -39,8 +50,9 @@ export const listOffsetsApi = defineApi({
       partitions: arrayOfStructs({
         partitionIndex: int32(),
         errorCode: int16(),
-        timestamp: int64({ default: -1 }),
-        offset: int64({ default: -1 }),
+        oldStyleOffsets: arrayOf(int64(), { until: 0 }),
+        timestamp: int64({ since: 1, default: -1 }),
+        offset: int64({ since: 1, default: -1 }),
         leaderEpoch: int32({ since: 4, default: -1 }),
       }),
     }),

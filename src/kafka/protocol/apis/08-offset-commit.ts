@@ -15,13 +15,14 @@ export const offsetCommitApi = defineApi({
   key: 8,
   name: 'OffsetCommit',
   versions: [2, 10],
+  kafka3From: 1,
   flexibleFrom: 8,
   request: {
     groupId: string(),
     generationIdOrMemberEpoch: int32({ default: -1 }),
     memberId: string({ default: '' }),
     groupInstanceId: string({ since: 7, nullable: true, default: null }),
-    retentionTimeMs: int64({ until: 4, default: -1 }),
+    retentionTimeMs: int64({ since: 2, until: 4, default: -1 }),
     topics: arrayOfStructs({
       name: string({ until: 9 }),
       topicId: uuid({ since: 10 }),
@@ -29,6 +30,7 @@ export const offsetCommitApi = defineApi({
         partitionIndex: int32(),
         committedOffset: int64(),
         committedLeaderEpoch: int32({ since: 6, default: -1 }),
+        commitTimestamp: int64({ until: 1, default: -1 }),
         committedMetadata: string({ nullable: true, default: '' }),
       }),
     }),

@@ -22,6 +22,7 @@ export const createTopicsApi = defineApi({
   key: 19,
   name: 'CreateTopics',
   versions: [2, 7],
+  kafka3From: 0,
   flexibleFrom: 5,
   request: {
     topics: arrayOfStructs({
@@ -32,15 +33,15 @@ export const createTopicsApi = defineApi({
       configs: arrayOfStructs({ name: string(), value: string({ nullable: true }) }),
     }),
     timeoutMs: int32({ default: 60000 }),
-    validateOnly: bool({ default: false }),
+    validateOnly: bool({ since: 1, default: false }),
   },
   response: {
-    throttleTimeMs: int32({ default: 0 }),
+    throttleTimeMs: int32({ since: 2, default: 0 }),
     topics: arrayOfStructs({
       name: string(),
       topicId: uuid({ since: 7 }),
       errorCode: int16(),
-      errorMessage: string({ nullable: true, default: '' }),
+      errorMessage: string({ since: 1, nullable: true, default: '' }),
       topicConfigErrorCode: int16({ since: 5, tag: 0 }),
       numPartitions: int32({ since: 5, default: -1 }),
       replicationFactor: int16({ since: 5, default: -1 }),

@@ -11,6 +11,7 @@ export const deleteTopicsApi = defineApi({
   key: 20,
   name: 'DeleteTopics',
   versions: [1, 6],
+  kafka3From: 0,
   flexibleFrom: 4,
   request: {
     topics: arrayOfStructs(
@@ -24,7 +25,7 @@ export const deleteTopicsApi = defineApi({
     timeoutMs: int32(),
   },
   response: {
-    throttleTimeMs: int32({ default: 0 }),
+    throttleTimeMs: int32({ since: 1, default: 0 }),
     responses: arrayOfStructs({
       name: string({ nullable: 6 }),
       topicId: uuid({ since: 6 }),

@@ -1,11 +1,12 @@
 /** DescribeAcls: lists the ACLs that match a filter. */
-import { aclFilterFields } from '../acl-fields.ts';
+import { aclFields, aclFilterFields } from '../acl-fields.ts';
 import { arrayOfStructs, defineApi, int8, int16, int32, string } from '../schema.ts';
 
 export const describeAclsApi = defineApi({
   key: 29,
   name: 'DescribeAcls',
   versions: [1, 3],
+  kafka3From: 0,
   flexibleFrom: 2,
   request: { ...aclFilterFields },
   response: {
@@ -15,7 +16,7 @@ export const describeAclsApi = defineApi({
     resources: arrayOfStructs({
       resourceType: int8(),
       resourceName: string(),
-      patternType: int8(),
+      patternType: aclFields.patternType,
       acls: arrayOfStructs({
         principal: string(),
         host: string(),

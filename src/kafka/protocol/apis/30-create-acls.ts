@@ -6,6 +6,7 @@ export const createAclsApi = defineApi({
   key: 30,
   name: 'CreateAcls',
   versions: [1, 3],
+  kafka3From: 0,
   flexibleFrom: 2,
   request: { creations: arrayOfStructs(aclFields) },
   response: {

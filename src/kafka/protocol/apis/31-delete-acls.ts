@@ -6,6 +6,7 @@ export const deleteAclsApi = defineApi({
   key: 31,
   name: 'DeleteAcls',
   versions: [1, 3],
+  kafka3From: 0,
   flexibleFrom: 2,
   request: { filters: arrayOfStructs(aclFilterFields) },
   response: {

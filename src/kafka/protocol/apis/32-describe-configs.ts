@@ -4,6 +4,7 @@ export const describeConfigsApi = defineApi({
   key: 32,
   name: 'DescribeConfigs',
   versions: [1, 4],
+  kafka3From: 0,
   flexibleFrom: 4,
   request: {
     resources: arrayOfStructs({
@@ -11,7 +12,7 @@ export const describeConfigsApi = defineApi({
       resourceName: string(),
       configurationKeys: arrayOf(string(), { nullable: true }),
     }),
-    includeSynonyms: bool({ default: false }),
+    includeSynonyms: bool({ since: 1, default: false }),
     includeDocumentation: bool({ since: 3, default: false }),
   },
   response: {
@@ -25,7 +26,8 @@ export const describeConfigsApi = defineApi({
         name: string(),
         value: string({ nullable: true }),
         readOnly: bool(),
-        configSource: int8({ default: -1 }),
+        isDefault: bool({ until: 0 }),
+        configSource: int8({ since: 1, default: -1 }),
         isSensitive: bool(),
         synonyms: arrayOfStructs(
           {
@@ -33,7 +35,7 @@ export const describeConfigsApi = defineApi({
             value: string({ nullable: true }),
             source: int8(),
           },
-          { default: [] },
+          { since: 1, default: [] },
         ),
         configType: int8({ since: 3, default: 0 }),
         documentation: string({ since: 3, nullable: true }),

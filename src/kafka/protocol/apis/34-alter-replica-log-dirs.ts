@@ -4,6 +4,7 @@ export const alterReplicaLogDirsApi = defineApi({
   key: 34,
   name: 'AlterReplicaLogDirs',
   versions: [1, 2],
+  kafka3From: 0,
   flexibleFrom: 2,
   request: {
     dirs: arrayOfStructs({

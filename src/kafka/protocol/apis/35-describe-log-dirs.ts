@@ -13,6 +13,7 @@ export const describeLogDirsApi = defineApi({
   key: 35,
   name: 'DescribeLogDirs',
   versions: [1, 5],
+  kafka3From: 0,
   flexibleFrom: 2,
   request: {
     topics: arrayOfStructs(
