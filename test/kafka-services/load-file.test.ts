@@ -47,6 +47,20 @@ it.each([
     ),
   ],
   [
+    'kafkajs',
+    twice(
+      JSON.stringify({
+        ...{ magicByte: 2, attributes: 0, timestamp: '1', offset: '5', isControlRecord: false },
+        ...{ key: Buffer.from(key), value: Buffer.from(value), batchContext: {} },
+        headers: { trace: Buffer.from(trace) },
+      }),
+    ),
+  ],
+  [
+    'a client that names the place',
+    twice(`${line.slice(0, -1)},"topic":"t","partition":0,"offset":"5","attributes":0}`),
+  ],
+  [
     'Redpanda Console',
     twice(
       `{"partitionID":7,"offset":1,"key":{"payload":${key}},"value":{"payload":${value},"encoding":"json"},"headers":${listed}}`,
@@ -56,18 +70,43 @@ it.each([
   expect(read(content)).toEqual(Array(2).fill(`${key} ${value} trace=${trace}`));
 });
 
-it.each(['[1,2]', '{"partition":1,"offset":2,"payload":3,"error":"x"}'])(
-  'sends %s as a value',
-  (json) => {
-    expect(read(json)).toEqual([` ${json}`]);
-  },
-);
+const nested = (levels: number): string => `${'{"a":'.repeat(levels)}1${'}'.repeat(levels)}`;
+
+it('sends an object with key, value and more whole if it is wrapped', () => {
+  const whole = '{"key":"a","value":1,"unit":"kg"}';
+  expect(read(`{"value":${whole}}`)).toEqual([` ${whole}`]);
+});
+
+it.each([
+  '[1,2]',
+  '{"value":1,"unit":"kg"}',
+  nested(200),
+  '{"partition":1,"offset":2,"payload":3,"error":"x"}',
+])('sends value %# as it is', (json) => {
+  expect(read(json)).toEqual([` ${json}`]);
+});
 
 it.each([
   ['a\t{"id":1}', /line 1: .*kafka-console-consumer/],
   ['1\n{"id":1\n2', /line 2: .*one JSON value/s],
+  ['{"id":1}\n{"id":\n\n{"id":3}\n{"id":4}', /^line 2: invalid JSON: the line is incomplete/],
+  ['[\n{"id":1},\n\n{"id":2,,},\n{"id":3}\n]', /^line 4: invalid JSON/],
+  ['[\n{"id":1},\n{"id":2}\n{"id":3}\n]', /^line 3: invalid JSON: comma expected/],
+  ['[\n{"id":1},\n{"id":2},\n]', /^line 3: invalid JSON: value expected/],
+  ['[{"id":1},\n{"id":2}\n,{id:3}]', /^line 3: invalid JSON: invalid symbol/],
+  ['{\n"a":1\n}\n{\n"a":"b\n}', /^line 5: invalid JSON: unexpected end of string/],
+  ['[\n{"value":1},\n{"value":1,"partition":-1}\n]', /^line 3: partition must be/],
+  [Buffer.from('[\n{"a":1},\n{"a":"é"}]', 'latin1'), /line 3 is not valid UTF-8/],
+  [`1\n${nested(201)}`, /^line 2: it is nested deeper than the limit of 200 levels$/],
+  [`1\n${'['.repeat(100_000)}`, /^line 2: it is nested deeper/],
+  [
+    '1\n{"key":"a","value":1,"timestamp":5}',
+    /^line 2: it looks like a record, but has "timestamp"/,
+  ],
+  ['{"Key":"a","Value":1}', /but has "Key", "Value"/],
+  ['{"key":"a","value":1,"partition":0,"offset":1,"error":"x"}', /but has "offset", "error"/],
   ['{"value":1,"headers":["a","1","a","2"]}', /two headers have the same name/],
   [Buffer.from('1\n"é"', 'latin1'), /line 2 is not valid UTF-8/],
-])('names what is wrong with %s', (content, message) => {
+])('names the line of wrong input %#', (content, message) => {
   expect(() => read(content)).toThrow(message);
 });

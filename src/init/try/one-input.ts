@@ -48,6 +48,7 @@ export function oneInputOf(
     return { ...one, [chosen.row ? 'row' : 'document']: () => JSON.parse(line) };
   }
   const hasFile = schemas.some(({ topic, part }) => topic === chosen.topic && part !== 'key');
+  if (line !== null) firstLineOf(bytes, true);
   const record =
     line === null ? { value: bytes } : recordOfLine(line, hasFile || !!chosen.valueSchema);
   return { ...one, file: undefined, record: () => record };
@@ -68,12 +69,12 @@ export function laterInputsOf({ file, record, request }: Load): string {
 }
 
 /** Null for a sample that is no JSON, and so is one value as it is. */
-function firstLineOf(bytes: Buffer): string | null {
+function firstLineOf(bytes: Buffer, isRecord = false): string | null {
   if (bytes.length === 0) throw new UsageError('--sample: it is empty: pass one record');
   const text = textOfExport(bytes);
   if (!/^\s*[{[]/.test(text) || isOneValue(text)) return null;
   try {
-    return recordsOfText(text)[0]!;
+    return recordsOfText(text, isRecord)[0]!;
   } catch (error) {
     throw new UsageError(`--sample: ${(error as Error).message}`);
   }

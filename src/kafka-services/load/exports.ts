@@ -1,8 +1,8 @@
-/** Recognizes a record as kcat -J, rpk or a Kafka UI exports it. */
+/** Recognizes a record as kcat -J, rpk, a Kafka UI or a client library exports it. */
 
 import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
 import { isBinary } from '../../services/effects/table/words.ts';
-import type { LoadRecord } from './load.ts';
+import { type LoadRecord, recordFields } from './load.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -12,6 +12,8 @@ const metadata = [
   /^(topic|partition(id)?|offset|ts(type)?|timestamp(_?type)?|broker)$/,
   /^(key|value|headers)_?(size|schema_?id|serde|format|deserializeproperties)$/,
   /^(compression|istransactional|exceededfields)$/,
+  /^(attributes|size|leader_?epoch|magicbyte|batchcontext|iscontrolrecord|checksum)$/,
+  /^serialized_?(key|value|header)_?size$/,
 ];
 
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
@@ -34,7 +36,9 @@ export function exportedRecord(json: unknown): LoadRecord | null {
     Object.entries(json).map(([name, one]) => [name.toLowerCase(), one]),
   );
   const names = Object.keys(fields).filter((name) => !metadata.some((one) => one.test(name)));
-  const hasPlace = 'offset' in fields && ('partition' in fields || 'partitionid' in fields);
+  // A message of kafkajs does not name its partition.
+  const hasPlace =
+    'offset' in fields && ['partition', 'partitionid', 'attributes'].some((name) => name in fields);
   // Versions of kcat add fields. Beside its own, another one does not make the line a value.
   const isOfKcat = ['topic', 'tstype', 'ts', 'key', 'payload'].every((name) => name in fields);
   const isKnown = isOfKcat || names.every((name) => ['key', 'headers', ...content].includes(name));
@@ -48,10 +52,31 @@ export function exportedRecord(json: unknown): LoadRecord | null {
     fields[name] = restored(fields[name]);
   // Redpanda Console describes each key and value.
   const unwrap = (one: unknown): unknown =>
-    'partitionid' in fields && isFields(one) ? one.payload : one;
+    'partitionid' in fields && isFields(one) ? one.payload : bufferOf(one);
   // rpk omits the value of a tombstone.
   const value = unwrap(fields.value ?? fields.payload ?? fields.content) ?? null;
-  return { key: unwrap(fields.key), value, headers: fields.headers } as LoadRecord;
+  const headers = Object.entries(headersOf(fields.headers)!).map(([name, one]) => [
+    name,
+    bufferOf(one),
+  ]);
+  return { key: unwrap(fields.key), value, headers: Object.fromEntries(headers) } as LoadRecord;
+}
+
+/** `JSON.stringify` writes the bytes of a client's message so. */
+const bufferOf = (one: unknown): unknown =>
+  isFields(one) && one.type === 'Buffer' && Array.isArray(one.data) ? Buffer.from(one.data) : one;
+
+/** Throws for JSON that is no known record, and yet may be meant as one rather than as a value. */
+export function rejectEnvelope(json: unknown): void {
+  const names = isFields(json) ? Object.keys(json) : [];
+  const has = (wanted: string): boolean => names.some((name) => name.toLowerCase() === wanted);
+  if (!has('value') || !(has('key') || has('headers'))) return;
+  const others = names.filter((name) => !recordFields.includes(name));
+  const listed = others.slice(0, 10).map((name) => JSON.stringify(name.slice(0, 40)));
+  throw new Error(
+    `it looks like a record, but has ${listed.join(', ')}. To send a record, keep only key, ` +
+      'value, headers and partition. To send the whole object as the value, write {"value": {…}}',
+  );
 }
 
 /** Headers may also be listed as `{ key, value }` or, as by kcat, as names and values in turn. */

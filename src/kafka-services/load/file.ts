@@ -5,7 +5,8 @@ import { readDataFile } from '../../node-runtime/loader/package-files.ts';
 import { checkEncoding } from '../../node-runtime/loader/text-encoding.ts';
 import { Digits, parseExact, stringifyExact } from '../../services/load/exact-json.ts';
 import { compact, isObject } from '../../services/load/json-text.ts';
-import { exportedRecord, headersOf, textOfExport } from './exports.ts';
+import { problemIn, valuesIn } from '../../services/load/json-values.ts';
+import { exportedRecord, headersOf, rejectEnvelope, textOfExport } from './exports.ts';
 import { encodeRecord, isLoadRecord, type LoadRecord } from './load.ts';
 
 export const mostBytes = 64 * 1024 * 1024;
@@ -15,7 +16,7 @@ const parsed = new WeakMap<Uint8Array, readonly string[]>();
 /** The records, each as one line of JSON. Throws an Error that names the line. */
 export function recordsOfFile(file: string | URL): readonly string[] {
   const bytes = readDataFile(file, mostBytes);
-  return getOrCreate(parsed, bytes, () => recordsOfText(textOfExport(bytes)));
+  return getOrCreate(parsed, bytes, () => recordsOfText(textOfExport(bytes), true));
 }
 
 /** A sample that is no text is one value. C1 characters can stand for bytes in a line of kcat. */
@@ -29,21 +30,34 @@ export function recordOfLine(line: string, hasValueSchema: boolean): LoadRecord 
   return { ...record, headers: headersOf(record.headers) };
 }
 
-export function recordsOfText(text: string): string[] {
-  const values = valuesIn(text);
-  const records = values.flatMap(({ line, json }) => {
-    checkEncoding(json, `line ${line}`);
-    try {
-      const whole = values.length === 1 ? parseExact(json) : null;
-      const isList =
-        Array.isArray(whole) && whole.every((one) => isObject(one) && !(one instanceof Digits));
-      const lines = isList ? whole.map(stringifyExact) : [json];
-      for (const one of lines) encodeRecord(recordOfLine(one, false));
-      return json.includes('\n') ? lines.map(compact) : lines;
-    } catch (error) {
-      const advice = error instanceof SyntaxError ? `. ${adviceFor(json)}` : '';
-      throw new Error(`line ${line}: ${(error as Error).message}${advice}`);
+/** kafka-console-consumer and kcat end with such a line on standard error. */
+const summary = /^(Processed a total of \d+ messages$|% Reached end of topic )/;
+
+/** `areRecords` is false if the values may also be the bodies of requests or responses. */
+export function recordsOfText(text: string, areRecords = false): string[] {
+  const values = valuesIn(text, summary);
+  const records = values.flatMap((value) => {
+    const { line, json, innerLines } = value;
+    for (const [index, one] of json.split('\n').entries())
+      checkEncoding(one, `line ${line + index}`);
+    const wrong = problemIn(value);
+    if (wrong !== null) {
+      const advice = wrong.isSyntax ? `. ${adviceFor(json)}` : '';
+      throw new Error(`line ${wrong.line}: ${wrong.problem}${advice}`);
     }
+    const whole = values.length === 1 ? parseExact(json) : null;
+    const isList =
+      Array.isArray(whole) && whole.every((one) => isObject(one) && !(one instanceof Digits));
+    return (isList ? whole.map(stringifyExact) : [json]).map((one, index) => {
+      try {
+        const record = recordOfLine(one, false);
+        if (areRecords && record.value === one) rejectEnvelope(JSON.parse(one));
+        encodeRecord(record);
+        return one.includes('\n') ? compact(one) : one;
+      } catch (error) {
+        throw new Error(`line ${isList ? innerLines[index] : line}: ${(error as Error).message}`);
+      }
+    });
   });
   if (records.length === 0) throw new Error('the file has no records');
   return records;
@@ -52,21 +66,4 @@ export function recordsOfText(text: string): string[] {
 const adviceFor = (text: string): string =>
   /^[^{[]*\t/.test(text)
     ? 'Export without the print properties of kafka-console-consumer, or with kcat -J'
-    : 'Put one JSON value on each line';
-
-/** A value ends with the line that closes its brackets. */
-function valuesIn(text: string): { line: number; json: string }[] {
-  const values: { line: number; json: string }[] = [];
-  let depth = 0;
-  for (const [index, line] of text.split(/\r\n|\r|\n/).entries()) {
-    const json = line.trim();
-    // kafka-console-consumer and kcat end with such a line on standard error.
-    if (json === '' || /^(Processed a total of \d+ messages$|% Reached end of topic )/.test(json))
-      continue;
-    if (depth > 0) values.at(-1)!.json += `\n${json}`;
-    else values.push({ line: index + 1, json });
-    for (const [token] of json.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]/g))
-      if (token[0] !== '"') depth += '[{'.includes(token) ? 1 : -1;
-  }
-  return values;
-}
+    : 'Give one JSON value on each line, or one array';

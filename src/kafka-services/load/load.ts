@@ -38,6 +38,9 @@ export interface LoadContext {
 /** `n` counts from 0. Returning nothing ends the load. */
 export type MakeRecord = (n: number, context: LoadContext) => LoadRecord | null | undefined;
 
+/** Of all loads together. Their contents are kept in memory. */
+export const mostInputs = 500_000;
+
 const schemaChoice = z.strictObject({
   /** A subject in the scenario's `schemaRegistry()`. */
   subject: z.string().min(1),
@@ -75,7 +78,7 @@ export const loadSchema = z.strictObject({
   /** Encodes each key with a registered schema, in the Confluent wire format. */
   keySchema: schemaChoice.optional(),
   /** The most records, requests or rows to send. By default, only a `file` ends before the trial. */
-  count: z.int().min(1).max(2_000_000).optional(),
+  count: z.int().min(1).max(mostInputs).optional(),
   /** Writes all records of `count` or `file` at once, before any service starts. */
   preload: z.boolean().optional(),
   /** The URL that gets requests. Its host is the name of a service, or one of its `addresses`. */
@@ -131,13 +134,13 @@ export function rowsEndOf({
 
 export { loadMachine } from '../../services/load/pace.ts';
 
-const fields = ['key', 'value', 'headers', 'partition'];
+export const recordFields = ['key', 'value', 'headers', 'partition'];
 
 export const isLoadRecord = (given: unknown): given is LoadRecord =>
   typeof given === 'object' &&
   given !== null &&
   (given as LoadRecord).value !== undefined &&
-  Object.keys(given).every((name) => fields.includes(name));
+  Object.keys(given).every((name) => recordFields.includes(name));
 
 /** Encodes a key or value with its schema. Undefined if the load names none for that part. */
 export type WithSchema = (part: 'key' | 'value', given: unknown) => Uint8Array | undefined;

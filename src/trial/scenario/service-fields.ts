@@ -7,6 +7,7 @@ import {
   fieldsOnlyFor,
   type Load,
   loadMachine,
+  mostInputs,
   rowsEndOf,
 } from '../../kafka-services/load/load.ts';
 import { endsOfExpected, isFlow, isHandled } from '../../kafka-services/results/declare.ts';
@@ -19,9 +20,6 @@ import { orderProblems } from '../../services/machines/order.ts';
 import { dependenciesOf, hasCommands, ownMachinesOf } from '../../services/machines/schema.ts';
 import { addressProblems } from './addresses.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
-
-/** Their contents are kept in memory. */
-const mostLoadRecords = 500_000;
 
 export const hasServices = ({ machines, load, expect }: Scenario): boolean =>
   Object.keys(machines).length + load.length + expect.length > 0;
@@ -198,9 +196,9 @@ function loadProblems(scenario: Scenario): string[] {
     );
     return own;
   });
-  if (records > mostLoadRecords) {
-    const remedy = 'lower perSecond, set count, or shorten phases.chaosMs';
-    problems.push(`load: up to ${records} records are more than ${mostLoadRecords}: ${remedy}`);
+  if (records > mostInputs) {
+    const remedy = 'lower count or perSecond, or shorten phases.chaosMs';
+    problems.push(`load: up to ${records} records are more than ${mostInputs}: ${remedy}`);
   }
   if (load.length > 0 && loadMachine in machines)
     problems.push(

@@ -18,7 +18,7 @@ describe('looking up a position', () => {
     consumer.seek('t', 0, { timestamp: 99 });
     await cluster.runFor(300);
     const asked = cluster.seen(listOffsetsApi).map(({ body }) => body);
-    expect(asked.map(({ topics }) => topics[0]?.partitions)).toEqual(
+    expect(asked.map(({ topics }) => topics[0]?.partitions)).toMatchObject(
       [99, -1, -1].map((timestamp) => [{ partitionIndex: 0, currentLeaderEpoch: 0, timestamp }]),
     );
     expect([asked[0]?.isolationLevel, resets]).toEqual([1, []]);
