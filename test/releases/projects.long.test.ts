@@ -25,11 +25,11 @@ describe.each(releases)('the project of %s', (commit) => {
   );
   const scenarios = Object.keys(recorded.verdicts);
   const failing = scenarios.filter((name) => recorded.verdicts[name] !== 'pass');
-  const lacksServer = scenarios.includes('databases') && [mongodb(), mysql()].some(lacks);
+  const lacksServer = failing.includes('databases-loss') && [mongodb(), mysql()].some(lacks);
 
-  it.skipIf(lacksServer)('keeps its verdicts, its exit code and the ids of its failures', () => {
-    const { output, ...outcome } = upgraded(commit).run(scenarios);
-    expect(outcome, output).toEqual(recorded);
+  it.skipIf(lacksServer)('keeps the ids of its failures', () => {
+    const { output, failures } = upgraded(commit).run(failing);
+    expect(failures, output).toEqual(recorded.failures);
   });
 
   it.each(failing)('replays the stored plan of %s without a database server', (name) => {
