@@ -8,6 +8,7 @@ import type { KafkaContext } from './context.ts';
 import type { ProduceEvent } from './observe/observed.ts';
 import { messagesIn, plainMessage } from './produced-message.ts';
 import { commitOf, RecordTrail, tellCommit } from './record-trail.ts';
+import { deletesRecords, removalOf } from './removal.ts';
 import type { KafkaFacts } from './steps.ts';
 
 type Messages = Pick<
@@ -17,6 +18,8 @@ type Messages = Pick<
   | 'receipts'
   | 'topicsReadBy'
   | 'commitOf'
+  | 'hasDeleted'
+  | 'removalOf'
   | 'tellMissed'
   | 'wasReadFor'
   | 'tellResumed'
@@ -99,6 +102,10 @@ export function messagesOf(context: KafkaContext): Messages {
       return commit && commitOf(context, commit);
     },
 
+    hasDeleted: () => deletesRecords(context),
+
+    removalOf: (message, service) => removalOf(context, message, service),
+
     wasReadFor({ sequence, offset }, service) {
       const writtenUs =
         observed.of('produce').find((one) => hasOffset(one, sequence, offset))?.atUs ?? 0;
@@ -124,6 +131,8 @@ export function messagesOf(context: KafkaContext): Messages {
         return 'delivery-limit';
       }
       const resumed = trail.tellResumed(story);
+      const removal = removalOf(context, message, service);
+      if (removal !== undefined) return removal;
       for (const other of servicesOf().filter((one) => one !== service)) {
         const { commit, deliveries } = trailOf(message, other);
         if (

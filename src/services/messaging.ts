@@ -34,6 +34,10 @@ export interface Messaging extends FormerMessaging {
   topicsReadBy(service: string): string[];
   /** The first commit of the service's group that covered the message, whoever sent it. */
   commitOf(message: Position, service: string): Commit | undefined;
+  /** Whether the trial has deleted any message. */
+  hasDeleted(): boolean;
+  /** What removed the message before the service had finished it, if anything did. */
+  removalOf(message: Position, service: string): Removal | undefined;
   /** Adds how a service came to read on without the message, and returns why. */
   tellMissed(story: Story, message: Position, service: string): Missed;
   /** Whether, after the message was written, the service read its partition at or before it. */
@@ -96,8 +100,11 @@ export interface Receipt extends Tellable {
   tell(story: Story, site?: SourceSite | null): StoryStep | undefined;
 }
 
+export type Removal = 'deleted-by-trial' | 'deleted-by-service' | 'retention' | 'compaction';
+
 /** `skipped`: the service read on after the message, for an unknown reason. */
 export type Missed =
+  | Removal
   | 'unread'
   | 'skipped'
   | 'reset-to-latest'

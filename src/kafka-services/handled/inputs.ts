@@ -41,7 +41,7 @@ export interface Input {
   readonly subject: Subject;
 }
 
-/** `numbers` are those of the load. A record that `bad-record` has spoiled needs no write. */
+/** `numbers` are those of the load. A record that the trial has spoiled or deleted needs no write. */
 export function recordsOf(
   context: KafkaContext,
   topic: string,
@@ -60,6 +60,7 @@ export function recordsOf(
         );
     }
   const inputs = new Map<string, Input>();
+  const hasDeleted = messaging.hasDeleted();
   const events = [...history.observed.of('delivery'), ...history.observed.of('commit')].filter(
     (one) => one.topic === topic && processes.of(one) !== undefined,
   );
@@ -91,12 +92,16 @@ export function recordsOf(
       input.handlings.push(...(handlings.get(`${reader} ${offset}`) ?? []));
       return input;
     };
+    const isDeleted = (offset: number): boolean =>
+      hasDeleted &&
+      messaging.removalOf({ sequence: partition, offset }, service) === 'deleted-by-trial';
     let released = 0;
     for (const event of own) {
       if (event.is === 'delivery') {
         for (let at = indexOf(event.from), end = indexOf(event.to); at < end; at++) {
           const { write, content, offset } = records[at]!;
           if (messaging.spoiled(flowRecordOf(write, content, offset), write.atUs)) continue;
+          if (isDeleted(offset)) continue;
           const input = getOrCreate(byIndex, at, () => inputAt(at));
           input.receipts.push(event);
           const last =

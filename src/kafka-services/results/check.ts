@@ -11,6 +11,7 @@ import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
 import { isSustained } from '../../services/recovery/sustained.ts';
+import { removedBeforeDelivery } from '../checks/excuses.ts';
 import type { WrongResult } from '../checks/properties.ts';
 import { aggregateResult, joinResult } from '../checks/properties.ts';
 import type { KafkaContext } from '../context.ts';
@@ -163,10 +164,19 @@ export class ResultCheck {
     const declared = this.#declared;
     const sources = sourcesOf(declared);
     const items = this.#items.at(this.#from);
+    const { messaging, processes } = this.#context;
+    const writers = messaging.hasDeleted()
+      ? new Set(this.outputs.flatMap(({ origin }) => processes.of(origin)?.service ?? []))
+      : [];
+    const isDeleted = (sequence: string, offset: number): boolean =>
+      [...writers].some(
+        (service) => messaging.removalOf({ sequence, offset }, service) === 'deleted-by-trial',
+      );
     return inWriteOrder(items).flatMap(({ item, writtenUs }) => {
       const { record, sequence: lane, spoiled } = item;
       const side = this.#from.indexOf(item.end);
-      const ifIntact = required.has(item) ? null : inputAfterCutoff;
+      const ifKept = required.has(item) ? null : inputAfterCutoff;
+      const ifIntact = isDeleted(lane, record.offset) ? removedBeforeDelivery : ifKept;
       try {
         const read = readInput(sources[side]!, record);
         if (read === null) return [];

@@ -42,7 +42,7 @@ import { byId, intact, missingIds, ofUnidentified, repeatedIds, withoutSpoiled }
 import { checkOrder } from './order.ts';
 import { writesSeen } from './outlets.ts';
 import { sampleOf } from './sample.ts';
-import { type Whereabouts, whereaboutsOf } from './whereabouts.ts';
+import { type Whereabouts, wasDeleted, whereaboutsOf } from './whereabouts.ts';
 
 export class FlowCheck {
   readonly name: string;
@@ -181,9 +181,16 @@ export class FlowCheck {
     const { name } = this.#ends;
     const { inputs, outputs } = given;
     const to = nameOfEnds(given.destination);
-    const missing = missingIds(this.#flow, byId(this.#required), outputs, dead);
-    const late =
-      missingIds(this.#flow, byId(intact(inputs)), outputs, dead).length - missing.length;
+    const absent = missingIds(this.#flow, byId(this.#required), outputs, dead);
+    const inputOf = (id: string): Item => inputs.get(id)!.find((one) => !one.isOptional)!;
+    const { deleted = [], missing = [] } = Object.groupBy(absent, (id) =>
+      wasDeleted(given, id, inputOf(id)) ? 'deleted' : 'missing',
+    );
+    if (deleted.length > 0) {
+      const message = `the trial deleted ${deleted[0]} before a service had finished it`;
+      findings.warnings.add('removed-before-delivery', name, message, deleted.length);
+    }
+    const late = missingIds(this.#flow, byId(intact(inputs)), outputs, dead).length - absent.length;
     if (late > 0) {
       const message = `inputs written while the services were stopping did not reach ${to}`;
       findings.warnings.add(inputAfterCutoff, name, message, late);
@@ -202,7 +209,7 @@ export class FlowCheck {
     if (this.#mayLackEntries([...given.destination, ...this.#ends.deadLetter])) return reported;
     const losses = sampleOf(this.#context, missing, inputs)
       .map((id) => {
-        const item = inputs.get(id)!.find((one) => !one.isOptional)!;
+        const item = inputOf(id);
         return { id, item, ...whereaboutsOf(given, id, item) };
       })
       .filter(({ service, cause }) => !isBlocked(service, cause));

@@ -67,6 +67,15 @@ function ofLoss(journey: Journey, input: Item): Omit<Whereabouts, 'machines'> {
   };
 }
 
+/** Whether the trial deleted the last copy of a lost input before its service had finished it. */
+export function wasDeleted(given: FlowCase, id: string, input: Item): boolean {
+  const { messaging } = given.context;
+  if (!messaging.hasDeleted()) return false;
+  const { stop, service } = lastHopOf(new Journey(given, id), input);
+  const position = positionOf(stop.effect);
+  return position !== undefined && messaging.removalOf(position, service) === 'deleted-by-trial';
+}
+
 interface LastHop {
   readonly stop: Hop;
   /** The service that should have passed that copy on, and each time that it received it. */

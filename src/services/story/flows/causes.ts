@@ -49,6 +49,12 @@ const lostBecause = {
     'shares its group with another service, which received the record and committed it',
   'reset-to-latest': 'had no committed offset, and began to read at the end of the log',
   'started-at-end': 'began to read at the end of the log',
+  retention:
+    "had not finished the record when the topic's retention.ms or retention.bytes removed it. Raise that setting",
+  compaction:
+    "had not finished the record when the topic's cleanup.policy=compact removed it for a newer one of its key",
+  'deleted-by-service': "had not finished the record when a service's DeleteRecords removed it",
+  'deleted-by-trial': 'had not finished the record when the trial deleted it',
   'share-reset':
     'is in a share group that began to read the partition at the end of the log. Set ' +
     "share.auto.offset.reset to earliest, in the scenario's groupConfigs and on your cluster",

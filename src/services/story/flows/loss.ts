@@ -24,9 +24,15 @@ const removals: Readonly<Record<string, LastState>> = {
   'row-lost': { state: 'unsynced', endedBy: 'store-failed' },
 };
 
+const dropped: LastState = { state: 'stored', endedBy: 'truncation' };
+
 /** What ended the wait of a message that was never delivered. */
 const misses: Readonly<Record<Missed, LastState>> = {
   unread: {},
+  retention: dropped,
+  compaction: dropped,
+  'deleted-by-service': dropped,
+  'deleted-by-trial': dropped,
   skipped: { endedBy: 'later-read' },
   'reset-to-latest': { endedBy: 'later-read' },
   'started-at-end': { endedBy: 'later-read' },
@@ -59,8 +65,9 @@ export function lossStory(given: FlowCase, input: Item, id: string, into?: Story
   const attempts = stop.attempts.filter((one) => one.service === service);
   builder.path(stop);
   builder.aside(stop, service);
+  const isRemoved = position && context.messaging.removalOf(position, service);
   const told =
-    attempts.length === 0
+    attempts.length === 0 || isRemoved
       ? notReceived(builder, stop, service)
       : lostIn(builder, stop, attempts, isOnRoute);
   const { machine = service } = context.processes.all.find((one) => one.service === service) ?? {};
