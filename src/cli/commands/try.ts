@@ -31,7 +31,7 @@ export async function tryCommand(name: string | undefined, flags: TryFlags): Pro
       const request: TryRequest = { scenario, sample, input: flags.input };
       const result = (await workers.request('try', request)) as TryResult;
       process.stdout.write(flags.json ? `${JSON.stringify(result)}\n` : tryText(result));
-      return result.handled ? exitCode.ok : exitCode.inconclusive;
+      return result.handled && result.unchecked.length === 0 ? exitCode.ok : exitCode.inconclusive;
     };
     return withWorkers([workers], () => print().catch(printStall), outdated);
   };

@@ -40,14 +40,14 @@ export interface TryResult {
   readonly handled: boolean;
   /** Why the input was not handled. */
   readonly reason: string | null;
+  /** Whatever else made the trial inconclusive. */
+  readonly unchecked: readonly string[];
   readonly services: readonly TriedService[];
   /** Null if it was not sent. */
   readonly input: {
     readonly to: string;
     readonly key: string | null;
     readonly value: string | null;
-    /** The fields that the schema lacks. */
-    readonly notSent?: readonly string[];
     readonly response: { readonly status: number; readonly body: string } | null;
   } | null;
   readonly effects: readonly TriedEffect[];

@@ -17,7 +17,8 @@ const section = (title: string, lines: readonly string[]): string[] =>
 const rest = ({ length }: readonly unknown[], most: number): string[] =>
   length > most ? [`and ${length - most} more, which --json lists`] : [];
 
-export function tryText({ services, input, effects, log, suggestions, reason }: TryResult): string {
+export function tryText(result: TryResult): string {
+  const { services, input, effects, log, suggestions, unchecked, reason } = result;
   const printed = [...new Set(log.map(({ service, text }) => `${service} | ${short(text)}`))];
   const lines = [
     ...section('Services', services.flatMap(serviceLines)),
@@ -28,6 +29,7 @@ export function tryText({ services, input, effects, log, suggestions, reason }: 
     ]),
     ...section('Log', [...printed.slice(0, mostLogLines), ...rest(printed, mostLogLines)]),
     ...section('To check more, add to expect. Each id must differ between inputs.', suggestions),
+    ...section('The trial was inconclusive', unchecked),
     reason === null ? '✓ The input was handled.' : `✗ The input was not handled: ${reason}`,
   ];
   return `${lines.map(printable).join('\n')}\n`;
@@ -40,15 +42,8 @@ const serviceLines = ({ name, started, error, lacks }: TriedService): string[] =
   ...(lacks ? [`  ${lacks}`] : []),
 ];
 
-const inputLines = ({
-  to,
-  key,
-  value,
-  notSent,
-  response,
-}: NonNullable<TryResult['input']>): string[] => [
+const inputLines = ({ to, key, value, response }: NonNullable<TryResult['input']>): string[] => [
   `${to}  ${key === null ? '' : `key ${short(key)}  `}${short(value ?? 'a tombstone')}`,
-  ...(notSent ? [`not sent, because the schema lacks it: ${notSent.join(', ')}`] : []),
   ...(response ? [`response: ${response.status} ${short(response.body)}`] : []),
 ];
 

@@ -3,8 +3,9 @@
 import { getOrCreate } from '../../base/collections.ts';
 import { relative } from '../../base/paths.ts';
 import { withStories } from '../../explain/explained-trial.ts';
+import { describeFailedCheck } from '../../harness/run/result.ts';
 import { targetOf } from '../../kafka-services/load/load.ts';
-import { violationInWords } from '../../report/text/words.ts';
+import { propertyLabel, violationInWords } from '../../report/text/words.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { EffectRow } from '../../services/effects/table/row.ts';
@@ -16,6 +17,7 @@ import { UsageError } from '../../sweep/exit.ts';
 import { inFile, loadScenario } from '../../sweep/scenarios.ts';
 import { isKafka } from '../../sweep/systems.ts';
 import type { Watch } from '../../sweep/trial/timed-trial.ts';
+import type { TrialResult } from '../../trial/run/result.ts';
 import { isLog } from '../run/outputs.ts';
 import { type CalmTrial, calmTrial } from './calm-trial.ts';
 import { type Caused, causedBy, type SentInput, sentInputOf } from './caused.ts';
@@ -42,7 +44,8 @@ export async function tryInput(request: TryRequest, watch: Watch): Promise<TryRe
   const input = sentInputOf(done.experiment.services!, load);
   const caused = input ? causedBy(done.experiment.services!, input) : [];
   const services = Object.keys(servicesIn(given)).map((name) => serviceOf(context, name));
-  const reason = whyUnhandled(done, services, input, caused);
+  const { result } = withStories(done);
+  const reason = whyUnhandled(done, result, services, input, caused);
   const flows = given.expect.filter((one): one is Flow => 'id' in one && 'to' in one);
   const log = done.log.flatMap(({ atUs, machine, text }) => {
     const last = context.processes.on(machine).at(-1);
@@ -53,9 +56,6 @@ export async function tryInput(request: TryRequest, watch: Watch): Promise<TryRe
   });
   const { key = null, value = null, response } = input?.record ?? {};
   const later = request.sample === undefined ? laterInputsOf(load) : '';
-  const notSent = context.findings.warnings.all.flatMap(({ rule, detail }) =>
-    rule === 'field-not-sent' ? detail : [],
-  );
   const redact = redactFor(given);
   // Redacting the requests first finds their tokens, which a log line may repeat.
   for (const kind of ['http', 'request'] as const) redact(context.history.observed.of(kind));
@@ -63,12 +63,12 @@ export async function tryInput(request: TryRequest, watch: Watch): Promise<TryRe
     scenario: given.name,
     handled: reason === null,
     reason,
+    unchecked: uncheckedIn(done, result, reason !== null).filter((one) => !reason?.includes(one)),
     services,
     input: input && {
       to: targetOf(load),
       key,
       value,
-      ...(notSent.length > 0 && { notSent }),
       response: response ? { status: response.status, body: response.body } : null,
     },
     effects: effectsOf(context, caused, input?.atUs ?? 0),
@@ -78,6 +78,24 @@ export async function tryInput(request: TryRequest, watch: Watch): Promise<TryRe
         ? await suggestionsOf({ context, load, input, caused, flows, later, rerunWith: runWith })
         : [],
   });
+}
+
+/**
+ * What would make a trial with this input inconclusive. One input without faults leaves most
+ * checks with nothing to check, so their reasons count only if the input was not handled.
+ */
+function uncheckedIn({ facts }: CalmTrial, result: TrialResult, isUnhandled: boolean): string[] {
+  const { failedChecks = [], gaps = [] } = result;
+  const ofEnvironment = gaps.filter(
+    ({ outcome, accepted }) =>
+      !accepted && (outcome === 'environment-lacks' || outcome === 'not-observed'),
+  );
+  return [
+    facts.unfinished,
+    isUnhandled && result.verdict === 'inconclusive' && !result.incomplete && result.reason,
+    ...failedChecks.map((one) => describeFailedCheck(one, propertyLabel)),
+    ...ofEnvironment.map(({ name, message, remedy }) => `${name}: ${message}. ${remedy}`),
+  ].filter((one, at, all): one is string => Boolean(one) && all.indexOf(one) === at);
 }
 
 function serviceOf(context: ServiceContext, name: string): TriedService {
@@ -101,16 +119,18 @@ const serverOf = ({ call, stored }: EffectRow): string =>
 /** The verdict does not decide, because one input leaves most checks with nothing to check. */
 function whyUnhandled(
   done: CalmTrial,
+  { reason, violations }: TrialResult,
   services: readonly TriedService[],
   input: SentInput | null,
   caused: readonly Caused[],
 ): string | null {
   const { context, flows } = done.experiment.services!;
-  const { reason, violations } = withStories(done).result;
   const unstarted = services.find(({ started }) => !started);
   if (unstarted?.error) return `${unstarted.name} did not start`;
   if (input === null) return `it was not sent: ${reason ?? 'the trial ended before'}`;
   const { response } = input.record;
+  // A trial that was cut short explains whatever did not happen afterwards.
+  if (done.facts.unfinished) return done.facts.unfinished;
   if (input.isRefused)
     return response ? `the response has status ${response.status}` : 'it got no response';
   if (
@@ -127,7 +147,7 @@ function whyUnhandled(
     'error' in one && one.error ? `${one.name}: ${one.error}` : [],
   )[0];
   const lack = services.find(({ lacks }) => lacks !== null)?.lacks;
-  if (lack ?? problem ?? done.facts.unfinished) return lack ?? problem ?? reason;
+  if (lack ?? problem) return lack ?? problem!;
   // A retry or a fallback goes to the same server. Anything else may only report the error.
   const makesUp = ({ row: later, isOutput }: Caused, { row }: Caused): boolean =>
     later.outcome === 'kept' &&
