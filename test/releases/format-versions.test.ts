@@ -117,6 +117,20 @@ const formatsByRelease: Readonly<Record<string, readonly string[]>> = {
     'traceVersion 1',
     'version 1',
   ],
+  '0.11.0': [
+    'blobVersion 3',
+    'clusterFileVersion 2',
+    'corpusVersion 1',
+    'dataFormatVersion 4',
+    'explorationVersion 1',
+    'formatVersion 1',
+    'historyVersion 3',
+    'noteVersion 6',
+    'planVersion 5',
+    'resultVersion 3',
+    'traceVersion 1',
+    'version 1',
+  ],
 };
 
 const root = resolve(import.meta.dirname, '../../src');

@@ -34,7 +34,13 @@ export async function replayKnown(
     const { seed, scenario, property, file } = smallest;
     const path = join(folder, id, smallest.plan);
     try {
-      const { file: scenarioFile, configuration, faults } = scenarios.get(scenario)!;
+      const {
+        file: scenarioFile,
+        configuration,
+        faults,
+        load,
+        hasServices,
+      } = scenarios.get(scenario)!;
       // The plan holds the configuration of its time: where that was changed, its seed runs.
       const isOther = ![null, configuration].includes(smallest.configuration);
       const plan = isOther ? null : parsePlan(readLimited(path, mostPlanMiB), path);
@@ -43,7 +49,11 @@ export async function replayKnown(
       const { toolchain } = replay.record;
       const equal = toolchains.find((one) => otherToolchain(one, toolchain) === null);
       const difference = otherToolchain(equal ?? toolchains.at(-1), toolchain);
-      const outcome = outcomeOf(replay, smallest, difference !== null);
+      // An older note does not know its load, but a plan holds that of the built-in workload.
+      const hasSameLoad = smallest.loadDigest
+        ? smallest.loadDigest === load
+        : !isOther && !hasServices;
+      const outcome = outcomeOf(replay, smallest, difference !== null || !hasSameLoad);
       const failsOnOther = outcome === 'still fails' && difference !== null;
       // Its own plan shows which shape this release gives it.
       const same = hasOldShape(stored) && violationWith(replay.record, smallest);
@@ -96,21 +106,22 @@ export async function replayKnown(
 
 /**
  * Fixed means that what led to the failure happened, and the failure did not. Of the marks on the
- * way half are enough: who mends a cause may well mend what followed from it.
+ * way half are enough: who mends a cause may well mend what followed from it. A trial with a gap
+ * shows no fix. Nor does one with another load or toolchain, for which `isOtherTrial` is set.
  */
 export function outcomeOf(
   { record, atRisk, marks }: Replay,
   seen: Seen,
-  hasOtherToolchain = false,
+  isOtherTrial = false,
 ): Outcome {
   const violations = [...record.violations, ...(record.suspicions ?? [])];
   if (breaks({ violations }, seen)) return 'still fails';
   // Without an exact replay, a failure can stay away by chance.
-  if (record.realTime || record.inexact || hasOtherToolchain) return 'no longer reached';
+  if (record.realTime || record.inexact || isOtherTrial) return 'no longer reached';
   const effective = record.faults.filter(({ tookEffect }) => tookEffect).length;
   const passed = seen.marks.filter((mark) => marks.includes(mark)).length;
   const isReached =
-    verdictWithoutGaps(record) !== 'inconclusive' &&
+    record.verdict !== 'inconclusive' &&
     effective >= seen.effective &&
     (!seen.atRisk || atRisk.includes(seen.property)) &&
     passed * 2 >= seen.marks.length;

@@ -162,6 +162,7 @@ async function settleOne(
     marks: [...marks],
     configuration: settling.scenarios.get(scenario)!.configuration,
     faultsDigest: settling.scenarios.get(scenario)!.faults,
+    loadDigest: settling.scenarios.get(scenario)!.load,
     ...(last.toolchain && { toolchain: last.toolchain }),
   };
   keep(settling, id, seen);

@@ -19,10 +19,10 @@ import { responsesFile } from '../results/responses-file.ts';
 
 /**
  * Version 1 added `violated`. In version 2, the shape of a flow's failure has only proven causes.
- * Version 3 added `faultsDigest`, and version 4 `toolchain`. Version 5 added `subjects`.
- * A note is written in the oldest version from 3 on that has its fields.
+ * Version 3 added `faultsDigest`, and version 4 `toolchain`. Version 5 added `subjects`, and
+ * version 6 `loadDigest`.
  */
-const noteVersion = 5;
+const noteVersion = 6;
 const mostNoteMiB = 1;
 export const mostPlanMiB = 32;
 export const storedPlanName = /^plan-[0-9a-f]+\.json$/;
@@ -59,6 +59,8 @@ const noteSchema = z.discriminatedUnion('is', [
     configuration: text.nullable().default(null),
     /** Of the scenario's `faults` when the plan was found. */
     faultsDigest: text.optional(),
+    /** Of what the scenario sent then, and for how long. */
+    loadDigest: text.optional(),
     /** That of the real processes with which the plan failed. */
     toolchain: toolchainSchema.optional(),
     /** Every property that those trials violated. Notes without a version do not have it. */
@@ -122,9 +124,8 @@ export function readStore(folder: string, onDamage: (problem: string) => void): 
 /** Returns why it could not be kept; null when it is. */
 export function addNote(folder: string, id: string, note: Note): string | null {
   const name = `${note.at.replace(/[:.]/g, '-')}-${randomBytes(4).toString('hex')}.json`;
-  const version = 'subjects' in note ? noteVersion : 'toolchain' in note ? 4 : 3;
   return writeAside(join(folder, id), {
-    [name]: `${JSON.stringify({ version, ...note }, null, 2)}\n`,
+    [name]: `${JSON.stringify({ version: noteVersion, ...note }, null, 2)}\n`,
   });
 }
 

@@ -2,9 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import { isFaultKind } from '../../harness/faults/kind.ts';
+import { recordsOfFile } from '../../kafka-services/load/file.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { whyFallback } from '../../processes/virtual/availability.ts';
-import { hasImages, instancesOf } from '../../services/machines/schema.ts';
+import { hasImages, instancesOf, servicesIn } from '../../services/machines/schema.ts';
 import { whySimulatedOnly } from '../../trial/apache/limits.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import type { Scenario } from '../../trial/scenario/scenario.ts';
@@ -42,6 +43,11 @@ export interface DescribedScenario {
   readonly bringsCode: boolean;
   /** Of all but its faults: another one where somebody changes any of it. */
   readonly configuration: string;
+  /** A digest of what it sends, and for how long. */
+  readonly load: string;
+  /** Whether it has a service, and whether the scenario itself chooses snapshots for it. */
+  readonly hasServices: boolean;
+  readonly choosesSnapshots: boolean;
   /** A digest of its field `faults`. */
   readonly faults: string;
   /** A digest of the scenario, its imports and its services, as this worker has loaded them. */
@@ -82,6 +88,9 @@ export async function describeScenario(
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
     ...(isKafka(scenario) && scenario.swarm && { swarm: true }),
     faults: digestOf(scenario.faults),
+    load: loadOf(scenario),
+    hasServices: isKafka(scenario) && Object.keys(servicesIn(scenario)).length > 0,
+    choosesSnapshots: isKafka(scenario) && scenario.snapshots === true,
     ...(isKafka(scenario) && hasImages(scenario) && { hasImages: true }),
     ...(isRealTime(scenario) && { realTime: true, whyFallback: whyFallback(scenario as Scenario) }),
     machines: isKafka(scenario) ? [...instancesOf(scenario).values()].flat() : [],
@@ -95,6 +104,17 @@ function configurationOf(scenario: AnyScenario): string {
     ? [scenario.cluster, scenario.topics, scenario.workload]
     : [scenario.config];
   return digestOf([...own, scenario.phases, scenario.network]);
+}
+
+/** A function counts by its source text, and a file by its records. */
+function loadOf(scenario: AnyScenario): string {
+  if (!isKafka(scenario)) return digestOf(scenario.phases);
+  const { load, phases, workload } = scenario;
+  const sent = load.map(({ file, guessed: _, ...fields }) => [
+    Object.entries(fields).map(([name, one]) => [name, typeof one === 'function' ? `${one}` : one]),
+    file && recordsOfFile(file),
+  ]);
+  return digestOf([sent, phases, workload.producers, workload.recordsPerSecond, workload.script]);
 }
 
 /** A custom fault kind counts by its name. */
