@@ -5,7 +5,7 @@ import { printable } from './printable.ts';
 import { groupByScenario, type SweepEnd } from './reporter.ts';
 
 /** A regression tests one saved plan, so it is not meant to cover real starts. */
-const lacksRealStarts = ({ snapshots, verdict, regression }: TrialResult): boolean =>
+export const lacksRealStarts = ({ snapshots, verdict, regression }: TrialResult): boolean =>
   snapshots === true && verdict === 'pass' && regression === undefined;
 
 /** The lines of the notice, by scenario. For a shard, only the merged report can decide. */

@@ -22,6 +22,7 @@ export function identityOf(
     shard,
     seeds,
     namesSeeds,
+    hasDefaultSeeds,
     verifies,
     counts,
     isLastFailed,
@@ -37,7 +38,8 @@ export function identityOf(
   const flags = {
     '--verify': verifies,
     '--strict': strict,
-    '--complete': complete,
+    '--complete': complete === true,
+    '--no-complete': complete === false,
     '--coverage': counts,
     '--last-failed': isLastFailed,
     '--seeds': overridesSeed,
@@ -46,7 +48,10 @@ export function identityOf(
   };
   return {
     shard: shard ?? { index: 1, count: 1 },
-    seeds: describeSeeds(seeds),
+    seeds:
+      hasDefaultSeeds && scenarios.some((one) => one.hasServices)
+        ? 'the default ones'
+        : describeSeeds(seeds),
     options: Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? [flag] : [])),
     ordeal: reporters.some(({ name }) => name === 'blob') ? ordealDigest() : null,
     scenarios: scenarios.map(({ name, asked, code }) => ({ name, file: asked, code })),

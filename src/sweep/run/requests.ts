@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { runKey } from '../../report/reporter.ts';
 import { runFolder } from '../results/output.ts';
-import { isOfShard } from '../seeds.ts';
+import { isOfShard, seedsOf } from '../seeds.ts';
 import type { NamedRequest } from '../trial/request.ts';
 import type { DescribedScenario } from '../workers/described.ts';
 import type { Settings } from './settings.ts';
@@ -16,11 +16,14 @@ export interface Selection {
 /** Selects the seeds of this shard. */
 export function selectionsOf(
   scenarios: readonly DescribedScenario[],
-  { seeds, namesSeeds, shard }: Pick<Settings, 'seeds' | 'namesSeeds' | 'shard'>,
+  settings: Pick<Settings, 'seeds' | 'namesSeeds' | 'hasDefaultSeeds' | 'shard'>,
 ): Selection[] {
+  const { namesSeeds, hasDefaultSeeds, shard } = settings;
   const ofShard = (all: readonly string[]): readonly string[] =>
     shard === null ? all : all.filter((seed) => isOfShard(seed, shard));
   return scenarios.map((scenario) => {
+    const seeds =
+      hasDefaultSeeds && scenario.hasServices ? seedsOf({ runs: '10' }) : settings.seeds;
     // A regression runs the seed with which it failed, unless the user names seeds.
     const own = scenario.seed === null || namesSeeds ? seeds : [scenario.seed];
     return { scenario, seeds: own === null ? null : ofShard(own) };
@@ -56,7 +59,7 @@ export function* requestsOf(
       kafka,
       ...(bug !== null && { bug }),
       ...(strict && { strict }),
-      ...(complete && { complete }),
+      ...(complete !== undefined && { complete }),
       locates: true,
       announces: true,
       facts: counts ? ['reads', 'reached'] : ['reads'],

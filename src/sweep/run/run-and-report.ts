@@ -155,6 +155,7 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
       ...problems.errors,
       ...notReplayed,
       ...totals.untested(interrupted),
+      ...totals.withoutRealStarts(),
       ...(interrupted.aborted ? workers.unreported.map(stoppedTrial) : []),
     ],
   };

@@ -41,6 +41,8 @@ export interface Settings {
   readonly seeds: readonly string[] | null;
   /** They were named one by one or as a range, not counted. */
   readonly namesSeeds: boolean;
+  /** No flag chooses the seeds, so a scenario with services gets ten. */
+  readonly hasDefaultSeeds: boolean;
   readonly shard: Shard | null;
   readonly workers: number;
   /** `--workers` was given. */
@@ -49,7 +51,7 @@ export interface Settings {
   readonly kafka: string | undefined;
   readonly bug: string | null;
   readonly strict: boolean;
-  readonly complete: boolean;
+  readonly complete: boolean | undefined;
   readonly bail: number;
   /** A scenario gets no further seed if its first trials are all inconclusive. */
   readonly bailsEach: boolean;
@@ -77,19 +79,21 @@ export function settingsOf(flags: RunFlags): Settings {
   if (flags.queue !== undefined && flags.verify === true)
     throw new UsageError('--verify cannot be combined with --queue: use one of them');
   const isBounded = [flags.seed, flags.seeds, flags.runs].some((one) => one !== undefined);
+  const hasDefaultSeeds = !isBounded && budget === undefined;
   return {
     reporters: chosenReporters(reporter ?? ['default']),
     seeds: budget !== undefined && !isBounded ? null : seedsOf(flags),
     namesSeeds: flags.seed !== undefined || flags.seeds !== undefined,
+    hasDefaultSeeds,
     shard: shard === undefined ? null : parseShard(shard),
     workers: workersOf(workers),
     kafka: flags.kafka,
     bug: flags.bug ?? null,
     strict: flags.strict === true,
-    complete: flags.complete === true,
+    complete: flags.complete,
     namesWorkers: workers !== undefined,
     bail: bail === undefined ? Number.POSITIVE_INFINITY : parseCount(bail, '--bail'),
-    bailsEach: flags.bailsEach === true,
+    bailsEach: flags.bailsEach ?? (hasDefaultSeeds && (bail ?? shard) === undefined),
     budget: budget === undefined ? unbounded : parseBudget(budget),
     directory: outputDir ?? 'reports',
     outputDir: outputDir ?? null,

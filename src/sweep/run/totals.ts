@@ -12,6 +12,7 @@ import type {
   SweepProblem,
 } from '../../report/reporter.ts';
 import { runKey } from '../../report/reporter.ts';
+import { lacksRealStarts } from '../../report/snapshots.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 import { planName, runFolder } from '../results/output.ts';
@@ -99,15 +100,32 @@ export class Totals {
       }));
   }
 
+  /** A sweep must test real starts, unless it is one named seed or the scenario wants snapshots. */
+  withoutRealStarts(): SweepProblem[] {
+    const { shard, seeds, namesSeeds, isLastFailed } = this.#settings;
+    if (shard !== null || isLastFailed || (namesSeeds && seeds!.length === 1)) return [];
+    return this.#selections.flatMap(({ scenario: { name, choosesSnapshots } }) => {
+      const own = this.records.filter((one) => one.scenario === name);
+      const isGap = own.length > 0 && own.every((one) => one.gaps && lacksRealStarts(one));
+      const message = `each seed of ${name} ran with snapshots, which do not test the ids and timestamps of a start-up. Run ten seeds, or set snapshots: false. To accept that instead, set snapshots: true`;
+      return isGap && !choosesSnapshots ? { kind: 'incomplete', message } : [];
+    });
+  }
+
   readonly reproduce: Reproduce = (record, anywhere = false) => {
     const { scenario: name, seed } = record;
-    const { directory, outputDir, kafka, bug } = this.#settings;
+    const { directory, outputDir, kafka, bug, complete } = this.#settings;
     const { asked } = this.#selections.find(({ scenario }) => scenario.name === name)!.scenario;
-    if (anywhere) return withFlagsOf(record, reproduceCommand(asked, seed, null, null, bug, kafka));
+    if (anywhere)
+      return withFlagsOf(record, reproduceCommand(asked, seed, null, null, bug, kafka), complete);
     const plan = this.#saved.has(runKey(record))
       ? join(runFolder(directory, name, seed), planName)
       : null;
-    return withFlagsOf(record, reproduceCommand(asked, seed, plan, outputDir, bug, kafka));
+    return withFlagsOf(
+      record,
+      reproduceCommand(asked, seed, plan, outputDir, bug, kafka),
+      complete,
+    );
   };
 
   readonly commandFor: CommandFor = (record, command) => {
