@@ -12,7 +12,7 @@ export interface AssertPassesOptions {
   readonly seeds?: number | readonly (number | string)[];
   /** Whether a suspicion counts as a failure. */
   readonly strict?: boolean;
-  /** If true, a gap makes a trial inconclusive, as with the scenario's `complete`. */
+  /** Whether a gap makes a trial inconclusive. Default: the scenario's `complete`. */
   readonly complete?: boolean;
   /** Stops the trials. The call then rejects with an AbortError. */
   readonly signal?: AbortSignal;
@@ -38,7 +38,7 @@ export async function assertPasses(
   const directory = join('reports', `test-${randomUUID().slice(0, 8)}`);
   const flags = ['--workers=1', '--bail=1', '--no-shrink', `--output-dir=${directory}`];
   if (strict) flags.push('--strict');
-  if (complete) flags.push('--complete');
+  if (complete !== undefined) flags.push(complete ? '--complete' : '--no-complete');
   const command = runtime === 'deno' ? ['run', '-A', entryFile] : [entryFile];
   const child = spawn(process.execPath, [...command, 'run', ...chosen, ...flags, '--', file], {
     stdio: ['ignore', 'pipe', 'pipe'],

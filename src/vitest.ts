@@ -19,7 +19,7 @@ export interface TrialsOptions {
   readonly seeds?: number | readonly (number | string)[];
   /** Whether a suspicion fails the test. Otherwise it is an annotation. */
   readonly strict?: boolean;
-  /** If true, a gap makes a trial inconclusive, as with the scenario's `complete`. */
+  /** Whether a gap makes a trial inconclusive. Default: the scenario's `complete`. */
   readonly complete?: boolean;
   /** Wall-time limit of each trial. Default: 120,000. */
   readonly timeoutMs?: number;

@@ -36,5 +36,7 @@ export default scenario({
       { kind: 'crash', target: 'b1', atMs: 1_500, durationMs: 200 },
     ],
   },
+  // The simulated brokers have no threads.
+  acceptGaps: ['fault-without-effect:stall-threads'],
   breaksOnApache: 'converges >=3.7 <3.7.1',
 });

@@ -11,7 +11,6 @@ export default scenario({
     settings: { brokerHeartbeatIntervalMs: 500, brokerSessionTimeoutMs: 2_000 },
   },
   apache: { features: { 'eligible.leader.replicas.version': 1 } },
-  acceptGaps: ['apache-not-used'],
   topics: [{ name: 'orders', partitions: 1, replicationFactor: 1 }],
   workload: { producers: 1, consumers: 1, recordsPerSecond: 5 },
   phases: { warmUpMs: 1_000, chaosMs: 4_000, calmMs: 500 },

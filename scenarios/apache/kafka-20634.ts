@@ -54,5 +54,7 @@ export default scenario({
       },
     ],
   },
+  // The simulated brokers have no threads.
+  acceptGaps: ['fault-without-effect:stall-threads'],
   breaksOnApache: 'committed-offset-durable >=4.3 <4.3.1',
 });

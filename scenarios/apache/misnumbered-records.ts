@@ -47,6 +47,8 @@ export default scenario({
   topics: [{ name: 'orders', partitions: 1, replicationFactor: 1 }],
   workload: { producers: 1, consumers: 1, recordsPerSecond: 5 },
   phases: { warmUpMs: 1_000, chaosMs: 3_000, calmMs: 1_000 },
+  // Its subject is the cluster, and the program only sends requests.
+  acceptGaps: ['loss-not-checked'],
   machines: { faulty: { program: faultyProducer } },
   breaksOnApache: 'unseen',
   // The final read stops at that batch too.

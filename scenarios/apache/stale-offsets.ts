@@ -21,6 +21,8 @@ export default scenario({
     groups: [{ name: 'billing', members: 1 }],
   },
   phases: { warmUpMs: 7_000, chaosMs: 8_000, calmMs: 1_000 },
+  // Its subject is the cluster, and the program only sends requests.
+  acceptGaps: ['loss-not-checked'],
   machines: { monitor: { program: offsetMonitor, mayIdle: true } },
   faults: {
     script: [

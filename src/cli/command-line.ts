@@ -77,10 +77,10 @@ const strict = (more = ''): Option =>
   );
 
 const complete = (): Option =>
-  new Option(
-    '--complete',
-    'make a trial inconclusive if it leaves something unchecked or falls back to real time',
-  );
+  new Option('--complete', 'make a gap inconclusive, although the scenario has complete: false');
+
+const noComplete = (): Option =>
+  new Option('--no-complete', 'let a trial pass although it has left something unchecked');
 
 const onApacheKafka = (): Option =>
   single(
@@ -107,7 +107,9 @@ function addTrials(ordeal: Command, done: Done): void {
       collect,
     )
     .addOption(single('--seeds <first..last>', 'run a range of seeds, such as 1..100'))
-    .addOption(single('--runs <count>', 'run seeds 1 to <count>'))
+    .addOption(
+      single('--runs <count>', 'run seeds 1 to <count> (default: 10 with services, otherwise 1)'),
+    )
     .addOption(
       single('--budget <amount>', 'stop after a time (10m, 90s) or a number of trials (500t)'),
     )
@@ -124,6 +126,7 @@ function addTrials(ordeal: Command, done: Done): void {
     .addOption(single('--bail <count>', 'stop after <count> failures'))
     .addOption(strict())
     .addOption(complete())
+    .addOption(noComplete())
     .option('--verify', 'check determinism: run each seed again in another process and compare')
     .option(
       '--coverage',
@@ -198,6 +201,7 @@ function addReplay(ordeal: Command, done: Done): void {
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
     .addOption(strict(' (default with --bug, except current-kafka with services)'))
     .addOption(complete())
+    .addOption(noComplete())
     .addOption(onApacheKafka().conflicts(['bug', 'debug']))
     .addOption(outputDir())
     .action(async (name: string, flags: ReplayFlags) => {
@@ -344,6 +348,7 @@ function addSearches(ordeal: Command, done: Done): void {
     .option('--built-in', "search swarm instead of the project's own scenarios")
     .addOption(strict(' (default for swarm)'))
     .addOption(complete())
+    .addOption(noComplete())
     .addOption(
       single(
         '--budget <amount>',
@@ -540,6 +545,7 @@ function addExplore(ordeal: Command, done: Done): void {
     )
     .addOption(single('--seed <seed>', 'seed of all trials (default: 1)'))
     .addOption(complete())
+    .addOption(noComplete())
     .addOption(
       single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
     )

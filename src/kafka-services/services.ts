@@ -27,6 +27,7 @@ import { checkLag } from './checks/lag.ts';
 import { behindOf, noteReplacedGroups, type Targets } from './checks/progress.ts';
 import {
   flowAtLeastOnce,
+  flowContent,
   serviceCommitsDelivered,
   serviceEndsTransactions,
   serviceKeepsUp,
@@ -42,7 +43,7 @@ import {
   type Reader,
   readersOf,
 } from './checks/readers.ts';
-import { noteSchemaMismatches } from './checks/schemas.ts';
+import { checkSchemas } from './checks/schemas.ts';
 import { checkSkips } from './checks/skips.ts';
 import { checkUnended } from './checks/transactions.ts';
 import { checkWrites } from './checks/writes.ts';
@@ -71,6 +72,7 @@ export const serviceChecks = {
   transactions: { name: 'services/transactions', properties: [serviceEndsTransactions] },
   commits: { name: 'services/commits', properties: [serviceCommitsDelivered] },
   writes: { name: 'services/writes', properties: [serviceWritesSurvive] },
+  schemas: { name: 'services/schemas', properties: [flowContent] },
   skips: { name: 'services/skips', properties: [serviceReceivesRecords] },
 };
 
@@ -291,7 +293,7 @@ export class KafkaServices extends Services<KafkaContext> {
       checkWrites(context, logs, (machine) => services.get(machine)),
     );
     isolated(serviceChecks.skips, () => this.#checkSkips());
-    isolated(serviceChecks.works, () => noteSchemaMismatches(context));
+    isolated(serviceChecks.schemas, () => checkSchemas(context));
     for (const [index, unsent] of this.load.unsent) {
       const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
       if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);

@@ -1,13 +1,7 @@
 /** What a pass says beside its verdict: what was checked, what was not, and what is suspected. */
 
+import { acceptLine, entryOf } from '../harness/run/accepted-gaps.ts';
 import { describeFailedCheck } from '../harness/run/result.ts';
-import {
-  dependsOnOrder,
-  noCounterpart,
-  secondaryWrite,
-  unmatchedWrite,
-  unreadWrite,
-} from '../kafka-services/checks/excuses.ts';
 import * as services from '../kafka-services/checks/properties.ts';
 import type { TrialResult } from '../trial/run/result.ts';
 import { firstFew } from './format.ts';
@@ -22,48 +16,6 @@ const ofOutputs = [
   services.inputHandled,
 ];
 
-/** These rules say why a missing write may be harmless. They do not show that it is. */
-const undecidedRules = [
-  dependsOnOrder,
-  noCounterpart,
-  secondaryWrite,
-  unmatchedWrite,
-  unreadWrite,
-].map(({ name }) => name);
-
-/** What the checks and the faults left open. */
-function gapsOf(runs: readonly TrialResult[]): string[] {
-  const all = runs.flatMap(({ warnings = [] }) => warnings);
-  const writes = all.reduce(
-    (sum, one) => sum + (undecidedRules.includes(one.rule) ? one.count : 0),
-    0,
-  );
-  const named = (start: string, rule: string, field: 'subject' | 'detail'): string[] => {
-    const names = new Set(all.flatMap((one) => (one.rule === rule ? one[field] : [])));
-    return names.size === 0 ? [] : [`${start} ${printable(firstFew([...names], 2))}`];
-  };
-  return [
-    ...(writes > 0
-      ? [`${writes} missing ${writes === 1 ? 'write is' : 'writes are'} unexplained`]
-      : []),
-    ...named('handled could not check', 'service-not-checked', 'subject'),
-    ...named('after the faults, no request succeeded at', 'not-recovered', 'detail'),
-    ...named('faults ended early, while waiting for', 'faults-left-out', 'detail'),
-    ...named('inputs ended early in', 'load-exhausted', 'subject'),
-    ...named('a recovery could not be judged for', 'recovery-not-checked', 'subject'),
-    ...named('id or filter changed its answers in', 'callback-changed', 'subject'),
-    ...named('readers may get a key out of order in', 'key-changed', 'subject'),
-    ...named('outputs did not fit the schema of', 'schema-mismatch', 'detail'),
-    ...named('the load could not send', 'field-not-sent', 'detail'),
-    ...named('no flow covers', 'outside-flows', 'subject'),
-    ...named('flows may not cover', 'writer-unknown', 'subject'),
-    ...named('no fault could reach', 'no-fault-point', 'detail'),
-    ...named('could not read the requests to', 'protocol-not-read', 'detail'),
-    ...named('a power loss could not lose the writes of', 'writes-not-lost', 'subject'),
-    ...named('nothing read what survived on', 'loss-not-read', 'subject'),
-  ];
-}
-
 export const lacksExpect = ({ warnings = [] }: TrialResult): boolean =>
   warnings.some(({ rule }) => rule === 'loss-not-checked');
 
@@ -72,12 +24,17 @@ export function checkedNote(runs: readonly TrialResult[]): string | null {
   const isChecked = (properties: readonly { readonly name: string }[]): boolean =>
     runs.every(({ exercised = {} }) => properties.some(({ name }) => name in exercised));
   const delivery = isChecked([services.serviceReceivesRecords]);
-  const gaps = gapsOf(runs).join('; ');
-  if (gaps !== '') {
+  const gaps = runs
+    .flatMap(({ warnings = [] }) => warnings)
+    .filter((one) => one.class === 'not-checked' && one.rule !== 'loss-not-checked');
+  if (gaps.length > 0) {
     const checked = [delivery && 'delivery', isChecked(services.flowProperties) && 'flows']
       .filter(Boolean)
       .join(' and ');
-    return checked ? `checked ${checked}; ${gaps}` : gaps;
+    // `acceptedNote` names the gaps of a run that lists them.
+    const names = runs.every((run) => run.gaps) ? [] : [...new Set(gaps.map(({ rule }) => rule))];
+    const notes = [checked && `checked ${checked}`, names[0] && `gaps: ${names.join(', ')}`];
+    return notes.filter(Boolean).join('; ') || null;
   }
   if (isChecked(ofOutputs)) return delivery ? 'checked delivery and outputs' : 'checked outputs';
   if (delivery) return 'checked delivery, not outputs';
@@ -123,9 +80,19 @@ export const leftOutLines = (runs: readonly TrialResult[]): string =>
 /** The gaps of `acceptGaps` that the runs had. */
 export function acceptedNote(runs: readonly TrialResult[]): string | null {
   const all = runs.flatMap(({ gaps = [] }) => gaps);
-  const names = new Set(all.flatMap(({ name, accepted }) => (accepted ? name : [])));
-  return names.size === 0 ? null : printable(`accepted gaps: ${[...names].join(', ')}`);
+  const names = new Set(all.flatMap((one) => (one.accepted ? entryOf(one) : [])));
+  return names.size === 0 ? null : printable(`accepted gaps: ${firstFew([...names], 3)}`);
 }
+
+/** One line that accepts the gaps of all seeds, for each scenario whose seeds differ in them. */
+export const acceptLines = (runs: readonly TrialResult[]): string =>
+  [...groupByScenario(runs.filter(({ acceptGaps }) => acceptGaps))]
+    .filter(([, own]) => new Set(own.map(({ acceptGaps }) => `${acceptGaps}`)).size > 1)
+    .map(([name, own]) => {
+      const line = acceptLine(own.flatMap(({ acceptGaps }) => acceptGaps!));
+      return `${printable(`To accept the gaps of all seeds, give ${name} ${line}`)}\n`;
+    })
+    .join('');
 
 /** The properties of `mayBreak` that passing trials violated. */
 export function toleratedNote(runs: readonly TrialResult[]): string | null {

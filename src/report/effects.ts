@@ -71,9 +71,7 @@ export function effectLines(records: readonly TrialResult[]): string {
     );
     if (open.length > mostLines) lines.push(`  and ${open.length - mostLines} more\n`);
     if (open.length > 0)
-      lines.push(
-        `  To cover the rest, ${hasPassed ? advice[remedy] : 'fix the failures or leave out their faults'}.\n`,
-      );
+      lines.push(`  To cover the rest, ${hasPassed ? advice[remedy] : 'fix the failures'}.\n`);
     const pairs = rows.flatMap(({ applicable }) => applicable).filter(isPair).length;
     const unmet = rows.flatMap(({ missing }) => missing).filter(isPair).length;
     if (pairs > unmet)

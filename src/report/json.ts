@@ -78,6 +78,7 @@ function runOf(record: RunRecord) {
     strict: record.strict,
     gaps: record.gaps,
     incomplete: record.incomplete,
+    acceptGaps: record.acceptGaps,
     notChecked: record.notChecked,
     exercised: record.exercised,
     anomalies: record.anomalies,

@@ -103,6 +103,9 @@ const run = z.looseObject({
     .array(
       z.looseObject({
         name: z.string(),
+        outcome: z.string().optional(),
+        subject: z.string().optional(),
+        entry: z.string().optional().describe('its entry in acceptGaps, if not name:subject'),
         message: z.string(),
         remedy: z.string(),
         accepted: z.boolean(),
@@ -110,9 +113,13 @@ const run = z.looseObject({
     )
     .optional()
     .describe(
-      'set with complete: what the run did not check, and whether the scenario accepts that',
+      'unless complete is false: what the run did not check, and whether the scenario accepts that',
     ),
   incomplete: z.literal(true).optional().describe('set if only its gaps kept the run from passing'),
+  acceptGaps: z
+    .array(z.string())
+    .optional()
+    .describe("with incomplete: the scenario's acceptGaps with which the run would pass"),
   notChecked: z
     .array(z.string())
     .optional()
@@ -168,6 +175,7 @@ const run = z.looseObject({
         rule: z.string(),
         kind: z.enum(['allowed', 'excused', 'warning']),
         class: z.enum(['allowed', 'advice', 'not-checked']).optional(),
+        outcome: z.string().optional().describe('what its rule means, such as set-aside'),
         subject: z.string().describe('the service or flow'),
         count,
         message: z.string().describe('the first case, in one sentence'),

@@ -100,6 +100,9 @@ function excerpt(message: string): string {
   return start === message ? message : `${start}…`;
 }
 
+/** The outcomes whose warnings are no anomalies. Only `--coverage` lists them with the others. */
+export const printedElsewhere: readonly string[] = ['coverage', 'explanation', 'progress'];
+
 /** A line for each rule and subject, with its number of cases and its first example. */
 export function warningLines(
   records: readonly TrialResult[],
@@ -123,7 +126,7 @@ export function warningLines(
       records.length === 1
         ? `${grouped(cases)}×`
         : `${grouped(cases)}× in ${trials} of the trials, first in ${where}`;
-    return `! ${first.kind}: ${first.rule} (${count}): ${printable(first.kind === 'excused' ? excerpt(first.message) : first.message)}\n`;
+    return `! ${first.outcome ?? first.kind}: ${first.rule} (${count}): ${printable(first.kind === 'excused' ? excerpt(first.message) : first.message)}\n`;
   });
   return lines.join('');
 }
@@ -170,7 +173,7 @@ export function regressionLines(records: readonly TrialResult[]): string {
     if (regression === undefined || verdict === 'inconclusive') return '';
     const { trials, held } = regression;
     if (verdict === 'pass')
-      return `${scenario}: fixed: the situation occurred ${counted(held, 'time')} and held\n`;
+      return `${scenario}: passes: the situation occurred ${counted(held, 'time')} and held\n`;
     return `${scenario}: still fails${trials > 1 ? ', with the same kind of fault at another moment' : ''}\n`;
   });
   return lines.join('');

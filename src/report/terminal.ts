@@ -1,12 +1,14 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
 
 import { microsToMs } from '../base/time.ts';
+import type { Warning } from '../services/checks/warnings.ts';
 import { propertyOf } from '../trial/checks/registry.ts';
 import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { anomalyLine, lossNote } from './anomalies.ts';
 import { checkedOf } from './checked.ts';
 import {
   acceptedNote,
+  acceptLines,
   checkedNote,
   failedDiagnostics,
   hasSuspicions,
@@ -28,7 +30,6 @@ import {
   isCommit,
   table,
 } from './format.ts';
-import { withoutLine } from './left-out-fault.ts';
 import { editNote, mutedIn, outcomeOf, problemsOf } from './outcome.ts';
 import { skewTable } from './partition-load.ts';
 import { shortPass } from './pass/short-pass.ts';
@@ -48,6 +49,7 @@ import {
   bugInWords,
   identityOf,
   lackCluster,
+  printedElsewhere,
   regressionLines,
   serviceTable,
   standInLines,
@@ -75,6 +77,25 @@ export interface TerminalOptions {
 
 export function terminalReporter(options: TerminalOptions): Reporter {
   let planned: number | null = 0;
+  const printed = new Set<string>();
+  const progressOf = ({ warnings = [] }: RunRecord): string =>
+    warnings
+      .filter(({ outcome, message }) => outcome === 'progress' && !printed.has(message))
+      .map(({ message }) => {
+        printed.add(message);
+        return `${printable(message)}\n`;
+      })
+      .join('');
+  const resultOf: NonNullable<Reporter['record']> = (record, like) => {
+    if (record.verdict === 'pass' && !hasSuspicions(record))
+      return options.verbose ? `${passLine(record)}\n` : '';
+    const again = options.reproduce(record);
+    if (like === null || options.verbose) return describeFailure(record, again);
+    return (
+      `${mark(record)} ${record.scenario}  seed ${record.seed}  same failure as seed ` +
+      `${like}: ${again}\n`
+    );
+  };
   return {
     begin(sweep) {
       planned = sweep.runs;
@@ -86,16 +107,7 @@ export function terminalReporter(options: TerminalOptions): Reporter {
     },
     replayed: (known) =>
       `replayed known failures:\n${known.map((one) => `  ${replayedLine(one)}\n`).join('')}`,
-    record(record, like) {
-      if (record.verdict === 'pass' && !hasSuspicions(record))
-        return options.verbose ? `${passLine(record)}\n` : '';
-      const again = options.reproduce(record);
-      if (like === null || options.verbose) return describeFailure(record, again);
-      return (
-        `${mark(record)} ${record.scenario}  seed ${record.seed}  same failure as seed ` +
-        `${like}: ${again}\n`
-      );
-    },
+    record: (record, like) => progressOf(record) + resultOf(record, like),
     end(end) {
       const { records } = end;
       const summary = records.length === 0 ? '' : `${summaryTable(records)}\n\n`;
@@ -115,10 +127,13 @@ function details(end: SweepEnd): string {
   const coverage = end.coverage === null ? '' : `${coverageTables(end.coverage, checked)}\n`;
   const anomalies = coverage === '' ? anomalyLine(checked, records, '--coverage lists them') : '';
   const failures = end.failures.length === 0 ? '' : `${failureTable(end.failures)}\n\n`;
-  const warnings = warningLines(records) + standInLines(records) + regressionLines(records);
+  const isListed = ({ outcome = '' }: Warning): boolean =>
+    coverage !== '' || !printedElsewhere.includes(outcome);
+  const warnings =
+    warningLines(records, isListed) + standInLines(records) + regressionLines(records);
   const services = serviceTable(records) + effectLines(records) + snapshotLines(end);
   const notChecked = notCheckedLines(records, coverage !== '');
-  return `${services}${warnings && `${warnings}\n`}${coverage}${failures}${anomalies}${notChecked}`;
+  return `${services}${warnings && `${warnings}\n`}${coverage}${failures}${anomalies}${notChecked}${acceptLines(records)}`;
 }
 
 /**
@@ -152,11 +167,12 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
         ? '  needs a fault: it does not happen with the same inputs and no faults\n'
         : '  needs no fault: the service also fails with the same inputs and no faults\n',
     );
-  heads.push(withoutLine(record));
-  // A client often learns only that its connection was closed.
-  const rejections = record.warnings?.filter(({ rule }) => rule === 'rejected-by-broker') ?? [];
-  for (const { message } of rejections.slice(0, 3))
-    heads.push(`  broker log: ${printable(message)}\n`);
+  const notes = record.warnings?.filter(({ outcome }) => outcome === 'explanation') ?? [];
+  for (const [rule, same] of Map.groupBy(notes, (one) => one.rule))
+    for (const { message } of same.slice(0, 3))
+      heads.push(
+        `  ${rule === 'rejected-by-broker' ? 'broker log' : 'note'}: ${printable(message)}\n`,
+      );
   const faults = record.faults.length;
   const effective = record.faults.filter((fault) => fault.tookEffect).length;
   const plan = `  plan: ${counted(faults, 'fault')}, ${effective} took effect   ${identityOf(record)}\n`;

@@ -38,7 +38,7 @@ export interface TrialInput {
   readonly plan?: Plan | BasePlan;
   /** Whether a suspicion fails the trial. `ORDEAL_STRICT=1` makes every trial strict. */
   readonly strict?: boolean | undefined;
-  /** If true, a gap makes a trial inconclusive, as with the scenario's `complete`. */
+  /** Whether a gap makes a trial inconclusive. Default: the scenario's `complete`. */
   readonly complete?: boolean | undefined;
   /** Aborts the trial, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
@@ -215,7 +215,7 @@ export function explain(
   const { result, plan } = given;
   return describeFailure(
     result,
-    `trial(scenario, { seed: '${result.seed}', plan${result.strict ? ', strict: true' : ''}${result.incomplete ? ', complete: true' : ''} }), plan: ${JSON.stringify(plan)}`,
+    `trial(scenario, { seed: '${result.seed}', plan${result.strict ? ', strict: true' : ''} }), plan: ${JSON.stringify(plan)}`,
   );
 }
 

@@ -24,5 +24,4 @@ export default scenario({
   // Seeds with random crashes, pauses and partitions inject them for this long.
   phases: { chaosMs: 30_000 },
   // A trial is inconclusive if it leaves something unchecked (ordeal docs warnings).
-  complete: true,
 });

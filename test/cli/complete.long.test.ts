@@ -9,49 +9,50 @@ const folder = new ScenarioFolder();
 afterAll(() => folder.remove());
 const ordeal = (line) => capturedIn(folder, ...line.split(' '));
 
-const fields = `...${folder.fieldsOf('calm')}, apache: { upgrade: 'finalize' }`;
+const fault = {
+  target: 'b1',
+  when: { event: 'http-response' },
+  durationMs: 100,
+  kind: 'lost-response',
+};
+const fields = `...${folder.fieldsOf('calm')}, faults: { script: [${JSON.stringify(fault)}] }`;
+const entry = 'fault-without-effect:lost-response';
 folder.write('open.ts', `export default { ${fields}, name: 'open' };`);
+folder.write('lax.ts', `export default { ${fields}, name: 'lax', complete: false };`);
 folder.write(
   'accepted.ts',
-  `export default { ${fields}, name: 'accepted', acceptGaps: ['apache-not-used'] };`,
+  `export default { ${fields}, name: 'accepted', acceptGaps: ['${entry}'] };`,
 );
 
-it.each(['run --seed 1 -j1', 'replay --seed 1', 'hunt --budget 1t -j1'])(
+it.each(['run --seed 1 -j1', 'replay --seed 1'])(
   '%s exits with 2 only for a gap that is not accepted',
   async (command) => {
-    expect((await ordeal(`${command} open.ts`)).code).toBe(0);
-    expect(await ordeal(`${command} open.ts --complete`)).toMatchObject({
+    expect(await ordeal(`${command} open.ts`)).toMatchObject({
       code: 2,
-      stdout: expect.stringMatching(
-        /acceptGaps: \['apache-not-used'\].*reproduce: [^\n]* --complete\n/s,
-      ),
+      stdout: expect.stringContaining(`acceptGaps: ['${entry}']\n`),
     });
-    expect(await ordeal(`${command} accepted.ts --complete`)).toMatchObject({
+    expect(await ordeal(`${command} accepted.ts`)).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('accepted gaps: apache-not-used'),
+      stdout: expect.stringContaining(`accepted gaps: ${entry}`),
+    });
+    expect((await ordeal(`${command} open.ts --no-complete`)).code).toBe(0);
+    expect((await ordeal(`${command} lax.ts`)).code).toBe(0);
+    expect(await ordeal(`${command} lax.ts --complete`)).toMatchObject({
+      code: 2,
+      stdout: expect.stringMatching(/reproduce: [^\n]* --complete\n/),
     });
   },
 );
 
 it('finds a scripted fault without effect in a saved plan, and stores the gap', async () => {
-  const fault = {
-    target: 'b1',
-    when: { event: 'http-response' },
-    durationMs: 100,
-    kind: 'lost-response',
-  };
-  folder.write(
-    'idle.ts',
-    `export default { ...${folder.fieldsOf('calm')}, name: 'idle', faults: { script: [${JSON.stringify(fault)}] } };`,
-  );
-  const { stdout, stderr } = await ordeal('run idle.ts --seed 1 -j1 --complete');
+  const { stdout, stderr } = await ordeal('run open.ts --seed 1 -j1');
   expect(JSON.parse(folder.read('reports/latest/results.json')).runs, stderr).toMatchObject([
     { incomplete: true, gaps: [{ name: 'fault-without-effect', accepted: false }] },
   ]);
   expect((await ordeal(/replay .*--plan.*/.exec(stdout)[0])).code).toBe(2);
 });
 
-it('explores past a gap, and does not merge a shard that ran without the flag', async () => {
+it('gives a service ten seeds, explores past a gap, and merges no shard that hid it', async () => {
   folder.write(
     'api.mjs',
     "import http from 'node:http'; http.createServer((_, response) => response.end()).listen(80);",
@@ -66,14 +67,16 @@ it('explores past a gap, and does not merge a shard that ran without the flag', 
   };`,
   );
   const stored = () => JSON.parse(folder.read('reports/api/explore/explore.json'));
-  const merge = 'explore api.ts --complete --merge reports/api/explore/explore.json';
-  expect((await ordeal('explore api.ts -j1')).code).toBe(0);
+  const merge = 'explore api.ts --merge reports/api/explore/explore.json';
+  expect((await ordeal('run api.ts calm.ts -j1')).stdout).toMatch(/api +10 .*\ncalm +1 /);
+  expect((await ordeal('hunt api.ts --budget 1t -j1')).code).toBe(2);
+  expect((await ordeal('explore api.ts -j1 --no-complete')).code).toBe(0);
   const { rows } = stored();
   expect(await ordeal(merge)).toMatchObject({
     code: 2,
-    stdout: expect.stringContaining('ran without --complete'),
+    stdout: expect.stringContaining('did not report its gaps'),
   });
-  expect((await ordeal('explore api.ts -j1 --complete')).code).toBe(2);
+  expect((await ordeal('explore api.ts -j1')).code).toBe(2);
   expect(stored()).toMatchObject({
     rows,
     complete: true,
@@ -90,6 +93,6 @@ it('does not merge shards of which only one has the flag', async () => {
 });
 
 it('keeps the flag in the queue and in the journal', () => {
-  expect(portable({ complete: true }).complete).toBe(true);
-  expect(selectionFlagsOf({ complete: true })).toEqual({ complete: true });
+  expect(portable({ complete: false }).complete).toBe(false);
+  expect(selectionFlagsOf({ complete: false })).toEqual({ complete: false });
 });

@@ -5,7 +5,8 @@ import { propertyLabel, renamedProperties } from '../../src/kafka-suite/checks/n
 import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
-import { builtInWarnings, gapNames } from '../../src/trial/checks/warnings.ts';
+import { generalGapNames } from '../../src/harness/run/gaps.ts';
+import { builtInWarnings } from '../../src/services/checks/warning-rules.ts';
 import { anchorsOf, fencesOf, filesIn, guides, pages, read, root, withoutFences } from './pages.ts';
 
 const written = pages.filter(
@@ -48,21 +49,18 @@ describe('the manual', () => {
     }
   });
 
-  it('lists every warning under its class, and every gap', () => {
-    const sections = read('docs/reference/warnings.md').split(/^## /m);
-    const namesUnder = (heading: string): string[] =>
-      sections
-        .find((one) => one.startsWith(heading))!
-        .match(/^\| `[^|]+/gm)!
-        .flatMap((cell) => cell.match(/[\w-]+/g)!);
+  it('lists every warning under its class and its outcome, and every gap', () => {
     const classes = { 'Not checked': 'not-checked', Allowed: 'allowed', Advice: 'advice' };
-    const listed = Object.entries(classes).flatMap(([heading, name]) =>
-      namesUnder(heading).map((rule) => `${rule} ${name}`),
+    const page = read('docs/reference/warnings.md');
+    const listed = [...page.matchAll(/^\| `([\w-]+)` \|/gm)].map(({ 1: rule, index }) => {
+      const heading = (level) => page.slice(0, index).split(`\n${level} `).at(-1).split('\n')[0];
+      return `${rule} ${classes[heading('##')]} ${heading('###')}`;
+    });
+    const isGeneral = (line) => generalGapNames.includes(line.split(' ')[0]);
+    expect(listed.filter(isGeneral)).toHaveLength(generalGapNames.length);
+    expect(listed.filter((one) => !isGeneral(one)).sort()).toEqual(
+      [...builtInWarnings].map(([rule, one]) => `${rule} ${one.class} \`${one.outcome}\``).sort(),
     );
-    expect(listed.sort()).toEqual(
-      [...builtInWarnings].map(([rule, one]) => `${rule} ${one.class}`).sort(),
-    );
-    expect(['Gaps', 'Not checked'].flatMap(namesUnder).sort()).toEqual(gapNames.toSorted());
   });
 
   it('uses no old name outside the reference', () => {

@@ -80,6 +80,7 @@ export const base = {
   topics: topics('orders', 'payments'),
   load: [{ topic: 'orders', perSecond: 10, record: order }],
   faults: {},
+  acceptGaps: ['loss-not-checked'],
   phases: { warmUpMs: 0, chaosMs: 5_000, calmMs: 500 },
 };
 

@@ -69,13 +69,43 @@ describe(name, () => {
     expect(await under('earliest')).toMatchObject(passes);
   });
 
-  it('allows the records before the first start, also of each new group', async () => {
+  it('allows the records before the first start', async () => {
     const late = script({ kind: 'late-start', target: 'billing', atMs: 0 });
     const first = await run(billing(undefined, latest), { ...late, phases });
     expect(first).toMatchObject(passesWith('before-first-start'));
+  });
+
+  it('fails a restart in a new group, unless that group begins at the earliest offset', async () => {
     let starts = 0;
-    const random = (host, told) => neverCommits({ ...latest, groupId: `g${starts++}` })(host, told);
-    expect(await run(random, { ...crash, phases })).toMatchObject(passesWith('before-first-start'));
+    const random = (options) => (host, told) =>
+      neverCommits({ ...options, groupId: `g${starts++}` })(host, told);
+    const outcome = await run(random(latest), { ...crash, phases });
+    expect(outcome).toMatchObject(failsBy('new-group'));
+    expect(serviceReceivesRecords.say(outcome.about)).toContain(`mayBreak: ['${name}']`);
+    expect(await run(random({}), { ...crash, phases })).toMatchObject(passes);
+    const declared = { ...crash, phases, machine: { mayBreak: [name] } };
+    expect(await run(random(latest), declared)).toMatchObject(passes);
+  });
+
+  it('fails a seek to the end at each start', async () => {
+    const entry = new URL('./fixtures/seeks-at-start.mjs', import.meta.url);
+    const given = { ...script({ kind: 'crash', target: 'billing', atMs: 2_000 }), phases };
+    const outcome = await run(billing(), { ...given, machines: { billing: { entry } } });
+    expect(outcome).toMatchObject(failsBy('seek'));
+  });
+
+  it('allows a restart after an operator has moved the offsets', async () => {
+    const operator = program(async ({ client, sleep }) => {
+      await sleep(10_000);
+      const offsets = [0, 1].map((partition) => ({ topic: 'orders', partition, offset: 30 }));
+      await client.groupAdmin().alterConsumerGroupOffsets('billing', offsets);
+    });
+    const outcome = await run(billing(), {
+      ...script({ kind: 'crash', target: 'billing', durationMs: 12_000 }),
+      machines: { operator: { program: operator, mayIdle: true } },
+      phases: { ...phases, chaosMs: 15_000 },
+    });
+    expect(outcome).toMatchObject(passesWith('skipped-by-seek'));
   });
 
   it('allows a seek to the end, also by a consumer that never commits', async () => {
@@ -182,15 +212,16 @@ describe(name, () => {
   it('leaves a scenario its own expectations', async () => {
     const own = property({ name: 'own', sentence: 'a record is lost', say: () => 'lost' });
     const custom = { checks: { properties: [own] } };
-    const verdictOf = async (more) => (await skipping(more)).verdict;
+    const acceptGaps = [...base.acceptGaps, 'skipped-beside-expected:billing'];
+    const verdictOf = async (more) => (await skipping({ acceptGaps, ...more })).verdict;
     expect(await verdictOf({ expect: paid(), breaks: 'flow-at-least-once' })).toBe('pass');
     const tolerant = await skipping({ expect: paid(), mayBreak: ['flow-at-least-once'] });
-    expect(tolerant.verdict).toBe('pass');
+    expect(tolerant.verdict).toBe('inconclusive');
     expect(tolerant.warned).toContain('skipped-beside-expected');
     expect(await verdictOf({ mayBreak: ['flow-at-least-once'] })).toBe('fail');
     expect(await verdictOf({ breaks: name })).toBe('pass');
     expect(await verdictOf({ machine: { mayBreak: [name] } })).toBe('pass');
-    expect(await skipping({ ...custom, mayBreak: ['own'] })).toMatchObject(
+    expect(await skipping({ ...custom, acceptGaps, mayBreak: ['own'] })).toMatchObject(
       passesWith('skipped-beside-expected'),
     );
     expect(await verdictOf({ ...custom, mayBreak: ['service-stops'] })).toBe('fail');

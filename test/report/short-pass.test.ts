@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { notableRules } from '../../src/report/pass/short-pass.ts';
 import { terminalReporter } from '../../src/report/terminal.ts';
+import { builtInWarnings } from '../../src/services/checks/warning-rules.ts';
 import { scenarioCommand } from '../../src/sweep/results/reproduce.ts';
-import { builtInWarnings } from '../../src/trial/checks/warnings.ts';
 import { end, failed, passed, reproduce } from './records.ts';
 
 const commandFor = ({ scenario }, command) => `ordeal ${command} ${scenario}`;

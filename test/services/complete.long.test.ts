@@ -4,29 +4,27 @@ import { hunt, property, run, scenario, shrink, trial } from '../../src/index.ts
 import { gapsOf } from '../../src/trial/run/gaps.ts';
 import { runOnce } from '../../src/trial/run/trial.ts';
 import { base, billing, crashAfter, paid, script } from '../kafka-services/kit.ts';
-import { billing as realBilling } from '../processes/kit.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
 const machinesOf = (program) => ({ billing: { program, catchUpWithinMs: 20_000 } });
-const checked = { ...base, machines: machinesOf(billing()), expect: paid() };
+const checked = { ...base, machines: machinesOf(billing()), expect: paid(), acceptGaps: [] };
 const unchecked = { ...checked, expect: [] };
 const longLoad = [{ ...base.load[0], count: 500 }];
 
 async function verdictAndGaps(given, options = {}) {
-  const { result } = await trial(given, { complete: true, ...options });
+  const { result } = await trial(given, options);
   return [result.verdict, ...result.gaps.map(({ name }) => name)];
 }
 
 it('passes a correct service whose warnings are all allowed', async () => {
-  const { result } = await trial({ ...checked, ...crashAfter('produce'), complete: true });
+  const { result } = await trial({ ...checked, ...crashAfter('produce') });
   expect(result).toMatchObject({ verdict: 'pass', gaps: [], warnings: [{ class: 'allowed' }] });
 });
 
 it.each([
   ['loss-not-checked', unchecked],
   ['load-not-sent', { ...checked, load: longLoad }],
-  ['apache-not-used', { ...checked, apache: { upgrade: 'roll-back' } }],
   [
     'fault-without-effect',
     {
@@ -35,7 +33,7 @@ it.each([
     },
   ],
 ])('changes only the verdict of a trial with the gap %s', async (name, given) => {
-  const [before, after] = [await trial(given), await trial({ ...given, complete: true })];
+  const [before, after] = [await trial({ ...given, complete: false }), await trial(given)];
   expect(before.result.verdict).toBe('pass');
   expect(after.result).toMatchObject({
     verdict: 'inconclusive',
@@ -43,29 +41,45 @@ it.each([
     warnings: before.result.warnings,
   });
   expect(after.plan).toEqual(before.plan);
-  expect(await verdictAndGaps({ ...given, acceptGaps: [name] }, { plan: before.plan })).toEqual([
-    'pass',
-    name,
-  ]);
+  for (const acceptGaps of [[name], after.result.acceptGaps])
+    expect(await verdictAndGaps({ ...given, acceptGaps })).toEqual(['pass', name]);
 });
 
-it.each(['los-not-checked', 'dead-lettered'])('rejects %s in acceptGaps', (name) => {
-  expect(() => scenario({ ...checked, acceptGaps: [name] })).toThrow(
-    new RegExp(`acceptGaps.0: expected the name of a gap .*loss-not-checked.*, not "${name}"`),
+it('accepts the gap of one consumer, and not that of another', async () => {
+  const reader = (groupId) => ({
+    program: billing((_, { commit }) => commit().then(() => true), { groupId }),
+  });
+  const machines = { ...checked.machines, audit: reader('audit'), mail: reader('mail') };
+  const given = { ...checked, machines, acceptGaps: ['outside-flows:audit'] };
+  const { result } = await trial(given);
+  expect(result.reason).toMatch(
+    /^[^.]*\. outside-flows: .* mail .* acceptGaps: \['outside-flows:audit', 'outside-flows:mail'\]$/,
   );
+  expect((await trial({ ...given, acceptGaps: result.acceptGaps })).result.verdict).toBe('pass');
 });
 
-it('counts real time as a gap unless the scenario asks for it', async () => {
-  vi.stubEnv('ORDEAL_REAL_TIME', '1');
-  expect(await verdictAndGaps(realBilling({}))).toEqual(['inconclusive', 'real-time-fallback']);
-  expect(await verdictAndGaps(realBilling({ realTime: true }))).toEqual(['pass']);
+it.each([
+  ['apache.upgrade', { apache: { upgrade: 'roll-back' } }],
+  ['hostPath', { hostPath: true }],
+  ['fileSystem', { fileSystem: 'ext4', machines: {}, expect: [] }],
+])('refuses %s in a trial that would ignore it', async (field, more) => {
+  await expect(trial({ ...checked, ...more })).rejects.toThrow(`${field} has no effect, because`);
 });
+
+it.each(['los-not-checked', 'dead-lettered', 'apache-not-used'])(
+  'rejects %s in acceptGaps',
+  (name) => {
+    expect(() => scenario({ ...checked, acceptGaps: [name] })).toThrow(
+      new RegExp(`acceptGaps.0: expected name:subject .*loss-not-checked.*, not "${name}"`),
+    );
+  },
+);
 
 it("counts the exception of a scenario's own diagnostic as a gap", async () => {
   vi.stubEnv('ORDEAL_STRICT', '0');
   const own = property({ name: 'own', sentence: 'it holds', say: () => '', tier: 'diagnostic' });
   const given = { ...checked, checks: { properties: [own], checkers: [() => JSON.parse('')] } };
-  expect((await trial(given)).result.verdict).toBe('pass');
+  expect((await trial(given, { complete: false })).result.verdict).toBe('pass');
   expect(await verdictAndGaps(given)).toEqual(['inconclusive', 'check-threw']);
 });
 
@@ -93,7 +107,7 @@ it('shrinks a failure with a gap, and passes its regression after the fix', asyn
     await send('payments', record);
     return true;
   });
-  const fixed = { ...checked, ...crashAfter('commit', 10), load: longLoad, complete: true };
+  const fixed = { ...checked, ...crashAfter('commit', 10), load: longLoad };
   const { plan, result } = await shrink(
     { ...fixed, machines: machinesOf(commitsFirst) },
     { runs: 20 },
@@ -101,16 +115,16 @@ it('shrinks a failure with a gap, and passes its regression after the fix', asyn
   expect(result.verdict).toBe('fail');
   const passing = (await trial({ ...fixed, plan })).result;
   expect(passing.verdict).toBe('pass');
-  expect((await trial({ ...fixed, plan, apache: { upgrade: 'finalize' } })).result).toMatchObject({
+  expect((await trial({ ...fixed, plan, expect: [] })).result).toMatchObject({
     incomplete: true,
-    regression: passing.regression,
+    regression: { held: passing.regression.held },
   });
 });
 
-it('takes the option in run and hunt', async () => {
-  expect(await run(unchecked, { seeds: 1, complete: true })).toMatchObject([{ incomplete: true }]);
-  await expect(hunt(unchecked, { trials: 1, complete: true })).rejects.toThrow(
-    /^seed .*loss-not-checked/,
-  );
-  expect(await hunt(checked, { trials: 1, complete: true })).toBeNull();
+it('counts gaps in run and hunt, unless the option turns that off', async () => {
+  expect(await run(unchecked, { seeds: 1 })).toMatchObject([{ incomplete: true }]);
+  expect(await run(unchecked, { seeds: 1, complete: false })).toMatchObject([{ verdict: 'pass' }]);
+  await expect(hunt(unchecked, { trials: 1 })).rejects.toThrow(/^seed .*loss-not-checked/);
+  expect(await hunt(unchecked, { trials: 1, complete: false })).toBeNull();
+  expect(await hunt(checked, { trials: 1 })).toBeNull();
 });

@@ -36,7 +36,7 @@ it('still fails after an edit that moves the window, with a plan that replays', 
 it('passes with the fix, and says how often the situation occurred', async () => {
   const { result } = await trial(regression(billing()));
   expect(regressionLines([result])).toBe(
-    'services: fixed: the situation occurred 4 times and held\n',
+    'services: passes: the situation occurred 4 times and held\n',
   );
 });
 

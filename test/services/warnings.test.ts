@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import * as excuses from '../../src/kafka-services/checks/excuses.ts';
-import { warningRules } from '../../src/services/checks/warning-rules.ts';
 import { Warnings } from '../../src/services/checks/warnings.ts';
 
 const emitted = (why) => {
@@ -9,14 +8,23 @@ const emitted = (why) => {
   return warnings.all[0];
 };
 
-it('gives every built-in warning a class, and every gap a remedy', () => {
-  const all = [...Object.entries(warningRules), ...Object.values(excuses).map((one) => [one, one])];
-  for (const [why, definition] of all) {
-    const warning = emitted(why);
-    expect(['allowed', 'advice', 'not-checked'], warning.rule).toContain(definition.class);
-    expect(warning.class, warning.rule).toBe(definition.class);
-    expect(Boolean(definition.remedy), warning.rule).toBe(definition.class === 'not-checked');
-  }
+it('gives every built-in excuse of services an outcome', () => {
+  for (const excuse of Object.values(excuses))
+    expect(emitted(excuse), excuse.name).toHaveProperty('outcome');
+});
+
+it.each([
+  ['depends-on-order', 'write-unexplained', 'not-checked'],
+  ['key-in-several-partitions', 'service-not-checked', 'not-checked'],
+  ['timer-pending', 'not-observed', 'not-checked'],
+  ['snapshots-differed', 'not-observed', 'not-checked'],
+  ['load-exhausted', 'fault-not-tested', 'not-checked'],
+  ['refused-call', 'environment-lacks', 'not-checked'],
+  ['not-reached', 'declared', 'allowed'],
+  ['dead-lettered', 'set-aside', 'allowed'],
+  ['host-counter', 'inexact', 'advice'],
+])('gives %s the outcome %s, of the class %s', (rule, outcome, name) => {
+  expect(emitted(rule)).toMatchObject({ outcome, class: name });
 });
 
 it("classifies a user's own excuse and rule, which have no class", () => {

@@ -57,7 +57,6 @@ export default scenario({
     cluster: ['kafka:9092', 'localhost:29092', 'kafka:29092'],
   },
   // A trial is inconclusive if it leaves something unchecked (ordeal docs warnings).
-  complete: true,
   // Ordeal may not read the protocol of a server. Only a flow with `read` checks what that stores.
   acceptGaps: ['protocol-not-read'],
   workload: { producers: 0, consumers: 0 },

@@ -76,6 +76,7 @@ async function simulatedServices(): Promise<Finding> {
       machines: { api: { entry: packageFile('bin/doctor-service.js') } },
       load: [{ http: 'http://api:8080/', perSecond: 5, request: () => ({}) }],
       faults: {},
+      acceptGaps: ['loss-not-checked'],
       phases: { warmUpMs: 0, chaosMs: 1_000, calmMs: 0 },
     });
     return result.verdict === 'pass'

@@ -118,7 +118,7 @@ class Session {
       cluster: scenario.cluster,
       seed,
       shard,
-      complete: flags.complete,
+      complete: flags.complete ?? true,
       ...explored,
       problems,
       failures: this.#listed,

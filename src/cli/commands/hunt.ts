@@ -58,7 +58,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
   const known = readStore(storeFolder(flags.outputDir ?? 'reports'), () => {});
   if (flags.corpus !== undefined) openCorpus(flags.corpus);
   const workers = new Workers(workersOf(flags.workers));
-  const findings = new Findings(flags.outputDir);
+  const findings = new Findings(flags);
   return withWorkers([workers], async (interrupted) => {
     const own = names.length > 0 || flags.builtIn ? names : ownScenarios();
     const asked = own.length > 0 ? own : usualSearch;
@@ -204,6 +204,7 @@ class Findings {
   readonly stability = new Stability();
   #hunt: Hunt | null = null;
   readonly #outputDir: string | undefined;
+  readonly #complete: boolean | undefined;
   readonly #failures = new Failures();
   readonly #growth: string[] = [];
   readonly #passed = new Set<string>();
@@ -218,8 +219,9 @@ class Findings {
   #nextTold = 1;
   #reached = 0;
 
-  constructor(outputDir: string | undefined) {
+  constructor({ outputDir, complete }: HuntFlags) {
     this.#outputDir = outputDir;
+    this.#complete = complete;
   }
 
   get failures(): number {
@@ -295,6 +297,7 @@ class Findings {
     const again = withFlagsOf(
       record,
       reproduceCommand(file, record.seed, kept, this.#outputDir ?? null),
+      this.#complete,
     );
     return `trial ${candidate.number}${describeFailure(record, again)}${record.incomplete ? '' : cutShort}`;
   }

@@ -125,6 +125,7 @@ async function replayIn(
   const reproduce = withFlagsOf(
     { ...record, strict: record.strict && !impliesStrict(bug) },
     reproduceCommand(described.asked, seed, again, outputDir, bug, kafka),
+    complete,
   );
   if (flags.logs === true) printLogs(described, trace);
   process.stdout.write(`${told(record, reproduce)}results in ${folder}, trace in ${trace}\n`);

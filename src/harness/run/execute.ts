@@ -97,7 +97,7 @@ function gather(trial: Trial, unfinished: string | null): Finished {
 export function judge({ trial, facts, measured }: Finished, gaps?: readonly Gap[]): BaseOutcome {
   const { system, world, checks, running } = trial;
   const { breaks, mayBreak, acceptGaps } = trial.scenario;
-  const complete = gaps && (trial.options.complete || trial.scenario.complete);
+  const complete = gaps && (trial.options.complete ?? trial.scenario.complete ?? true);
   const { isStrict, doubted } = running;
   const expectations = {
     breaks,

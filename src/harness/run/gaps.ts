@@ -23,13 +23,15 @@ function idleFaults(trial: Trial): Gap[] {
     const kind = trial.running.faults.names?.current(fault.kind) ?? fault.kind;
     return {
       name: faultWithoutEffect,
+      outcome: 'fault-not-tested',
+      subject: kind,
       message: `the scripted ${kind} on ${fault.target} at ${fault.atMs} ms had no effect: ${why}`,
       remedy: "Change the fault's time, target or trigger",
     };
   });
 }
 
-/** The scenario's own diagnostics. Without `complete`, their exceptions are only suspicions. */
+/** The scenario's own diagnostics. With `complete: false`, their exceptions are only suspicions. */
 const thrownChecks = ({ checks, system }: Trial): Gap[] =>
   checks.failedChecks
     .filter(
@@ -38,6 +40,8 @@ const thrownChecks = ({ checks, system }: Trial): Gap[] =>
     )
     .map((one) => ({
       name: checkThrew,
+      outcome: 'not-observed',
+      subject: one.check,
       message: describeFailedCheck(one, String),
       remedy: 'Fix the check',
     }));

@@ -49,7 +49,7 @@ export interface TrialOptions {
   readonly future?: { readonly fromUs: Micros; readonly seed: string } | null;
   /** Strikes by hand while chaos lasts, and says when that is over. */
   readonly hand?: Hand | null;
-  /** If true, a gap makes the trial inconclusive, whatever the scenario's `complete` is. */
+  /** Whether a gap makes the trial inconclusive. Default: the scenario's `complete`. */
   readonly complete?: boolean | undefined;
   /** Keeps the digest after each event, for comparing two runs. */
   readonly recordDigests?: boolean;

@@ -33,8 +33,14 @@ export interface BaseViolationReport {
 
 /** Something that the scenario asked for, and that the trial did not check. */
 export interface Gap {
-  /** The name by which `acceptGaps` accepts it. */
+  /** The rule. In `acceptGaps`, it accepts the gap for all subjects. */
   readonly name: string;
+  /** What the rule means, such as `not-observed`. Missing in results of earlier releases. */
+  readonly outcome?: string;
+  /** The one service, server or topic that it concerns. Missing if it concerns the whole trial. */
+  readonly subject?: string;
+  /** The entry of `acceptGaps` that accepts only this gap, if that is not `name:subject`. */
+  readonly entry?: string;
   readonly message: string;
   readonly remedy: string;
 }
@@ -62,10 +68,12 @@ export interface BaseResult {
   readonly suspicions?: readonly BaseViolationReport[];
   /** Set if the trial was strict, and may pass without that. */
   readonly strict?: true;
-  /** Set with `complete`: what the trial did not check, and whether the scenario accepts that. */
+  /** Unless `complete` is false: what the trial did not check, and whether the scenario accepts that. */
   readonly gaps?: readonly (Gap & { readonly accepted: boolean })[];
   /** Set if only its gaps kept the trial from passing. */
   readonly incomplete?: true;
+  /** With `incomplete`: the scenario's `acceptGaps`, and the entries with which it would pass. */
+  readonly acceptGaps?: readonly string[];
   /** By property. Those that were never exercised are omitted. Missing in earlier releases. */
   readonly exercised?: Readonly<Record<string, Exercised>>;
   /** What checks saw but allowed or excused. Missing in results of earlier releases. */
@@ -76,7 +84,7 @@ export interface BaseResult {
   readonly expected: string | null;
 }
 
-/** The verdict that the trial has without `complete`. Searches use it, so that a gap hides no failure. */
+/** The verdict that the trial has with `complete: false`. Searches use it, so that a gap hides no failure. */
 export const verdictWithoutGaps = ({
   verdict,
   incomplete,

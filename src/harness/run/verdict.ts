@@ -15,6 +15,7 @@ import { notProvided, slowHost } from '../check/excuses.ts';
 import { causesOf, foldConsequences } from '../check/fold.ts';
 import type { Anomalies } from '../check/ledger.ts';
 import { dependsOnStrict } from '../check/property.ts';
+import { entryOf, isAccepted, whyIncomplete } from './accepted-gaps.ts';
 import { type BaseResult, describeFailedCheck, type Gap } from './result.ts';
 
 /** `behind`: too late for a pass to mean anything. `busy`: too late for a timeout to. */
@@ -49,7 +50,8 @@ export interface Expectations extends Strictness {
   readonly labelOf?: ((property: string) => string) | undefined;
 }
 
-export interface Judgement extends Pick<BaseResult, 'verdict' | 'reason' | 'gaps' | 'incomplete'> {
+export interface Judgement
+  extends Pick<BaseResult, 'verdict' | 'reason' | 'gaps' | 'incomplete' | 'acceptGaps'> {
   readonly violations: readonly BaseViolation[];
   readonly suspicions: readonly BaseViolation[];
   readonly excused: readonly Anomalies[];
@@ -109,7 +111,7 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   const excused = [...counted(of('slow'), slowHost.name), ...counted(lacking, notProvided.name)];
   const gaps = (facts.gaps ?? []).map((one) => ({
     ...one,
-    accepted: acceptGaps.includes(one.name),
+    accepted: isAccepted(one, acceptGaps),
   }));
   const decided = (verdict: Judgement['verdict'], reason: string | null = null): Judgement => ({
     verdict,
@@ -144,26 +146,17 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   const reason = doubt ?? facts.unfinished ?? thrown;
   if (reason !== null) return decided('inconclusive', reason);
   const open = complete ? gaps.filter(({ accepted }) => !accepted) : [];
-  const passUnlessOpen = (): Judgement =>
-    open.length === 0
-      ? decided('pass')
-      : { ...decided('inconclusive', whyIncomplete(open, acceptGaps)), incomplete: true };
+  const passUnlessOpen = (): Judgement => {
+    if (open.length === 0) return decided('pass');
+    const entries = [...new Set([...acceptGaps, ...open.map(entryOf)])];
+    const reason = whyIncomplete(open, entries);
+    return { ...decided('inconclusive', reason), incomplete: true, acceptGaps: entries };
+  };
   // The expected violation is proof enough, however little else happened.
   if (of('expected').length > 0) return passUnlessOpen();
   if (facts.unchecked) return decided('inconclusive', facts.unchecked);
   if (breaks === undefined) return passUnlessOpen();
   return decided('fail', `expected a violation of ${labelOf(breaks)}, but there was none`);
-}
-
-/** It describes the first gap of each name. The result lists all gaps. */
-function whyIncomplete(open: readonly Gap[], accepted: readonly string[]): string {
-  const byName = Map.groupBy(open, ({ name }) => name);
-  const parts = [...byName].map(([name, [first, ...more]]) => {
-    const others = more.length === 0 ? '' : ` (and ${more.length} more)`;
-    return `${name}: ${first!.message}${others}. ${first!.remedy}.`;
-  });
-  const list = [...accepted, ...byName.keys()].map((name) => `'${name}'`).join(', ');
-  return `the check is not complete. ${parts.join(' ')} To accept that instead, give the scenario acceptGaps: [${list}]`;
 }
 
 const counted = (excused: readonly BaseViolation[], rule: string): Anomalies[] =>

@@ -68,11 +68,11 @@ export const acceptGapsSchema = (names: readonly string[]): z.ZodArray<z.ZodStri
       z
         .string()
         .refine(
-          (name) => names.includes(name),
-          `expected the name of a gap (${names.toSorted().join(', ')})`,
+          (entry) => names.includes(entry.replace(/:.+/s, '')),
+          `expected name:subject or name, with the name of a gap (${names.toSorted().join(', ')}). Remove any other entry`,
         ),
     )
-    .max(100);
+    .max(1_000);
 
 /** What the harness reads of a validated scenario. */
 export interface BaseScenario {

@@ -125,20 +125,30 @@ const resetBecause: Readonly<Record<string, string>> = {
   'out-of-range': 'was told that its offset is out of range',
 };
 
+const movedBecause: Readonly<Record<string, string>> = {
+  'new-group': 'joined a new group, which began',
+  seek: 'did not go on where the last process had stopped, but',
+};
+
+const onlyNewRecords =
+  "If the service wants only new records, give its machine mayBreak: ['service-receives-records']";
+
 export const serviceReceivesRecords = property({
   name: 'service-receives-records',
   headline: 'A group skipped records',
   sentence: 'a group that had begun to read a topic skipped acknowledged records',
   risk: 'a group of a service is delivered a record',
-  follows: ['flow-at-least-once', 'aggregate-result', 'join-result'],
+  follows: ['flow-at-least-once', 'aggregate-result', 'join-result', 'service-commits-delivered'],
   say: (c: Skipped) =>
     `group ${c.group} was never delivered ` +
     (c.last === c.offset ? `offset ${c.offset}` : `offsets ${c.offset} to ${c.last}`) +
     ` of ${c.partition}${others(c.count)}: ` +
     (c.isShared
       ? `${c.service} ${lossInWords('share-reset')}`
-      : `${c.isNewProcess ? 'a new process of ' : ''}${c.machine} ${resetBecause[c.cause]}, ` +
-        `and reset to the end of the log, offset ${c.resumed}`),
+      : `${c.isNewProcess ? 'a new process of ' : ''}${c.machine} ` +
+        (c.cause in movedBecause
+          ? `${movedBecause[c.cause]} at offset ${c.resumed}. ${onlyNewRecords}`
+          : `${resetBecause[c.cause]}, and reset to the end of the log, offset ${c.resumed}`)),
 });
 
 export const inputHandled = property({
@@ -148,10 +158,12 @@ export const inputHandled = property({
   sentence: 'a committed or accepted input did not cause a write that it causes without faults',
   risk: 'an input of `handled` causes a write',
   follows: ['flow-at-least-once'],
-  say: (c: Blamed & { from: string; input: string; to: string; count: number }) =>
-    (c.cause === 'delivery-limit'
-      ? `${c.input} from ${c.from} reached its delivery limit in ${c.service}`
-      : `${c.service} ${c.cause === 'rejected' ? c.cause : 'acknowledged'} ${c.input} from ${c.from}`) +
+  say: (c: Blamed & { from: string; input: string; to: string; count: number; peer?: string }) =>
+    (c.cause === 'shared-group'
+      ? `${c.service} shares its group with ${c.peer}, which acknowledged ${c.input} from ${c.from}`
+      : c.cause === 'delivery-limit'
+        ? `${c.input} from ${c.from} reached its delivery limit in ${c.service}`
+        : `${c.service} ${c.cause === 'rejected' ? c.cause : 'acknowledged'} ${c.input} from ${c.from}`) +
     `, and its write to ${c.to} is missing${others(c.count)}`,
 });
 

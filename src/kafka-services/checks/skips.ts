@@ -1,6 +1,6 @@
 /**
  * Verifies that a group which has begun to read a topic is delivered every acknowledged record
- * that it moves past. It does not verify that a record was handled (a `flow` does), or that the
+ * that it moves past, also if a restart gives the service a new group. It does not verify that a record was handled (a `flow` does), or that the
  * group reaches the end (`progress.ts` does).
  *
  * A Fetch request names no group. What a process fetches therefore counts for all of its groups,
@@ -14,7 +14,7 @@ import type { Excuse } from '../../harness/check/excuse.ts';
 import { reported } from '../../harness/check/exit.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { Narrated } from '../../services/checks/findings.ts';
-import type { WarningRule } from '../../services/checks/warnings.ts';
+import type { WarningRule } from '../../services/checks/warning-rules.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { ReadSpan } from '../observe/read-spans.ts';
@@ -154,9 +154,10 @@ function allowanceOf(
   const { machine } = span.client;
   if (record.offset < context.observer.topics.startAt(partition, span.atUs))
     return [removedBeforeDelivery, 'it had been deleted'];
-  if (span === spans[0] && !isAdded)
+  const isFirst = span === spans[0] && !isAdded;
+  if (isFirst && !isSkippedByRestart(context, skip))
     return ['before-first-start', `the group began to read the partition at offset ${span.from}`];
-  if (span.reset === null || isSeekToEnd(context, skip))
+  if (!isFirst && isSeek(context, skip) && !isSkippedByRestart(context, skip))
     return ['skipped-by-seek', `a seek or a commit moved ${machine} to offset ${span.from}`];
   if (!isAcknowledged) return ['skipped-unacknowledged', 'its write was never acknowledged'];
   if (mayLose.has(topicOf(partition)))
@@ -164,9 +165,44 @@ function allowanceOf(
   return null;
 }
 
+/** The span of the service that last read up to the record, in any group. */
+const spanBefore = ({ observer }: KafkaContext, skip: Skip): ReadSpan | undefined =>
+  observer.spans.all
+    .get(skip.partition)!
+    .findLast(
+      ({ client, atUs, from }) =>
+        client.service === skip.span.client.service &&
+        atUs <= skip.span.atUs &&
+        from <= skip.record.offset,
+    );
+
+/**
+ * Whether another process of the service had read up to the record, and none was delivered it.
+ * An offset that an operator or another service has set is not the service's choice.
+ */
+function isSkippedByRestart(context: KafkaContext, skip: Skip): boolean {
+  const { observer, history } = context;
+  const { group, partition, record, span } = skip;
+  const { service } = span.client;
+  const before = spanBefore(context, skip);
+  if (before === undefined || before.client === span.client) return false;
+  const isDelivered = ({ client, from, to }: ReadSpan): boolean =>
+    client.service === service && from <= record.offset && record.offset < to;
+  if (observer.spans.all.get(partition)!.some(isDelivered)) return false;
+  return !history.observed
+    .of('commit')
+    .some(
+      (one) =>
+        one.offset === span.from &&
+        one.partition === partition &&
+        one.group === group &&
+        observer.processes.of(one)?.service !== service,
+    );
+}
+
 /** kafkajs seeks to the end by committing the offset -1. It then resets as without a commit. */
-function isSeekToEnd({ history }: KafkaContext, { group, partition, span }: Skip): boolean {
-  if (span.reset !== 'no-commit') return false;
+function isSeek({ history }: KafkaContext, { group, partition, span }: Skip): boolean {
+  if (span.reset !== 'no-commit') return span.reset === null;
   const last = history.observed.events.findLast(
     (one) =>
       one.is === 'commit' &&
@@ -181,13 +217,15 @@ function isSeekToEnd({ history }: KafkaContext, { group, partition, span }: Skip
 /** Reports the first skip of one group. */
 function report(context: KafkaContext, options: SkipOptions, skips: readonly Skip[]): void {
   const first = skips.reduce((a, b) => (b.span.atUs < a.span.atUs ? b : a));
-  const { group, partition, record, span, spans } = first;
+  const { group, partition, record, span, spans, isAdded } = first;
   const { service, machine, startedUs } = span.client;
   if (options.hasFailed(service)) return reported;
-  const before = spans[spans.indexOf(span) - 1];
+  const before =
+    spans[spans.indexOf(span) - 1] ?? (isAdded ? undefined : spanBefore(context, first));
+  const ofFirstSpan = isAdded ? 'added-partition' : 'new-group';
   const about = {
     service,
-    cause: before === undefined ? 'added-partition' : span.reset!,
+    cause: span === spans[0] ? ofFirstSpan : isSeek(context, first) ? 'seek' : span.reset!,
     group,
     machine,
     partition,

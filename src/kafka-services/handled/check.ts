@@ -32,6 +32,7 @@ import {
   shutdownOf,
   skippedAfterError,
 } from './interruption.ts';
+import { checkSharedGroups } from './shared-group.ts';
 import { storyOf } from './story.ts';
 
 /** Longer than the usual intervals of an outbox relay and of automatic commits. */
@@ -102,6 +103,7 @@ export class HandledCheck {
     if (this.#whyUnchecked === null) {
       atRisk(inputHandled);
       this.receivers.forEach(this.#warnIfUnchecked);
+      checkSharedGroups(this.#context, this.#from, this.#inputs, isBlocked);
     }
     const isSuspect = (input: Input): boolean =>
       input.attempts.some(({ to }) => to !== null && !writeTo(input, to));

@@ -5,7 +5,6 @@ import type { Host } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import type { Producer } from '../../kafka/client/produce/producer.ts';
-import type { Warnings } from '../../services/checks/warnings.ts';
 import {
   type Input,
   type LoadState,
@@ -34,7 +33,6 @@ export interface LoadRole {
   readonly mayGrow: boolean;
   readonly state: LoadState;
   readonly codecs: Codecs;
-  readonly warnings: Warnings;
   readonly spoiling: Spoiling;
   /** Whether producers pause, as they do under `phases.healsIdle`. */
   isPaused(): boolean;
@@ -61,7 +59,7 @@ export function writeRecords(host: Host, role: LoadRole, preloads: boolean): Kaf
 function write(host: Host, producer: Producer, role: LoadRole, index: number): void {
   const { state } = role;
   const { topic, perSecond, record, file, count, keys, valueSchema, preload } = role.loads[index]!;
-  const withSchema = schemasOf(role.loads[index]!, role.codecs, role.warnings);
+  const withSchema = schemasOf(role.loads[index]!, role.codecs);
   const hasSchema = valueSchema !== undefined || role.codecs.topicCodecs.has(`${topic} value`);
   const lines = file === undefined ? null : recordsOfFile(file);
   const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);

@@ -1,8 +1,8 @@
 /** Applies the `keySchema` and `valueSchema` of a load, or the scenario's `schemas`. */
 
-import type { Warnings } from '../../services/checks/warnings.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { RecordCodec } from '../../services/load/record-codec.ts';
-import { type Load, loadMachine, type WithSchema } from './load.ts';
+import type { Load, WithSchema } from './load.ts';
 import type { Part, TopicCodecs } from './topic-schemas.ts';
 
 export interface Codecs {
@@ -24,22 +24,16 @@ export const decoderOf =
     }
   };
 
-/** Limits the warnings, because a load can make up new field names for every record. */
-const mostDroppedFields = 10;
-
-/** Null stays a tombstone. Bytes stay as they are, so that a load can contain malformed records. */
-export function schemasOf(
-  load: Load,
-  { codec, topicCodecs }: Codecs,
-  warnings: Warnings,
-): WithSchema {
-  const dropped = new Set<string>();
+/**
+ * Null stays a tombstone. Bytes stay as they are, so that a load can contain malformed records.
+ * The result throws InvalidInputError for a field that the schema would drop.
+ */
+export function schemasOf(load: Load, { codec, topicCodecs }: Codecs): WithSchema {
+  let dropped: string | undefined;
   const onDropped = (field: string, reason: string): void => {
-    if (dropped.size < mostDroppedFields) dropped.add(field);
-    const message = `${field} does not reach the readers of ${load.topic}, because ${reason}`;
-    if (dropped.has(field)) warnings.add('field-not-sent', loadMachine, message, 1, field);
+    dropped ??= `${field} does not reach the readers of ${load.topic}, because ${reason}`;
   };
-  return (part, given) => {
+  const encode: WithSchema = (part, given) => {
     const choice = load[`${part}Schema`];
     if (given === null || given instanceof Uint8Array) return undefined;
     if (choice === undefined)
@@ -50,5 +44,10 @@ export function schemasOf(
     } catch (error) {
       throw new Error(`${part}Schema: ${(error as Error).message}`);
     }
+  };
+  return (part, given) => {
+    const bytes = encode(part, given);
+    if (dropped === undefined) return bytes;
+    throw new InvalidInputError(`load: ${dropped}. Correct the field's name, or remove the field`);
   };
 }

@@ -224,8 +224,8 @@ trial</summary><ul>${lines}</ul></details>`;
 function warnings({ warnings: all = [] }: RunRecord): Markup | null {
   if (all.length === 0) return null;
   const lines = all.map(
-    ({ kind, rule, count, message }) =>
-      html`<li>${kind}: <code>${rule}</code> (${count}×) ${message}</li>`,
+    ({ kind, outcome = kind, rule, count, message }) =>
+      html`<li>${outcome}: <code>${rule}</code> (${count}×) ${message}</li>`,
   );
   return html`<details class="others"><summary>${counted(all.length, 'warning')}</summary>
 <ul>${lines}</ul></details>`;

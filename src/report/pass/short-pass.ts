@@ -3,9 +3,9 @@
  * What needs no action is left to `--coverage`, the verbose reporter and the JSON.
  */
 
+import { builtInWarnings } from '../../services/checks/warning-rules.ts';
 import type { Warning } from '../../services/checks/warnings.ts';
 import { rounds } from '../../services/faults/table.ts';
-import { builtInWarnings } from '../../trial/checks/warnings.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { anomalyCount } from '../anomalies.ts';
 import { checkedOf } from '../checked.ts';
@@ -14,7 +14,7 @@ import { type EffectCoverage, effectCoverage } from '../effects.ts';
 import { counted, grouped } from '../format.ts';
 import { printable } from '../printable.ts';
 import { type CommandFor, groupByScenario, type SweepEnd } from '../reporter.ts';
-import { standInLines, warningLines } from '../services.ts';
+import { printedElsewhere, standInLines, warningLines } from '../services.ts';
 import { snapshotNotices } from '../snapshots.ts';
 import { subjectsInWords } from './subjects.ts';
 
@@ -22,30 +22,32 @@ import { subjectsInWords } from './subjects.ts';
 export const notableRules: ReadonlySet<string> = new Set([
   'duplicate-at-least-once',
   'recounted-at-least-once',
-  'lost-by-setting',
   'lost-at-most-once',
   'dead-lettered',
   'handled-otherwise',
   'relaxed-for-machine',
-  'delivery-limit-reached',
-  'before-first-start',
-  'skipped-by-seek',
-  'skipped-unacknowledged',
   'removed-before-delivery',
 ]);
 
+const isAnomaly = ({ outcome = '' }: Warning): boolean => !printedElsewhere.includes(outcome);
+
 /** The warning of a user's own excuse is always shown, because the excuse may hide a loss. */
 const needsAttention = (warning: Warning): boolean =>
-  warning.class !== 'allowed' ||
-  notableRules.has(warning.rule) ||
-  !builtInWarnings.has(warning.rule);
+  isAnomaly(warning) &&
+  (warning.class !== 'allowed' ||
+    notableRules.has(warning.rule) ||
+    [undefined, 'no-required-input'].includes(builtInWarnings.get(warning.rule)?.outcome));
 
 export function shortPass(end: SweepEnd, commandFor: CommandFor | undefined): string {
   const checked = checkedOf(end);
   const where = groupByScenario(end.records).size > 1 ? ' in at least one scenario' : '';
   const attention = attentionLines(end).map((line) => `  ${line}\n`);
   const next = commandFor && nextCommand(end, commandFor);
-  const anomalies = anomalyCount(checked, end.records, (one) => !needsAttention(one));
+  const anomalies = anomalyCount(
+    checked,
+    end.records,
+    (one) => isAnomaly(one) && !needsAttention(one),
+  );
   const noun = anomalies === 1 ? 'anomaly' : 'anomalies';
   const counts = anomalies === 0 ? '' : `${grouped(anomalies)} allowed or excused ${noun}, `;
   const subjects = subjectsInWords(checked, end.records);

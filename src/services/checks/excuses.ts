@@ -1,84 +1,73 @@
 /** The excuses of every service. A result counts their cases in `warnings`. */
 
-import type { ServiceExcuse } from './warning-rules.ts';
+import type { Excuse } from '../../harness/check/excuse.ts';
 
-export const exitDuringFault: ServiceExcuse = {
+export const exitDuringFault: Excuse = {
   name: 'exit-during-fault',
-  class: 'allowed',
   reason:
     'A service may exit with an error when a fault affects it, or a machine that it depends on, or while `late-start` holds another one down.',
   scope:
     "Processes that started within a broker's session and an election after the fault ended (at least 15 s), and exited within their group's session and rebalance timeouts (at least 90 s).",
 };
 
-export const stillStarting: ServiceExcuse = {
+export const stillStarting: Excuse = {
   name: 'still-starting',
-  class: 'allowed',
   reason: 'A fault restarted or delayed an instance, and the trial ended before it had started up.',
   scope:
     'An instance that did nothing, if a fault hit it before its last start, and none of its processes failed or ran twice as long as another instance took to start. `startUpMs` is always allowed, and 30 s under another fault.',
 };
 
-export const sessionNotExpired: ServiceExcuse = {
+export const sessionNotExpired: Excuse = {
   name: 'session-not-expired',
-  class: 'allowed',
   reason:
     'The coordinator rejects a static member with UNRELEASED_INSTANCE_ID, or any member of a full group, while the session of its predecessor lasts. Clients treat that as fatal.',
   scope:
     'An exit after that error, until the session of an ended process of the same service has expired. A fault on a broker starts that session again.',
 };
 
-export const killedDuringFault: ServiceExcuse = {
+export const killedDuringFault: Excuse = {
   name: 'killed-during-fault',
-  class: 'allowed',
   reason: 'A process that gets SIGTERM may still wait for a request that a fault left unanswered.',
   scope:
     'A SIGTERM during chaos, with another fault that reaches it in its grace period or the 60 s before it. The final SIGTERM only while a call that a fault left unanswered is open.',
 };
 
-export const inputAfterCutoff: ServiceExcuse = {
+export const inputAfterCutoff: Excuse = {
   name: 'input-after-cutoff',
-  class: 'allowed',
   reason: 'The input was written while the services were stopping.',
   scope: "A flow's inputs that were written after the last round of catching up began.",
 };
 
-export const spoiledInput: ServiceExcuse = {
+export const spoiledInput: Excuse = {
   name: 'spoiled-input',
-  class: 'allowed',
   reason: 'A service may skip, forward or dead-letter a record that `bad-record` has spoiled.',
   scope: 'The outputs of that record and of its unchanged copies. It excuses no exit or duplicate.',
 };
 
-export const unidentifiedRequest: ServiceExcuse = {
+export const unidentifiedRequest: Excuse = {
   name: 'unidentified-request',
-  class: 'allowed',
   reason: 'A request that failed may have an output, under an id that the client never learned.',
   scope:
     'One output id for each earlier request that needs no output and for which `id` gives none.',
 };
 
-export const oncePerProcess: ServiceExcuse = {
+export const oncePerProcess: Excuse = {
   name: 'once-per-process',
-  class: 'allowed',
   reason:
     'A write that each process makes once, such as the registration of a schema, stops without a fault too.',
   scope:
     'A destination whose writes resumed only after the next fault, if each resumed write has the content of an earlier one. A process may repeat a write only across a fault, and at most four times.',
 };
 
-export const keyMovedByGrowth: ServiceExcuse = {
+export const keyMovedByGrowth: Excuse = {
   name: 'key-moved-by-growth',
-  class: 'allowed',
   reason: 'A partitioner gives a key another partition when its topic gets more partitions.',
   scope:
     'A key whose outputs were all in one partition until then. Their times are still compared.',
 };
 
-export const keyChanged: ServiceExcuse = {
+export const keyChanged: Excuse = {
   name: 'key-changed',
-  class: 'not-checked',
-  remedy: "Keep the key of the input, or use order: 'per-partition'",
   reason: 'A service may group its outputs by another key, and readers then get that order.',
   scope:
     'Outputs whose own keys each stay in one partition. The times of the outputs are still compared. It does not apply if each output has a unique key that groups nothing: the id of the flow, or a key with a UUID or a long number that is not in its input.',

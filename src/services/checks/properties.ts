@@ -127,10 +127,14 @@ export const flowOutputHasInput = serviceProperty({
 export const flowContent = serviceProperty({
   name: 'flow-content',
   headline: 'An output has the wrong value',
-  sentence: 'an output of a flow does not have the value that its input gives',
+  sentence: 'an output does not have the value that its input gives, or does not fit its schema',
   risk: 'a flow with `value` has an output',
-  say: (c: OfFlow<'wrong-value' | 'unexplained'> & { expected: string; actual: string }) =>
-    `${c.service} wrote ${c.actual} for ${c.id} to ${c.to}${others(c.count)}, but its input gives ${c.expected}`,
+  say: (
+    c: OfFlow<'wrong-value' | 'undecodable' | 'unexplained'> & { expected: string; actual: string },
+  ) =>
+    c.cause === 'undecodable'
+      ? `${c.service} wrote ${c.actual} to ${c.to}${others(c.count)}, which is not ${c.expected}`
+      : `${c.service} wrote ${c.actual} for ${c.id} to ${c.to}${others(c.count)}, but its input gives ${c.expected}`,
 });
 
 export const flowProperties = [

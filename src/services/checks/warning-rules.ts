@@ -1,170 +1,202 @@
-/** The kind and the class of each warning that is not an excuse. */
+/**
+ * The outcome of each built-in rule. A rule names what a check saw, and its outcome decides what
+ * that means for the verdict and where it is printed.
+ */
 
-import type { Excuse } from '../../harness/check/excuse.ts';
+export interface GapRule {
+  /** How to close the gap. `subject` is what `acceptGaps` names. */
+  remedy(subject: string): string;
+  /** The field of the warning that has the subject. Null if the gap concerns the whole trial. */
+  readonly by: 'subject' | 'detail' | null;
+  /** The name that the printed line accepts, if other seeds give other rules for one cause. */
+  readonly acceptedAs?: string;
+}
 
-/** A warning of the class `not-checked` is a gap, and says how to close it. */
-export type Classified =
-  | { readonly class: 'allowed' | 'advice' }
-  | { readonly class: 'not-checked'; readonly remedy: string };
+const gap = (by: GapRule['by'], remedy: string): GapRule => ({ by, remedy: () => remedy });
 
-/** A built-in excuse whose cases are warnings. */
-export type ServiceExcuse = Excuse & Classified;
+const missingWrite: GapRule = {
+  by: 'detail',
+  remedy: (to) =>
+    `Add a flow() that ends in ${to}. If that is a cache or a log, give handled() except: [${JSON.stringify(to)}]`,
+  acceptedAs: 'write-unexplained',
+};
 
-export const warningRules = {
-  'lost-by-setting': { kind: 'warning', class: 'allowed' },
-  'relaxed-for-machine': { kind: 'allowed', class: 'allowed' },
-  'lost-at-most-once': { kind: 'allowed', class: 'allowed' },
-  'duplicate-at-least-once': { kind: 'allowed', class: 'allowed' },
-  'recounted-at-least-once': { kind: 'allowed', class: 'allowed' },
-  'dead-lettered': { kind: 'allowed', class: 'allowed' },
-  'still-retrying': { kind: 'allowed', class: 'advice' },
-  'write-expired': { kind: 'allowed', class: 'advice' },
-  'shared-output': { kind: 'allowed', class: 'allowed' },
-  'request-not-accepted': { kind: 'allowed', class: 'allowed' },
-  'not-reached': { kind: 'allowed', class: 'allowed' },
-  'before-first-start': { kind: 'allowed', class: 'allowed' },
-  'skipped-by-seek': { kind: 'allowed', class: 'allowed' },
-  'skipped-unacknowledged': { kind: 'allowed', class: 'allowed' },
-  'skipped-beside-expected': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Run the service in a scenario without breaks and mayBreak too',
-  },
-  'statement-failed': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Give the database the tables and rows that the statement needs',
-  },
-  'protocol-not-read': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Give the server a protocol, or send it only plain requests (ordeal docs servers)',
-  },
-  'writes-not-lost': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Use the virtual clock, and files that no other machine shares',
-  },
-  'loss-not-read': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: "Check the server's own data with a flow",
-  },
-  'late-error': { kind: 'warning', class: 'advice' },
-  'slow-recovery': { kind: 'warning', class: 'advice' },
-  'timer-pending': { kind: 'warning', class: 'advice' },
-  'refused-call': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Configure the service so that it does not need that call',
-  },
-  'version-refused': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Upgrade the client, or let the brokers serve the versions of Kafka 3',
-  },
-  'loss-not-checked': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Add flow() or handled() to expect',
+/** By outcome, the rules that make a trial inconclusive. */
+export const gapRules = {
+  'write-unexplained': {
+    'secondary-write': missingWrite,
+    'unread-write': missingWrite,
+    'unmatched-write': missingWrite,
+    'no-counterpart': missingWrite,
+    'depends-on-order': missingWrite,
   },
   'service-not-checked': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Send inputs that make the service write, or replace handled() with flows',
+    'service-not-checked': gap(
+      'subject',
+      'Send inputs that make the service write, or replace handled() with flows',
+    ),
+    'outside-flows': gap('subject', 'Add flow() or handled() for that service'),
+    'writer-unknown': gap(
+      'subject',
+      'Add handled() for that service, or end the flow in a topic or a table',
+    ),
+    'loss-not-checked': gap(null, 'Add flow() or handled() to expect'),
+    'skipped-beside-expected': gap(
+      'subject',
+      'Run the service in a scenario without breaks and mayBreak too',
+    ),
+    'key-changed': gap('subject', "Keep the key of the input, or use order: 'per-partition'"),
+    'key-in-several-partitions': gap('subject', 'Write the outputs of one key to one partition'),
   },
-  'outside-flows': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Add flow() or handled() for that service',
+  'not-observed': {
+    'protocol-not-read': gap(
+      'detail',
+      'Give the server a protocol, or send it only plain requests (ordeal docs servers)',
+    ),
+    'calls-not-recorded': gap(null, 'Keep the traffic of the services under 32 MiB'),
+    'loss-not-read': gap('subject', "Check the server's own data with a flow"),
+    'timer-pending': gap('subject', "Shorten the timer for the trial, through the machine's env"),
+    'snapshots-differed': gap(
+      null,
+      'If a repeated id or time of the start-up caused that, set snapshots: false',
+    ),
   },
-  'writer-unknown': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Add handled() for that service, or end the flow in a topic or a table',
+  'fault-not-tested': {
+    'writes-not-lost': gap(
+      'subject',
+      'Use the virtual clock, and files that no other machine shares',
+    ),
+    'faults-left-out': gap('subject', 'Send inputs that the service can serve for the whole trial'),
+    'recovery-not-checked': gap(
+      'subject',
+      'Declare a flow, and send valid inputs for the whole trial',
+    ),
+    'not-recovered': gap('subject', 'Find out with replay --logs why the service stays down'),
+    'load-exhausted': gap('subject', 'Send inputs for the whole trial'),
+    'load-not-sent': gap('subject', 'Make the load fit into the trial'),
   },
-  'shared-group': { kind: 'warning', class: 'advice' },
-  'delivery-limit-reached': { kind: 'warning', class: 'allowed' },
-  'record-rejected': { kind: 'warning', class: 'advice' },
-  'unexplained-exit': { kind: 'warning', class: 'advice' },
-  'liveness-restart': { kind: 'warning', class: 'advice' },
-  'error-at-shutdown': { kind: 'warning', class: 'advice' },
-  'uncommitted-offsets': { kind: 'warning', class: 'advice' },
-  'setting-without-effect': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Correct the setting, or remove it',
+  'environment-lacks': {
+    'statement-failed': gap(
+      'detail',
+      'Give the database the tables and rows that the statement needs',
+    ),
+    'refused-call': gap('detail', 'Configure the service so that it does not need that call'),
+    'unknown-topic': gap('detail', 'Declare every topic that the services use'),
+    'version-refused': gap(
+      'subject',
+      'Upgrade the client, or let the brokers serve the versions of Kafka 3',
+    ),
   },
-  'snapshots-differed': { kind: 'warning', class: 'advice' },
-  'no-snapshot': { kind: 'warning', class: 'advice' },
-  'setting-added': { kind: 'warning', class: 'advice' },
-  'rejected-by-broker': { kind: 'warning', class: 'advice' },
-  'unused-dependency': { kind: 'warning', class: 'advice' },
-  'host-file-exposed': { kind: 'warning', class: 'advice' },
-  'host-counter': { kind: 'warning', class: 'advice' },
-  'temporary-files': { kind: 'warning', class: 'advice' },
-  'host-file-hidden': { kind: 'warning', class: 'advice' },
-  'directory-not-synced': { kind: 'warning', class: 'advice' },
-  'not-isolated': { kind: 'warning', class: 'advice' },
-  'blocking-transaction-ended': { kind: 'warning', class: 'advice' },
-  'responses-not-used': { kind: 'warning', class: 'advice' },
-  'server-not-deterministic': { kind: 'warning', class: 'advice' },
-  'unknown-topic': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Declare every topic that the services use',
-  },
-  'load-not-sent': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Make the load fit into the trial',
-  },
-  'callback-changed': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Let id and filter depend only on their record',
-  },
-  'load-exhausted': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Return a new input for every n, or set count. Send intended bad inputs within chaosMs',
-  },
-  'not-recovered': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Find out with replay --logs why the service stays down',
-  },
-  'recovery-not-checked': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Declare a flow, and send valid inputs for the whole trial',
-  },
-  'faults-left-out': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Send inputs that the service can serve for the whole trial',
-  },
-  'calls-not-recorded': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Keep the traffic of the services under 32 MiB',
-  },
-  'story-failed': { kind: 'warning', class: 'advice' },
-  'no-source-line': { kind: 'warning', class: 'advice' },
-  'key-in-several-partitions': { kind: 'warning', class: 'advice' },
-  'schema-mismatch': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: "Correct the service's encoding, or the schema",
-  },
-  'field-not-sent': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: "Correct the field's name in the load, or remove the field",
-  },
-  'apache-not-used': {
-    kind: 'warning',
-    class: 'not-checked',
-    remedy: 'Run with --kafka, or remove the field',
-  },
-} as const satisfies Record<string, Classified & { kind: 'allowed' | 'warning' }>;
+} as const satisfies Record<string, Record<string, GapRule>>;
+
+/** By outcome, the rules under which a trial passes with an anomaly. */
+export const allowedRules = {
+  declared: [
+    'duplicate-at-least-once',
+    'recounted-at-least-once',
+    'lost-at-most-once',
+    'shared-output',
+    'relaxed-for-machine',
+    'not-reached',
+  ],
+  'set-aside': ['dead-lettered', 'handled-otherwise', 'request-not-accepted'],
+  'caused-by-fault': [
+    'exit-during-fault',
+    'session-not-expired',
+    'killed-during-fault',
+    'transaction-interrupted',
+    'removed-before-delivery',
+    'liveness-restart',
+    'error-at-shutdown',
+    'uncommitted-offsets',
+  ],
+  'order-dependent': [
+    'possibly-late',
+    'window-possibly-open',
+    'table-update-race',
+    'partitions-interleaved',
+  ],
+  /** The cases that lose a required input are violations. These are the others. */
+  'no-required-input': [
+    'lost-by-setting',
+    'delivery-limit-reached',
+    'record-rejected',
+    'shared-group',
+    'skipped-by-seek',
+    'before-first-start',
+    'group-replaced',
+  ],
+  /** Ordinary behaviour, and no anomaly. Only `--coverage` prints it. */
+  coverage: [
+    'still-starting',
+    'once-per-process',
+    'state-restored',
+    'finished-reader',
+    'offset-set-by-tool',
+    'input-after-cutoff',
+    'key-moved-by-growth',
+    'skipped-unacknowledged',
+    'unidentified-request',
+    'spoiled-input',
+  ],
+} as const;
+
+/** By outcome, the rules that say nothing against the verdict. */
+export const adviceRules = {
+  inexact: ['host-counter', 'responses-not-used', 'server-not-deterministic'],
+  advice: [
+    'still-retrying',
+    'write-expired',
+    'unused-dependency',
+    'slow-recovery',
+    'late-error',
+    'setting-without-effect',
+    'unexplained-exit',
+    'setting-added',
+    'host-file-exposed',
+    'temporary-files',
+    'not-isolated',
+  ],
+  /** Printed with the story or the reason of a trial that did not pass. */
+  explanation: [
+    'host-file-hidden',
+    'directory-not-synced',
+    'rejected-by-broker',
+    'blocking-transaction-ended',
+    'no-source-line',
+    'story-failed',
+  ],
+  progress: ['no-snapshot'],
+} as const;
+
+type Listed<Table extends Record<string, readonly string[]>> = Table[keyof Table][number];
+type Gaps = typeof gapRules;
+
+export type WarningRule =
+  | { [Outcome in keyof Gaps]: keyof Gaps[Outcome] }[keyof Gaps]
+  | Listed<typeof allowedRules>
+  | Listed<typeof adviceRules>;
+
+export type Classified = { readonly outcome: string } & (
+  | { readonly class: 'allowed' | 'advice' }
+  | ({ readonly class: 'not-checked' } & GapRule)
+);
+
+const listed = (
+  table: Record<string, readonly string[]>,
+  name: 'allowed' | 'advice',
+): [string, Classified][] =>
+  Object.entries(table).flatMap(([outcome, rules]) =>
+    rules.map((rule): [string, Classified] => [rule, { outcome, class: name }]),
+  );
+
+export const builtInWarnings: ReadonlyMap<string, Classified> = new Map([
+  ...Object.entries(gapRules).flatMap(([outcome, rules]) =>
+    Object.entries<GapRule>(rules).map(([rule, one]): [string, Classified] => [
+      rule,
+      { outcome, class: 'not-checked', ...one },
+    ]),
+  ),
+  ...listed(allowedRules, 'allowed'),
+  ...listed(adviceRules, 'advice'),
+]);

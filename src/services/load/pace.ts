@@ -2,6 +2,7 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { microsPerSecond } from '../../base/time.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Host } from '../../host/host.ts';
 
 /** The machine that writes the load. */
@@ -62,6 +63,8 @@ export class LoadState {
   planned: (index: number) => number = () => Infinity;
   /** Why the load is not what the scenario declares. */
   problem: string | null = null;
+  /** The error that `problem` describes, if the scenario is to blame. */
+  invalid: InvalidInputError | undefined;
   /** By entry of `load`, its inputs so far and the bytes of all their copies. */
   readonly #sizes = new Map<number, { inputs: number; bytes: number; planned: number }>();
 
@@ -165,6 +168,7 @@ export function sendInput(given: Pace, n: number, make: () => Input | null): unk
     }
     return input?.key;
   } catch (error) {
+    if (error instanceof InvalidInputError) state.invalid ??= error;
     state.problem ??= error instanceof UserError ? error.message : problemOf(n, error);
     return undefined;
   }

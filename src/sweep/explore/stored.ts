@@ -18,7 +18,7 @@ export interface StoredExploration extends ExplorationReport {
   /** The digest of the scenario and its services. */
   readonly code: string;
   readonly shard: Shard;
-  /** Whether it ran with `--complete`. */
+  /** Whether its gaps are among its problems. */
   readonly complete?: boolean | undefined;
 }
 
@@ -57,7 +57,7 @@ export function readExploration(path: string): StoredExploration {
 export function mergeExplorations(
   all: readonly StoredExploration[],
   code: string,
-  complete: boolean = all.some((one) => one.complete),
+  complete = true,
 ): StoredExploration {
   const first = all[0]!;
   const { count } = first.shard;
@@ -70,7 +70,9 @@ export function mergeExplorations(
         `shard ${shard.index}/${shard.count} has other code, another seed or another count: run it again`,
       );
   for (const { shard } of all.filter((one) => complete && !one.complete))
-    problems.push(`shard ${shard.index}/${shard.count} ran without --complete: run it again`);
+    problems.push(
+      `shard ${shard.index}/${shard.count} did not report its gaps: run it again without --no-complete`,
+    );
   const missing = Array.from({ length: count }, (_, at) => at + 1).filter(
     (index) => !all.some(({ shard }) => shard.index === index),
   );

@@ -17,7 +17,7 @@ export const portable = (request: NamedRequest): NamedRequest => {
     facts,
     ...(explores && { explores }),
     ...(strict && { strict }),
-    ...(complete && { complete }),
+    ...(complete !== undefined && { complete }),
   };
 };
 

@@ -30,7 +30,7 @@ interface SweepFlags {
   readonly bug: string | null;
   readonly kafka?: string | undefined;
   readonly strict: boolean;
-  readonly complete: boolean;
+  readonly complete: boolean | undefined;
   readonly outputDir: string | null;
 }
 
@@ -45,7 +45,7 @@ export function scenarioCommand(
   if (bug !== null) words.push('--bug', bug);
   if (kafka !== undefined) words.push('--kafka', kafka);
   if (strict && command === 'run') words.push('--strict');
-  if (complete) words.push('--complete');
+  if (complete !== undefined) words.push(complete ? '--complete' : '--no-complete');
   if (outputDir !== null) words.push('--output-dir', outputDir);
   return words.map(pastedWord).join(' ');
 }
@@ -58,7 +58,8 @@ export const strictIf = (isStrict: boolean | undefined, command: string): string
 export const withFlagsOf = (
   { strict, incomplete }: { readonly strict?: boolean | undefined; readonly incomplete?: boolean },
   command: string,
-): string => strictIf(strict, incomplete ? `${command} --complete` : command);
+  complete?: boolean,
+): string => strictIf(strict, incomplete && complete ? `${command} --complete` : command);
 
 /** What goes on with a sweep that was cut off. */
 export function resumeCommand(outputDirectory: string | null): string {

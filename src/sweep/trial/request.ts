@@ -27,7 +27,7 @@ export interface TrialRequest<F extends Fact = Fact> {
   readonly shadowBugs?: readonly string[];
   /** Whether a suspicion fails the trial. */
   readonly strict?: boolean | undefined;
-  /** If true, a gap makes a trial inconclusive, as with the scenario's `complete`. */
+  /** Whether a gap makes a trial inconclusive. Default: the scenario's `complete`. */
   readonly complete?: boolean | undefined;
   /** The folder of `--kafka`. */
   readonly kafka?: string | undefined;

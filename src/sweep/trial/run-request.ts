@@ -157,7 +157,7 @@ function optionsOf(
     recordDigests,
     ...(files && files.keeps !== 'none' && { keptDigests: mostKeptEvents }),
     ...(strict && { strict }),
-    ...(complete && { complete }),
+    ...(complete !== undefined && { complete }),
     ...injectedRules(bug ?? null),
     ...(recorded && { servers: { ...realServers, recorded } }),
     ...(explores && { findsPoints: true, isNewPlan: true }),

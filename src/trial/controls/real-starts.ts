@@ -1,13 +1,13 @@
 /**
  * Restored processes share all that their start-up has drawn, such as an id, and their clock jumps.
  * That must not fail a trial. So one that does not pass with snapshots runs again with real starts.
- * If the same failure recurs, the quicker trial is reported, and otherwise the second one.
+ * If the same failure recurs, the quicker trial is reported. Otherwise the second one is, with a
+ * gap: the failure may be real, and depend on timing.
  */
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import { judge } from '../../harness/run/execute.ts';
-import type { BaseResult } from '../../harness/run/result.ts';
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
 import { canUseSnapshots } from '../../services/commands/snapshots.ts';
@@ -68,7 +68,7 @@ async function decided(trial: TrialStart): Promise<FinishedTrial> {
   const isAlike =
     other.verdict === verdict &&
     violations.every(({ property }) => other.violations.some((one) => one.property === property));
-  return isAlike ? second : withNote(second, judge(first, gapsOf(first)).result);
+  return isAlike || violations.length === 0 ? second : withGap(second, violations[0]!.property);
 }
 
 /** Whether `other` has each violation of `result`, and fails after the same number of faults. */
@@ -91,10 +91,9 @@ const lastFaultUs = ({ evidence }: ViolationReport): Micros | undefined =>
   (evidence as readonly ServiceStep[]).findLast(({ did }) => /^(fault|killed|sigterm)$/.test(did))
     ?.atUs;
 
-function withNote(done: FinishedTrial, { violations, verdict, reason }: BaseResult): FinishedTrial {
+function withGap(done: FinishedTrial, property: string): FinishedTrial {
   const added = new Warnings();
-  const why = violations[0] ? `it violated ${violations[0].property}` : reason;
-  const message = `with snapshots, the verdict was ${verdict} (${why}). This result is from real starts. To see the other run, replay its plan with snapshots: true`;
+  const message = `with snapshots, the trial violated ${property}, and with real starts it did not. To see that run, replay this plan with snapshots: true`;
   added.add('snapshots-differed', 'snapshots', message);
   const warnings = [...added.all, ...(done.measured.warnings ?? [])];
   return { ...done, measured: { ...done.measured, warnings } };

@@ -3,23 +3,17 @@
 import type { Facts } from '../../harness/run/verdict.ts';
 import { type Warning, Warnings } from '../../services/checks/warnings.ts';
 import { canUseSnapshots } from '../../services/commands/snapshots.ts';
-import { instancesOf } from '../../services/machines/schema.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { hasTimedClients } from '../scenario/service-fields.ts';
-import type { Experiment, KafkaOptions } from './experiment.ts';
+import type { Experiment } from './experiment.ts';
 
 /** Call it when the trial's real processes have ended. */
-export function settingWarnings(
-  experiment: Experiment,
-  options: KafkaOptions,
-  facts: Facts,
-): Warning[] {
+export function settingWarnings(experiment: Experiment, facts: Facts): Warning[] {
   const warnings = new Warnings();
-  noteIdleFields(warnings, experiment, options);
   const whyReal = whySnapshotsAreIdle(experiment);
   // Real starts check no less than snapshots, so this is no gap.
   if (whyReal)
-    warnings.advise(
+    warnings.add(
       'setting-without-effect',
       'snapshots',
       `snapshots has no effect, because ${whyReal}`,
@@ -34,23 +28,6 @@ export function settingWarnings(
   for (const { rule, about, message } of experiment.commands?.hiddenPaths?.limits ?? [])
     warnings.add(rule, about, message);
   return warnings.all;
-}
-
-function noteIdleFields(
-  warnings: Warnings,
-  { scenario, commands }: Experiment,
-  options: KafkaOptions,
-): void {
-  const fields = Object.keys(scenario.apache ?? {}).map((name) => `apache.${name}`);
-  if (!options.apache && fields.length > 0) {
-    const message = `${fields.join(', ')} had no effect, because the trial ran without --kafka`;
-    warnings.add('apache-not-used', 'apache', message);
-  }
-  const noteIdle = (field: string, why: string): void =>
-    warnings.add('setting-without-effect', field, `${field} has no effect, because ${why}`);
-  if (scenario.fileSystem === 'ext4' && !commands && instancesOf(scenario).size === 0)
-    noteIdle('fileSystem', 'simulated brokers always get posix');
-  if (scenario.hostPath && !commands) noteIdle('hostPath', 'no machine has a command');
 }
 
 /** Null unless the user asked for snapshots, and every service started for real. */

@@ -26,6 +26,7 @@ import { kafka } from '../system.ts';
 import { ApacheRunning } from './apache-running.ts';
 import type { FinishedTrial, KafkaOptions } from './experiment.ts';
 import { gapsOf } from './gaps.ts';
+import { checkFieldsInUse } from './idle-fields.ts';
 import { KeptTrace, startDateIgnored } from './real-time.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
@@ -60,6 +61,7 @@ export async function finishTrial(
   seed: string,
   options: KafkaOptions,
 ): Promise<FinishedTrial> {
+  checkFieldsInUse(scenario, options);
   const done = await withFallback({ scenario, seed, options, run: confirmed });
   return withFallbackWarnings(scenario, done);
 }
@@ -123,12 +125,13 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
     for (const dependency of services?.context.dependencies.values() ?? []) dependency.dispose?.();
     return commands?.close();
   });
+  if (services?.load.invalid) throw services.load.invalid;
   const lacks = services &&
     facts.violations?.length && { lacks: lacksOfServices(services.context) };
   const memory = facts.unchecked === outOfMemory && {
     unchecked: await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!),
   };
-  const added = settingWarnings(experiment, trial.options as KafkaOptions, facts);
+  const added = settingWarnings(experiment, facts);
   const unchecked = {
     notChecked: notChecked(experiment.scenario, measured.exercised),
     ...foundIn(experiment.scenario),

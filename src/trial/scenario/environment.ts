@@ -8,7 +8,7 @@ export const environmentFields = {
   /**
    * When the clocks of all machines start, from 1971 to 2090: `2028-02-29` (midnight UTC) or
    * `2028-02-29T23:59:00+01:00`. Default: `2026-01-01`. A trial in real time has the host's date,
-   * and warns of that.
+   * and refuses this field.
    */
   startDate: z
     .string()

@@ -38,8 +38,8 @@ import { addressSchema } from '../../services/machines/router.ts';
 import { machineName, machineSchema } from '../../services/machines/schema.ts';
 import { apacheSchema } from '../apache/fields.ts';
 import type { Checker, OwnJudging } from '../checks/contract.ts';
+import { gapNames } from '../checks/gap-names.ts';
 import type { PropertyName } from '../checks/registry.ts';
-import { gapNames } from '../checks/warnings.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
 import { randomOrNone } from './aliases.ts';
 import { environmentFields } from './environment.ts';
@@ -200,9 +200,9 @@ export const scenarioSchema = z.strictObject({
   apache: apacheSchema.optional(),
   /** Properties whose violations are reported but fail no trial. */
   mayBreak: z.array(propertyNameSchema).default([]),
-  /** If true, a trial with a [gap](warnings.md#gaps) is inconclusive, as with `--complete`. */
+  /** Whether a trial with a [gap](warnings.md#gaps) is inconclusive. Default: true. */
   complete: z.boolean().optional(),
-  /** The gaps with which a trial still passes under `complete` or `--complete`. */
+  /** The gaps with which a trial still passes, such as `outside-flows:audit`. */
   acceptGaps: acceptGapsSchema(gapNames).optional(),
 });
 

@@ -46,12 +46,20 @@ export function noteUnusedConfigs({ scenario }: Experiment, context: KafkaContex
     for (const name of Object.keys(configs)) {
       const [type] = name.split('.');
       const isJoined = members.some(({ isShared }) => type === (isShared ? 'share' : 'consumer'));
-      const reason = isJoined
-        ? groupConfig(name)?.idle
-        : `no service joined a ${type} group called ${group}`;
-      if (!reason) continue;
-      const message = `${name} had no effect: ${reason}`;
-      findings.warnings.add('setting-without-effect', `groupConfigs.${group}`, message, 1, name);
+      const field = `groupConfigs.${group}`;
+      const idle = groupConfig(name)?.idle;
+      if (!isJoined)
+        findings.inconclusive.push(
+          `${field}: ${name} had no effect, because no service joined a ${type} group of that name. Correct the name, or remove the setting`,
+        );
+      else if (idle)
+        findings.warnings.add(
+          'setting-without-effect',
+          field,
+          `${name} had no effect: ${idle}`,
+          1,
+          name,
+        );
     }
   }
 }

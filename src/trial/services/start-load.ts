@@ -34,7 +34,6 @@ function roleOf(experiment: Experiment, services: KafkaServices, orders: Orders)
     state: services.load,
     seconds: (scenario.phases.warmUpMs + scenario.phases.chaosMs) / 1000,
     codecs: observer,
-    warnings: services.context.findings.warnings,
     spoiling: spoilingOf(experiment, services),
     isPaused: () => orders.producersIdle,
   };

@@ -16,7 +16,8 @@ const load = async (id: string): Promise<Scenario> =>
 
 describe.each(ids)('KAFKA-%s', (id) => {
   it.each(['1', '2', '3'])('passes in the simulation with seed %s', async (seed) => {
-    const { result } = await runAnyTrial(await load(id), seed, { strict: true });
+    const { apache: _, ...simulated } = await load(id);
+    const { result } = await runAnyTrial(simulated, seed, { strict: true });
     expect(result).toMatchObject({ verdict: 'pass', violations: [] });
   });
 

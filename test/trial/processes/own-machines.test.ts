@@ -29,6 +29,7 @@ const small = {
   workload: { producers: 0, consumers: 0 },
   phases: { warmUpMs: 3_000, chaosMs: 5_000, calmMs: 1_000 },
   machines: { clock: { program: clock, count: 2 } },
+  acceptGaps: ['loss-not-checked'],
 } satisfies ScenarioInput;
 
 const strike = (kind: 'crash' | 'power-loss' | 'pause', target: string) => ({
