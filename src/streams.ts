@@ -5,7 +5,7 @@ import type { Topology } from './kafka/streams/contract.ts';
 import { type Place, StreamsApplication } from './kafka/streams/driver/application.ts';
 import { type StreamsConfig, StreamsError } from './kafka/streams/driver/config.ts';
 import { realHost } from './real/host.ts';
-import { LockedError, lockDirectory } from './real/lock.ts';
+import { type DirectoryLock, LockedError, lockDirectory } from './real/lock.ts';
 
 export type { DropReason, Topology } from './kafka/streams/contract.ts';
 export type { DecodeErrorAction } from './kafka/streams/driver/config.ts';
@@ -24,12 +24,15 @@ async function onThisComputer({
   applicationId,
   stateDir = join(tmpdir(), 'ordeal-streams'),
 }: StreamsConfig): Promise<Place> {
-  const lock = await lockDirectory(join(stateDir, applicationId)).catch((error: unknown) => {
+  let lock: DirectoryLock;
+  try {
+    lock = lockDirectory(join(stateDir, applicationId));
+  } catch (error) {
     if (!(error instanceof LockedError)) throw error;
     throw new StreamsError(
-      `stateDir: process ${error.pid} runs ${applicationId} in ${stateDir}: give each instance its own`,
+      `stateDir: another process runs ${applicationId} in ${stateDir}: give each instance its own`,
     );
-  });
+  }
   const host = realHost({ machine: applicationId, directory: stateDir });
   return {
     host,

@@ -10,7 +10,7 @@ const directlyBelow: Record<string, readonly string[]> = {
   cli: ['audit', 'init', 'live'],
   init: ['sweep'],
   audit: ['sweep'],
-  sweep: ['report', 'processes'],
+  sweep: ['report', 'processes', 'real'],
   processes: ['services'],
   report: ['explain'],
   explain: ['trial'],

@@ -1,12 +1,18 @@
-import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isWindows, retrying } from './windows.ts';
 
 /** After a crash or a power loss the file has either its old or its new content. */
 export function replaceFileSync(path: string, text: string): void {
-  const temporary = `${path}.${process.pid}.tmp`;
-  withSync(temporary, 'w', (handle) => writeFileSync(handle, text));
-  retrying(() => renameSync(temporary, path));
+  // Nodes in two containers can have the same process id.
+  const temporary = `${path}.${randomUUID()}.tmp`;
+  try {
+    withSync(temporary, 'w', (handle) => writeFileSync(handle, text));
+    retrying(() => renameSync(temporary, path));
+  } finally {
+    rmSync(temporary, { force: true });
+  }
   if (!isWindows()) withSync(dirname(path), 'r', () => {});
 }
 

@@ -75,7 +75,6 @@ describe('a run whose results cannot be kept', () => {
     const ended = await captured('run', 'steady', '--output-dir', folder.file('taken'));
     expect(ended.code).toBe(64);
     expect(folder.read('taken/latest')).toBe('mine');
-    expect(existsSync(folder.file('taken/.running'))).toBe(false);
   });
 });
 

@@ -57,13 +57,13 @@ describe('a folder of results', () => {
     expect(() => claimFolder(folder)).toThrow(`another run is writing to ${folder}`);
     first.release();
     claimFolder(folder).release();
-    expect(existsSync(join(folder, '.running'))).toBe(false);
   });
 
-  it('is free again when the sweep that claimed it is gone', () => {
-    writeFileSync(join(folder, '.running'), '4194305\n');
-    expect(claimFolder(folder).problem).toBeNull();
-    expect(Number(read('.running'))).toBe(process.pid);
+  it.each(['', `${process.pid}\n`])('is not kept by the claim %j of an older release', (claim) => {
+    writeFileSync(join(folder, '.running'), claim);
+    const { problem, release } = claimFolder(folder);
+    release();
+    expect(problem).toBeNull();
   });
 
   it.each(['file/below', 'file'])('cannot be %s', (name) => {

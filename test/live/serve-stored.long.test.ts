@@ -63,7 +63,7 @@ it('cluster() upgrades real files, uses all log directories and locks the nodes'
     const { partitions } = await kafka.state();
     const names = partitions.map(({ name }) => name).sort();
     expect(names).toEqual(['orders-0', 'orders-1', 'single-0', 'trimmed-0']);
-    await expect(lockDirectory(join(data, 'b1'))).rejects.toThrow('is in use');
+    expect(() => lockDirectory(join(data, 'b1'))).toThrow('is in use');
   } finally {
     await kafka.close();
   }

@@ -1,7 +1,6 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -9,69 +8,62 @@ import { LockedError, lockDirectory } from '../../src/real/lock.ts';
 import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
 
 let directory: string;
-let holder: ChildProcess | null = null;
+const holders: ChildProcess[] = [];
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'ordeal-lock-'));
 });
 
 afterEach(() => {
-  if (holder !== null) sendSignal(holder, 'SIGKILL');
-  holder = null;
+  for (const holder of holders.splice(0)) sendSignal(holder, 'SIGKILL');
   rmSync(directory, { recursive: true, force: true });
 });
 
-async function held(): Promise<ChildProcess> {
+/** Starts a process that tries to take the lock. `before` is a command that runs it. */
+async function attempt(...before: string[]) {
   const file = join(import.meta.dirname, 'lock-holder.ts');
-  const child = spawn(process.execPath, ['--import', 'tsx', file, directory], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  holder = child;
-  await once(child.stdout, 'data');
-  return child;
+  const [program, ...args] = [...before, process.execPath, '--import', 'tsx', file, directory];
+  const child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  holders.push(child);
+  const [said] = await once(child.stdout, 'data');
+  return { child, isLocked: String(said) === 'locked\n' };
 }
 
-describe('the lock of a data directory', () => {
-  it('is one process’s at a time, which is named, and free once that lets go', async () => {
-    const lock = await lockDirectory(directory);
-    const refusal = await lockDirectory(directory).catch((error: unknown) => error);
-    expect(refusal).toBeInstanceOf(LockedError);
-    expect(String(refusal)).toContain(`in use by process ${process.pid}: stop it`);
+/** Its process has the id 1 and its own network, as in a container. */
+const contained = ['unshare', '-rnp', '--kill-child'];
+const hasNamespaces = spawnSync(contained[0]!, [...contained.slice(1), 'true']).status === 0;
+
+describe('the lock of a directory', () => {
+  it('is held once at a time, is free after its release, and takes no space', async () => {
+    const lock = lockDirectory(directory);
+    expect(() => lockDirectory(directory)).toThrow(LockedError);
+    expect((await attempt()).isLocked).toBe(false);
+    expect(readdirSync(directory).map((name) => statSync(join(directory, name)).size)).toEqual([0]);
     lock.release();
-    (await lockDirectory(directory)).release();
-    expect(readdirSync(directory)).toEqual([]);
+    lock.release();
+    lockDirectory(directory).release();
   });
 
   it('goes to one of many that want it at once', async () => {
-    const wanted = await Promise.allSettled(
-      Array.from({ length: 8 }, () => lockDirectory(directory)),
-    );
-    const got = wanted.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-    expect(got).toHaveLength(1);
-    got[0]?.release();
+    const all = await Promise.all(Array.from({ length: 4 }, () => attempt()));
+    expect(all.filter(({ isLocked }) => isLocked)).toHaveLength(1);
   });
 
   it('outlasts a process that is stopped, and not one that was killed', async () => {
-    const child = await held();
+    const { child } = await attempt();
     sendSignal(child, 'SIGSTOP');
-    await expect(lockDirectory(directory)).rejects.toThrow(`process ${child.pid}`);
+    expect(() => lockDirectory(directory)).toThrow('is in use by another process');
     sendSignal(child, 'SIGKILL');
     await once(child, 'exit');
-    (await lockDirectory(directory)).release();
+    lockDirectory(directory).release();
   });
 
-  it('is not kept by another process that got the number of the dead one', async () => {
-    const server = createServer().listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const { port } = server.address() as { port: number };
-    server.close();
-    await once(server, 'close');
-    writeFileSync(join(directory, '.lock-0'), `${process.pid} ${port}\n`);
-    (await lockDirectory(directory)).release();
-  });
-
-  it('is not kept by a claim that says nothing', async () => {
-    writeFileSync(join(directory, '.lock-0'), '');
-    (await lockDirectory(directory)).release();
+  it.runIf(hasNamespaces)('holds between containers whose processes have the same id', async () => {
+    const first = await attempt(...contained);
+    expect(first.isLocked).toBe(true);
+    expect((await attempt(...contained)).isLocked).toBe(false);
+    sendSignal(first.child, 'SIGKILL');
+    await once(first.child, 'close');
+    expect((await attempt(...contained)).isLocked).toBe(true);
   });
 });

@@ -100,7 +100,8 @@ describe('a store', () => {
       const before = readdirSync(folder, { recursive: true });
       const { code, stderr } = await captured(...words, '--output-dir', folder);
       expect([code, stderr]).toEqual([64, expect.stringMatching(newer)]);
-      expect(readdirSync(folder, { recursive: true })).toEqual(before);
+      const after = readdirSync(folder, { recursive: true });
+      expect(after.filter((name) => name !== '.lock')).toEqual(before);
     },
   );
 

@@ -40,7 +40,7 @@ export function writeJob(
   const command = [...commandWords[runtime], '--in-container'];
   // Node itself may be emulated, by Rosetta.
   const arch = cpus()[0]?.model.includes('Apple') ? 'arm64' : process.arch;
-  const host: ContainerHost = { pid: process.pid, isWindows, arch, command };
+  const host: ContainerHost = { isWindows, arch, command };
   const job = {
     words: [inside(entryFile), ...words],
     env: {

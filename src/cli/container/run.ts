@@ -15,7 +15,7 @@ import { runningEngines } from '../../processes/images/store/engine.ts';
 import { run } from '../../processes/images/store/tools.ts';
 import { scriptCommand } from '../../processes/workspace.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
-import { removeStaleClaim } from '../../sweep/results/folder-claim.ts';
+import { claimFolder } from '../../sweep/results/folder-claim.ts';
 import { packageRoot } from '../../sweep/self.ts';
 import { outputsOf, watchEdits } from '../../sweep/watch/edits.ts';
 import { stopSpares } from '../../sweep/workers/spare-workers.ts';
@@ -66,7 +66,7 @@ export async function runInContainer(command: Command, given: readonly string[])
   try {
     // An engine would create these mount points as root.
     for (const folder of container.replaced) fs.mkdirSync(folder, { recursive: true });
-    removeStaleClaim(flags.outputDir ?? 'reports');
+    if (command.name() === 'run') stops.push(claimFolder(flags.outputDir ?? 'reports').release);
     const words = isWindows ? withoutWindowsPaths(given, paths, cwd) : given;
     writeJob(container, words, installs, engines);
     stops.push(relayEngines(join(exchange, 'requests'), engines, removeLater));

@@ -10,7 +10,7 @@ import type { OrdersOfParent } from '../../live/machines/child-process.ts';
 import { disturbedNode } from '../../live/node/node.ts';
 import { warnsOfSettings } from '../../live/settings/dynamic-warnings.ts';
 import { realHost } from '../../real/host.ts';
-import { LockedError, lockDirectory } from '../../real/lock.ts';
+import { type DirectoryLock, LockedError, lockDirectory } from '../../real/lock.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { place, sayReady } from './readiness.ts';
 import { stopSignal } from './stop-signal.ts';
@@ -26,9 +26,12 @@ export async function serveOne(
   given: OrdersOfParent | null,
 ): Promise<number> {
   const directory = join(data, `b${id}`);
-  const lock = await lockDirectory(directory).catch((error: unknown) => {
+  let lock: DirectoryLock;
+  try {
+    lock = lockDirectory(directory);
+  } catch (error) {
     throw error instanceof LockedError ? new UsageError(`--data: ${error.message}`) : error;
-  });
+  }
   try {
     const config = nodeConfig(cluster, id);
     const warn = warnsOfSettings(cluster, id, (line) => process.stderr.write(`${line}\n`));

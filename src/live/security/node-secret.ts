@@ -1,5 +1,5 @@
 /** The secret with which the nodes of one data directory authenticate to each other. */
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RefusalError } from '../../kafka/refusal.ts';
@@ -15,7 +15,7 @@ export function withNodeSecret<L extends Pick<Layout, 'security'>>(
   const { security } = layout;
   if (!security?.needsSecret || security.nodeSecret !== undefined) return layout;
   const path = join(directory, secretFileName);
-  const draft = `${path}.${process.pid}`;
+  const draft = `${path}.${randomUUID()}`;
   writeFileSync(draft, randomBytes(32).toString('hex'), { mode: 0o600, flush: true });
   try {
     // Nodes may start at the same time. A link fails if the file exists, and is never half written.

@@ -59,8 +59,8 @@ async function start(given: ClusterOptions): Promise<Started> {
   const directory =
     data === undefined ? mkdtempSync(join(tmpdir(), 'ordeal-cluster-')) : resolve(data);
   if (data === undefined) releases.push(() => rmSync(directory, { recursive: true, force: true }));
-  const lock = async (path: string): Promise<void> => {
-    if (data !== undefined) releases.push((await lockDirectory(path)).release);
+  const lock = (path: string): void => {
+    if (data !== undefined) releases.push(lockDirectory(path).release);
   };
   const { layout, warnings } = await prepare(parsed.data, directory, lock);
   const log = (line: string): void => void process.stderr.write(`${line}\n`);

@@ -34,7 +34,7 @@ const mostConfigBytes = 8 * 1024 * 1024;
 export async function prepare(
   options: Options,
   directory: string,
-  lock: (path: string) => Promise<void>,
+  lock: (path: string) => void,
 ): Promise<{ readonly layout: Layout; readonly warnings: readonly string[] }> {
   const given = new GivenSettings(settingsOf(options));
   for (const name of ['log.dirs', 'log.dir']) {
@@ -50,8 +50,8 @@ export async function prepare(
   const configured = configure(given, ids, { port, host, advertisedHost, emptyHost });
   const kept = (): ClusterFile | null => storedCluster(directory, ids, configured.clusterId);
   const planned = { ...configured.layout, ...(kept() ?? withIds(ids)), port };
-  await lock(directory);
-  for (const id of nodeIds(planned)) await lock(join(directory, machineOf(id)));
+  lock(directory);
+  for (const id of nodeIds(planned)) lock(join(directory, machineOf(id)));
   const problem = await bindProblem(nodeIds(planned).flatMap((id) => openListeners(planned, id)));
   if (problem !== null) throw new RangeError(bindProblemText(problem));
   const clusterId = configured.clusterId ?? newClusterId();

@@ -1,8 +1,6 @@
 /** What a command in the container of `--in-container` knows about the host that started it. */
 
 export interface ContainerHost {
-  /** The id of the command's process on the host. */
-  readonly pid: number;
   readonly isWindows: boolean;
   /** Its processor, as in `process.arch`. */
   readonly arch: string;

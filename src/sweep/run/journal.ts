@@ -3,7 +3,7 @@
  * after the process was killed. It goes when the sweep is whole.
  */
 
-import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { readFormatVersion } from '../../base/format-version.ts';
@@ -11,6 +11,7 @@ import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited, readStart } from '../files/read-limited.ts';
+import { writeAside } from '../files/write-aside.ts';
 import type { TrialResponse } from '../trial/request.ts';
 import { withAllCounts } from './brief.ts';
 import { recordSchema } from './record-schema.ts';
@@ -44,7 +45,8 @@ export interface Unfinished extends Header {
   readonly results: readonly TrialResponse[];
 }
 
-const fileIn = (directory: string): string => join(directory, '.unfinished.jsonl');
+const fileName = '.unfinished.jsonl';
+const fileIn = (directory: string): string => join(directory, fileName);
 
 /** Throws a NewerFormatError if a later release wrote the journal, which must then be kept. */
 export function checkJournalVersion(directory: string): void {
@@ -56,7 +58,8 @@ export function checkJournalVersion(directory: string): void {
 /** What there is to go on from. Throws a UsageError where there is nothing. */
 export function readJournal(directory: string): Unfinished {
   const file = fileIn(directory);
-  if (!existsSync(file)) throw new UsageError(`--resume: no interrupted run in ${directory}`);
+  if (!statSync(file, { throwIfNoEntry: false })?.size)
+    throw new UsageError(`--resume: no interrupted run in ${directory}`);
   checkJournalVersion(directory);
   const [first, ...lines] = readLimited(file, mostMiB).split('\n');
   const header = headerSchema.safeParse(parsed(first!));
@@ -85,6 +88,11 @@ function parsed(line: string): unknown {
 }
 
 export class Journal {
+  /** False if the file is missing or of another sweep, because it could not be written. */
+  readonly canResume: boolean;
+  readonly #isWritten: boolean;
+  /** A write that failed may have left half a line. */
+  #isTorn = false;
   readonly #file: string;
   readonly #onWarning: (problem: string) => void;
 
@@ -98,23 +106,26 @@ export class Journal {
     this.#onWarning = onWarning;
     const first = { is: 'sweep', formatVersion, version: packageVersion(), ...header };
     const lines = [first, ...results].map((one) => `${JSON.stringify(one)}\n`);
-    this.#write(() => writeFileSync(this.#file, lines.join('')));
+    // On a full disk, the journal that is being resumed stays as it is.
+    const problem = writeAside(directory, { [fileName]: Buffer.from(lines.join('')) });
+    if (problem !== null) onWarning(problem);
+    this.#isWritten = problem === null;
+    this.canResume = problem === null || results.length > 0;
   }
 
   add(result: TrialResponse): void {
-    this.#write(() => appendFileSync(this.#file, `${JSON.stringify(result)}\n`));
+    if (!this.#isWritten) return;
+    try {
+      appendFileSync(this.#file, `${this.#isTorn ? '\n' : ''}${JSON.stringify(result)}\n`);
+      this.#isTorn = false;
+    } catch (error) {
+      this.#isTorn = true;
+      this.#onWarning(problemOf(error));
+    }
   }
 
   /** The sweep is whole. */
   end(): void {
     rmSync(this.#file, { force: true });
-  }
-
-  #write(act: () => void): void {
-    try {
-      act();
-    } catch (error) {
-      this.#onWarning(problemOf(error));
-    }
   }
 }

@@ -163,7 +163,8 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
   problems.notSaved(problem);
   // The journal is deleted last, so that a crash before this line loses no result.
   if (end.cut === null && problem === null) journal.end();
-  else process.stderr.write(`to resume: ${resumeCommand(settings.outputDir)}\n`);
+  else if (journal.canResume)
+    process.stderr.write(`to resume: ${resumeCommand(settings.outputDir)}\n`);
   pages.announce();
   return exitCodeOf[outcomeOf(end)];
 }

@@ -8,7 +8,7 @@ import { hasSupervisor } from '../../processes/kit.ts';
 import { folderWith } from './kit.ts';
 
 const command = ['npx', 'ordeal', '--in-container'];
-const host = { pid: process.pid, isWindows: false, arch: process.arch, command };
+const host = { isWindows: false, arch: process.arch, command };
 const inside = { [hostVariable]: JSON.stringify(host) };
 
 function run(machine: object, variables: Record<string, string>) {

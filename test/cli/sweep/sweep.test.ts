@@ -78,6 +78,24 @@ describe('the journal of a sweep', () => {
     expect(() => readJournal(folder)).toThrow('no interrupted run');
     rmSync(folder, { recursive: true });
   });
+
+  it('stays as it is if the next one cannot be written', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'ordeal-journal-'));
+    const header = { commit: 'abc', names: ['calm'], flags: {}, code: { calm: 'abc' } };
+    const problems: string[] = [];
+    const start = (more: object) =>
+      new Journal(folder, { ...header, results: [], ...more }, (one) => problems.push(one));
+    start({}).add(result);
+    // A folder in the place of the temporary file fails the write, as a full disk does.
+    mkdirSync(join(folder, `..unfinished.jsonl.${process.pid}`));
+    const other = start({ names: ['other'] });
+    other.add(result);
+    expect(other.canResume).toBe(false);
+    expect(start({ results: [result] }).canResume).toBe(true);
+    expect(problems).toHaveLength(2);
+    expect(readJournal(folder)).toEqual({ ...header, results: [result] });
+    rmSync(folder, { recursive: true });
+  });
 });
 
 describe('a folder of results that another version left', () => {
