@@ -133,7 +133,10 @@ async function withTests(
   if (context === undefined) return told;
   const accounts: (ViolationReport | undefined)[] = [];
   // A search on Apache Kafka would take minutes. `limp` is a fault that no control cuts off.
-  const searches = !(done.trial.options as KafkaOptions).apache && !done.experiment.plan.limp;
+  const searches =
+    !(done.trial.options as KafkaOptions).apache &&
+    !done.experiment.plan.limp &&
+    done.measured.needsFault !== false;
   const all = faultsIn(told.faults, context.disturbances(0, context.now()));
   const shown = failureOf(told, scenario.mayBreak);
   for (const one of told.violations) {

@@ -6,6 +6,7 @@
 import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import { tableOf } from '../services/effects/table/table.ts';
+import { catchUpMsOf } from '../services/machines/schema.ts';
 import { finishedReader } from './checks/excuses.ts';
 import { behindOf, isFinished, reportStuck, type Targets } from './checks/progress.ts';
 import { mayBeUnknown, nameOfReader, type Reader } from './checks/readers.ts';
@@ -14,7 +15,7 @@ import { hasOpenHang, mayStillArrive, patienceOf } from './recovery/patience.ts'
 import { noteSlowness } from './recovery/recovery.ts';
 import type { KafkaServices } from './services.ts';
 import { serviceChecks } from './services.ts';
-import { heldUntilUs } from './waits.ts';
+import { hasTime } from './waits.ts';
 
 /** After an exit with an error, the next process must run this long to show that it can. */
 const provenAfterUs = secondsToMicros(10);
@@ -96,14 +97,14 @@ export class CatchUp {
       if (!flows.some((flow) => context.isolated(flow, () => flow.isWaiting()))) return false;
     }
     const idleUs = context.now() - Math.max(this.#busyUs, this.#startUs);
-    const hasTime =
+    const isInTime =
       !(shortWait && silentUs >= silentAfterUs) &&
       // Once every partition is read, the session of an ended member delays nothing.
       Object.entries(context.machines).some(
-        ([service, { catchUpWithinMs }]) =>
-          this.#hasTime(service) && idleUs < msToMicros(catchUpWithinMs),
+        ([service, machine]) => this.#hasTime(service) && idleUs < msToMicros(catchUpMsOf(machine)),
       );
-    if (hasTime || (!shortWait && (this.#awaitsLateRecords() || this.#awaitsTimers()))) return true;
+    if (isInTime || (!shortWait && (this.#awaitsLateRecords() || this.#awaitsTimers())))
+      return true;
     this.isOverdue = true;
     return false;
   }
@@ -139,7 +140,9 @@ export class CatchUp {
   /** A scheduled retry may still write an output. A periodic job runs again only if it failed. */
   #awaitsTimers(): boolean {
     const { context } = this.#services;
-    const { processes, findings, now } = context;
+    const { processes, machines, now } = context;
+    // No timer extends a stated limit. Any service may be the one that owes the output.
+    if (Object.values(machines).every(({ catchUpWithinMs }) => catchUpWithinMs)) return false;
     const lastUs = this.#timerWaitsUs.at(-1);
     if (this.isOverdue || this.#timerWaitsUs.push(now()) > mostTimerWaits) return false;
     const isFirst = lastUs === undefined;
@@ -149,15 +152,11 @@ export class CatchUp {
     )
       return false;
     const running = processes.all.filter(({ end }) => end === null);
-    for (const { service, timersUs, log, isRealTime } of running) {
-      const unseen = isFirst && log !== null && !isRealTime ? [unseenTimersUs] : [];
-      for (const leftUs of timersUs?.() ?? unseen) {
-        const message =
-          `an output was missing while ${service} had a timer due in ` +
-          `${Math.ceil(leftUs / 1e6)} s: if that timer retries, raise catchUpWithinMs`;
-        if (leftUs > timersWithinUs) findings.warnings.add('timer-pending', service, message);
-        else this.#startUs = Math.max(this.#startUs, now() + leftUs);
-      }
+    for (const one of running) {
+      const unseen = isFirst && one.log !== null && !one.isRealTime ? [unseenTimersUs] : [];
+      for (const leftUs of one.timersUs?.() ?? unseen)
+        if (leftUs <= timersWithinUs) this.#startUs = Math.max(this.#startUs, now() + leftUs);
+        else one.pendingTimerUs = Math.min(one.pendingTimerUs ?? leftUs, leftUs);
     }
     return this.#startUs >= now();
   }
@@ -169,23 +168,7 @@ export class CatchUp {
   }
 
   #hasTime(service: string): boolean {
-    const { context } = this.#services;
-    const { machines, now, observer } = context;
-    // A record of a share group that a fault has left locked comes again when its lock expires.
-    const locksMs = observer.processes.all
-      .flatMap((one) => (one.service === service ? [...one.groups] : []))
-      .map(([group, { isShared }]) => (isShared ? observer.shares.lockDurationMs(group) : 0));
-    const withinMs = machines[service]!.catchUpWithinMs + Math.max(0, ...locksMs);
-    if (now() - this.#startUs < msToMicros(withinMs)) return true;
-    // Its partitions stay with a member that has ended until that session expires.
-    return observer.processes.all.some(
-      (one) =>
-        one.service === service &&
-        !one.hasLeft &&
-        one.end !== null &&
-        one.end.atUs < this.#startUs &&
-        now() < heldUntilUs(context, one, one.end.atUs),
-    );
+    return hasTime(this.#services.context, service, this.#startUs);
   }
 
   #waitsForReader(reader: Reader): boolean {
@@ -214,7 +197,7 @@ export class CatchUp {
     const { context, recovery } = this.#services;
     const hadFaults = context.disturbances(0, context.now()).length > 0;
     const longUs = recovery.hasRunOut ? recovery.withinUs : patienceOf(this.#services, service);
-    return Math.max(context.machines[service]!.catchUpWithinMs, hadFaults ? longUs / 1_000 : 0);
+    return Math.max(catchUpMsOf(context.machines[service]!), hadFaults ? longUs / 1_000 : 0);
   }
 
   #waitsForTransaction(transaction: ObservedTransaction): boolean {

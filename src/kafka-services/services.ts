@@ -46,6 +46,7 @@ import {
 import { checkSchemas } from './checks/schemas.ts';
 import { checkSkips } from './checks/skips.ts';
 import { checkUnended } from './checks/transactions.ts';
+import { checkUncommitted } from './checks/uncommitted.ts';
 import { checkWrites } from './checks/writes.ts';
 import type { KafkaContext } from './context.ts';
 import { HandledCheck } from './handled/check.ts';
@@ -84,11 +85,13 @@ export class KafkaServices extends Services<KafkaContext> {
   /** The last of `flows`: a loss that a flow has reported needs no control. */
   handled: readonly HandledCheck[] = [];
   readonly recovery: Recovery = new Recovery(this);
-  /** The services whose lag grew without a fault, even if they caught up after the load. */
+  /** The services whose lag grew without a fault, even if the load was too short to judge that. */
   readonly lagged = new Set<string>();
   readonly #expected: readonly Expectation[];
   readonly #judged = new Set<ObservedTransaction>();
   readonly #expectedToBreak: string | undefined;
+  /** The checks of the logs before the shutdown, which need the commits of the shutdown. */
+  readonly #afterStop: (() => void)[] = [];
   #hasLeftTransactionOpen = false;
   #isDeliveryChecked = false;
 
@@ -223,13 +226,16 @@ export class KafkaServices extends Services<KafkaContext> {
   /** Call it when the services have had their time to catch up, before they are stopped. */
   checkPace(loadEndUs: Micros): void {
     const { context } = this;
-    const logs = this.snapshot();
+    const [logs, stopUs] = [this.snapshot(), context.now()];
     this.recovery.check.beforeStop();
     for (const reader of this.readers) {
       if (this.stuck.has(reader.service)) continue;
       const onLag = (): void => void this.lagged.add(reader.service);
-      context.isolated(serviceChecks.lag, () => checkLag(context, reader, logs, loadEndUs, onLag));
-      this.#noteUncommitted(reader, logs);
+      context.isolated(serviceChecks.lag, () =>
+        checkLag(context, this.load, reader, logs, loadEndUs, onLag),
+      );
+      if (reader.processes.some(({ end }) => end === null))
+        this.#afterStop.push(() => checkUncommitted(context, this.runs, reader, logs, stopUs));
     }
     for (const transaction of context.observer.transactions.all) {
       if (context.observer.processes.of(transaction.begin)) atRisk(serviceEndsTransactions);
@@ -255,7 +261,7 @@ export class KafkaServices extends Services<KafkaContext> {
     });
     const ends = this.#expected.flatMap(endsOfExpected);
     const isUnloaded = context.loads.length === 0 && !ends.some((end) => 'at' in end);
-    isolated(this.runs, () => this.runs.conclude(isUnloaded));
+    isolated(this.runs, () => this.runs.conclude(isUnloaded, this.load.beganUs));
     const isBlocked = (service: string, cause: string): boolean =>
       this.runs.hasFailed(service) ||
       (cause === 'unhandled' && findings.hasFailed(flowAtLeastOnce, service)) ||
@@ -266,6 +272,7 @@ export class KafkaServices extends Services<KafkaContext> {
       const readers = readersOf(context, this.completed);
       noteReplacedGroups(context, readers, logs);
       noteRestores(context, readers);
+      for (const check of this.#afterStop) check();
       for (const reader of readers) noteArchived(context, reader);
     });
     for (const flow of this.flows) isolated(flow, () => flow.conclude(isBlocked));
@@ -329,19 +336,5 @@ export class KafkaServices extends Services<KafkaContext> {
       expected: this.#expectedToBreak,
       hasFailed: (service) => this.runs.hasFailed(service),
     });
-  }
-
-  /** A client that fetches ahead has "read" records that its handler may never have finished. */
-  #noteUncommitted(reader: Reader, logs: Targets): void {
-    const { group, partitions, service } = reader;
-    if (group === null || !reader.processes.some(({ end }) => end === null)) return;
-    for (const partition of partitions) {
-      const committed = this.context.committedOffset(group, partition);
-      const left = logs(partition).records.filter(({ offset }) => offset >= committed);
-      const ageUs = this.context.now() - (left[0]?.write.atUs ?? Number.POSITIVE_INFINITY);
-      if (committed < 0 || ageUs < secondsToMicros(30)) continue;
-      const message = `${nameOfReader(reader)} has committed only offset ${committed} of ${partition}, and its later records are older than 30 s`;
-      this.context.findings.warnings.add('uncommitted-offsets', service, message, left.length);
-    }
   }
 }

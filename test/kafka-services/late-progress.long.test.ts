@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { aggregate, handled } from '../../src/index.ts';
 import { base, order, paid, passes, program, run, script } from './kit.ts';
-import { pause, restart, small, watchPause } from './recovery-kit.ts';
+import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 const given = {
   ...small,
@@ -66,7 +66,7 @@ it.each([
   const stuck = await run(slowAfterPause(Infinity, outputOf), more);
   expect([stuck.verdict, stuck.result.faults[1].tookEffect]).toEqual(['fail', false]);
 
-  const slow = await run(slowAfterPause(2_000, outputOf), more);
+  const slow = await run(slowAfterPause(2_000, outputOf), { ...more, machine: patient });
   expect(slow).toMatchObject(passes);
   expect(slow.result.faults[1].at - slow.result.faults[0].at).toBeLessThan(50_000);
 });
@@ -107,7 +107,7 @@ it('does not delay a scripted fault for a service that writes once a minute', as
   const { result } = await run(service, {
     ...given,
     ...script({ ...pause, atMs: 70_000 }, { ...restart, atMs: 225_000 }),
-    machine: { catchUpWithinMs: 90_000 },
+    machine: patient,
     phases: { ...base.phases, chaosMs: 230_000 },
     expect: [handled({ from: 'orders' })],
   });

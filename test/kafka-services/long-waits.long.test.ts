@@ -5,7 +5,7 @@ import { flow } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { withoutLine } from '../../src/report/left-out-fault.ts';
 import { base, billing, id, order, paid, passes, program, run, script } from './kit.ts';
-import { pause, restart, small, watchPause } from './recovery-kit.ts';
+import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 const waiting = script(pause, { ...restart, atMs: 10_000, afterRecovery: true });
 const phases = { ...base.phases, chaosMs: 15_000 };
@@ -140,7 +140,7 @@ describe('an output that comes late from an evicted instance', () => {
   });
 
   describe('15 minutes after the last fault', () => {
-    const machine = { count: 2, catchUpWithinMs: 90_000 };
+    const machine = { count: 2, ...patient };
     const ofLast = (more) =>
       late(({ n }) => n === 908, 42_000, {
         load: [{ topic: 'orders', perSecond: 1, count: 909, record: order }],
@@ -163,7 +163,7 @@ describe('an output that comes late from an evicted instance', () => {
   });
 
   it('is only a warning with the default catchUpWithinMs, beside any service', async () => {
-    const machine = { count: 2, catchUpWithinMs: 90_000 };
+    const machine = { count: 2, ...patient };
     const other = { program: program(({ never }) => never()), catchUpWithinMs: 20_000 };
     const machines = { other: { ...other, mayIdle: true } };
     const { verdict, warned } = await late(isLast, 200_000, { machine, machines });
@@ -202,7 +202,7 @@ describe('an instance that is missing when the load has ended', () => {
   it('is not called slow if it returns while the trial waits for an output', async () => {
     const { about, warned } = await paused(
       ({ sleep }, { n }) => n !== 19 || sleep(25_000).then(() => false),
-      { machine: { count: 2, catchUpWithinMs: 90_000 } },
+      { machine: { count: 2, ...patient } },
     );
     expect([about.id, warned]).toEqual(['o19', []]);
   });

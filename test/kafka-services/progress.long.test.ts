@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { growthOf } from '../../src/kafka-services/checks/lag.ts';
+import { breaksHabit } from '../../src/kafka-services/checks/uncommitted.ts';
 import { billing, crashAfter, order, paid, passes, program, run, script, topics } from './kit.ts';
 
 describe('service-makes-progress', () => {
@@ -62,6 +63,42 @@ describe('service-makes-progress', () => {
       return true;
     });
     expect(await run(lazy, { expect: paid() })).toMatchObject(passes);
+  });
+
+  it.each([
+    ['fails', false, ['service-makes-progress not-committed']],
+    ['passes if it commits at close', true, []],
+  ])('a consumer whose commits stop %s', async (_, commitsAtClose, found) => {
+    const forgetful = billing(async (record, { api, host, send, commit }) => {
+      await send('payments', record);
+      if (record.n < 3) await commit();
+      if (commitsAtClose) api.onStop = () => commit().then(() => host.exit(0, 'stopped'));
+      return true;
+    });
+    const outcome = await run(forgetful, {
+      topics: ['orders', 'payments'].map((name) => ({ name, partitions: 1 })),
+      load: [{ topic: 'orders', perSecond: 0.2, count: 10, record: order }],
+      phases: { warmUpMs: 0, chaosMs: 90_000, calmMs: 0 },
+      expect: paid(),
+    });
+    expect(outcome.found).toEqual(found);
+  });
+
+  it('takes neither a threshold nor a timer for commits that have stopped', () => {
+    const habit = (commits, open) => ({
+      startUs: 0,
+      commits: commits.map(([atUs, offset]) => ({ atUs, offset })),
+      openUs: open,
+    });
+    const each = [
+      [1, 1],
+      [2, 2],
+    ];
+    expect(breaksHabit([habit(each, [3, 4, 5])])).toBe(true);
+    expect(breaksHabit([habit(each, [2, 9])])).toBe(false);
+    expect(breaksHabit([habit([[1, 5]], [2, 9, 20, 50])])).toBe(false);
+    expect(breaksHabit([habit([[60, 1]], [61, 70, 80, 119])])).toBe(false);
+    expect(breaksHabit([habit([[1, 1]], [2, 9, 20]), habit([[1, 4]], [])])).toBe(false);
   });
 
   it('does not wait for the random group of an earlier process', async () => {
@@ -194,6 +231,20 @@ describe('service-keeps-up', () => {
       found: ['service-keeps-up lag'],
       about: { partition: 'orders-1' },
     });
+  });
+
+  it.each([
+    ['fails a load with a count', { count: 200 }, {}, ['service-keeps-up lag']],
+    ['passes a preload', { count: 200, preload: true }, {}, []],
+    [
+      'passes a burst',
+      { count: 200 },
+      script({ kind: 'burst', target: 'load', durationMs: 20_000 }),
+      [],
+    ],
+  ])('at half the rate of its input, it %s', async (_, more, faults, found) => {
+    const load = [{ ...hot.load[0], ...more }];
+    expect((await run(taking(200), { ...hot, ...faults, load })).found).toEqual(found);
   });
 
   it('passes a consumer that works off the backlog of a fault', async () => {

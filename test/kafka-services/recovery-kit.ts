@@ -12,6 +12,8 @@ export const small = {
   load: [{ topic: 'orders', perSecond: 1, record: order }],
   expect: paid(),
 };
+/** The kit states a short `catchUpWithinMs`. This gives a service the default long wait. */
+export const patient = { catchUpWithinMs: undefined };
 export const pause = { kind: 'pause', target: 'billing', atMs: 4_000, durationMs: 3_000 };
 export const restart = { kind: 'restart', target: 'billing', atMs: 120_000 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeFailure } from '../../src/report/terminal.ts';
 import { base, billing, order, paid, passes, program, run, script, topics } from './kit.ts';
-import { pause, restart, small, watchPause } from './recovery-kit.ts';
+import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 /** Calls `react` once, at the first record after a pause. */
 const afterPause = (react) =>
@@ -39,12 +39,24 @@ describe('a consumer', () => {
     const faults = script(pause, restart, { ...restart, atMs: 130_000 });
     const { verdict, result } = await run(
       afterPause((api) => api.sleep(300_000)),
-      { ...small, ...faults },
+      { ...small, ...faults, machine: patient },
     );
     const [first, second, third] = result.faults.map(({ at }) => at);
     expect([verdict, Math.round(third - second)]).toEqual(['pass', 10_000]);
     expect(second - first).toBeGreaterThan(300_000);
     expect(result.recoveries.longestMs).toBeGreaterThan(300_000);
+  });
+
+  it.each([
+    [120_000, ['service-recovers too-slow']],
+    [330_000, []],
+  ])('that backs off for five minutes is held to a stated limit of %i ms', async (ms, found) => {
+    const given = { ...small, ...script(pause, restart), machine: { catchUpWithinMs: ms } };
+    const outcome = await run(
+      afterPause((api) => api.sleep(300_000)),
+      given,
+    );
+    expect([outcome.found, outcome.about?.limitMs ?? ms]).toEqual([found, ms]);
   });
 
   it('may recover by exiting', async () => {
@@ -126,7 +138,7 @@ describe('one of two instances', () => {
         return commit();
       });
     });
-    const machine = { count: 2, catchUpWithinMs: 90_000 };
+    const machine = { count: 2, ...patient };
     expect((await run(service, { ...given, machine })).found).toEqual(found);
   });
 
@@ -178,11 +190,16 @@ describe('a route', () => {
   });
 
   it('may take minutes to work again', async () => {
-    const outcome = await serve((_, since) => since > 0 && since < 150);
+    const outcome = await serve((_, since) => since > 0 && since < 150, { machine: patient });
     expect(outcome).toMatchObject({
       ...passes,
       warned: ['slow-recovery', 'request-not-accepted', 'loss-not-checked'],
     });
+  });
+
+  it('fails if it takes longer than its stated limit', async () => {
+    const { found } = await serve((_, since) => since > 0 && since < 150);
+    expect(found).toEqual(['service-recovers too-slow']);
   });
 
   it('must work on each instance that shared it, but may move to a standby', async () => {
@@ -258,7 +275,7 @@ describe('a record that waits in a file', () => {
         await commit();
         return true;
       }),
-      { ...small, machine: { catchUpWithinMs: 90_000 } },
+      { ...small, machine: patient },
     );
 
   it('is late, not lost', async () => {
@@ -390,11 +407,10 @@ describe('under the default faults, a correct service passes', () => {
     expect(await run(service, { ...mixed, ...more })).toMatchObject(passes);
   });
 
-  it('if the backlog of an added partition takes longer than its catchUpWithinMs', async () => {
+  it('if the backlog of an added partition takes longer than 90 s', async () => {
     const service = billing(({ partition }, { sleep }) => partition > 1 && sleep(3_000));
     const load = [{ topic: 'orders', perSecond: 4, record: (n) => ({ ...order(n), key: `${n}` }) }];
-    const machine = { catchUpWithinMs: 10_000 };
-    expect(await run(service, { ...mixed, seed: 8, load, machine })).toMatchObject(passes);
+    expect(await run(service, { ...mixed, seed: 8, load, machine: patient })).toMatchObject(passes);
   });
 
   it('if its filter depends on what the service has declined', async () => {

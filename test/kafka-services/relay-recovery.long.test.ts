@@ -3,7 +3,7 @@ import { aggregate, handled } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { hasSupervisor } from '../processes/kit.ts';
 import { billing, paid, passes, program, run, script } from './kit.ts';
-import { pause, restart, small, watchPause } from './recovery-kit.ts';
+import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 /**
  * Runs a service that commits each record into an outbox, from which a loop sends it. The outbox
@@ -56,7 +56,11 @@ describe('a relay behind an aggregate', () => {
   });
 
   it('may back off for a minute', async () => {
-    const { verdict, result } = await relay(backsOff, counts(), countOf);
+    const { verdict, result } = await relay(
+      backsOff,
+      () => ({ ...counts()(), machine: patient }),
+      countOf,
+    );
     expect([verdict, result.faults[1].tookEffect]).toEqual(['pass', true]);
     expect(result.recoveries.longestMs).toBeGreaterThan(55_000);
   });

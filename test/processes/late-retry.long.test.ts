@@ -17,7 +17,7 @@ while True:
     threading.Timer(int(sys.argv[1]) if b'o1' in request else 0, forward, [request]).start()`;
 
 it.runIf(hasSupervisor()).each([
-  ['100', 'pass'],
+  ['150', 'pass'],
   ['3600', 'fail'],
 ])('judges a real process that forwards an order after %s s: %s', async (seconds, verdict) => {
   const [from, to] = [{ http: 'http://api:3000/orders' }, { http: 'http://ledger/orders' }];
@@ -27,7 +27,7 @@ it.runIf(hasSupervisor()).each([
     cluster: false,
     phases,
     machines: {
-      api: { command: ['python3', '-S', '-c', program, seconds], catchUpWithinMs: 8_000 },
+      api: { command: ['python3', '-S', '-c', program, seconds] },
     },
     load: [{ ...from, perSecond: 9, count: 3, request: (n) => ({ body: { id: `o${n}` } }) }],
     expect: [flow({ from, to, id: (one) => JSON.parse(one.value).id })],

@@ -1,5 +1,5 @@
 /** A correct service is not blamed for a limit of the trial, and a wrong one beside it still is. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { findCoordinatorApi } from '../../src/kafka/protocol/apis/10-find-coordinator.ts';
 import { encodeRequest } from '../../src/kafka/protocol/message.ts';
 import { pathMatcher } from '../../src/services/flow/calls.ts';
@@ -95,11 +95,33 @@ it('names streams groups only for a service that looks for a group and cannot jo
   expect((await run(idle, { expect: paid() })).verdict).toBe('fail');
 });
 
-it.each([
-  ['retries', 120_000, 'pass', false],
-  ['forgets', 60_000, 'fail', false],
-  ['retries', 3_600_000, 'fail', true],
-])('runs a pending timer: a service that %s after %i ms', async (way, ms, verdict, warns) => {
-  const outcome = await runWorker([way, String(ms)]);
-  expect([outcome.verdict, outcome.warned.includes('timer-pending')]).toEqual([verdict, warns]);
+describe('a pending timer', () => {
+  const timed = (way, ms, { catchUpWithinMs, ...more } = {}) => {
+    const entry = new URL('./blame.mjs', import.meta.url);
+    return runWorker([], { machine: { entry, args: [way, String(ms)], catchUpWithinMs }, ...more });
+  };
+
+  it.each([
+    ['retries', 120_000, 'pass'],
+    ['forgets', 60_000, 'fail'],
+  ])('is run: a service that %s after %i ms', async (way, ms, verdict) => {
+    const outcome = await timed(way, ms);
+    expect([outcome.verdict, outcome.warned.includes('timer-pending')]).toEqual([verdict, false]);
+  });
+
+  it('beyond the longest wait is inconclusive, even if gaps may pass', async () => {
+    const { verdict, found, warned } = await timed('retries', 3_600_000, { complete: false });
+    expect([verdict, found, warned.includes('timer-pending')]).toEqual(['inconclusive', [], true]);
+  });
+
+  it('does not extend a stated limit', async () => {
+    expect((await timed('forgets', 3_600_000, { catchUpWithinMs: 20_000 })).verdict).toBe('fail');
+  });
+
+  it('does not excuse what an earlier process has lost', async () => {
+    const crash = script({ kind: 'crash', target: 'billing', atMs: 8_000 });
+    const phases = { warmUpMs: 0, chaosMs: 10_000, calmMs: 500 };
+    const { found } = await timed('hourly', 3_600_000, { ...crash, phases });
+    expect(found[0]).toMatch(/^flow-at-least-once/);
+  });
 });

@@ -11,7 +11,9 @@ const ways = {
   detaches: (message) => void send(message),
   retries: (one) => (one.offset === '3' ? setTimeout(send, +delayMs, one) : send(one)),
   forgets: (one) => (one.offset === '3' ? setInterval(() => {}, +delayMs) : send(one)),
+  hourly: (one) => one.offset === '3' || send(one),
 };
+if (way === 'hourly') setInterval(() => {}, +delayMs);
 await producer.connect();
 const consumer = kafka.consumer({ groupId: 'billing' });
 await consumer.subscribe({ topic: 'orders', fromBeginning: true });

@@ -31,18 +31,26 @@ function consumer(status, stuckAt = -1) {
 const healthy = () => consumer(() => 200);
 
 it('restarts a stuck consumer only if its probe fails', async () => {
-  const given = { machine: probed(), expect: paid() };
+  const fault = script({ kind: 'pause', target: 'b1', atMs: 0, durationMs: 100 });
+  const given = { machine: probed(), expect: paid(), ...fault };
   const honest = await run(
-    consumer((isStuck) => (isStuck ? 503 : 200), 7),
+    consumer((isStuck) => (isStuck ? 503 : 200), 30),
     given,
   );
   expect(honest).toMatchObject(passes);
   expect(restarts(honest)).toBe(1);
   const blind = await run(
-    consumer(() => 200, 7),
+    consumer(() => 200, 30),
     given,
   );
   expect([blind.verdict, restarts(blind)]).toEqual(['fail', undefined]);
+});
+
+it('fails a consumer that its probe restarts once without a fault', async () => {
+  const stuck = consumer((isStuck) => (isStuck ? 503 : 200), 7);
+  expect((await run(stuck, { machine: probed(), expect: paid() })).found).toEqual([
+    'service-runs liveness-probe',
+  ]);
 });
 
 it.each([

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { billing, passes, program, run, script, topics } from '../kafka-services/kit.ts';
+import { controlLengthMs } from '../../src/trial/controls/lifetime.ts';
+import { billing, paid, passes, program, run, script, topics } from '../kafka-services/kit.ts';
 
 const dead = program(async () => {
   throw new Error('no configuration');
@@ -29,10 +30,45 @@ describe('service-runs', () => {
     expect(outcome.result.violations[0].evidence[0]).toMatchObject({ record: '{"id":"o7"}' });
   });
 
-  it('only warns of a single exit', async () => {
-    expect(await run(exitsAt(5))).toMatchObject({
+  it('fails a single exit without a fault', async () => {
+    expect((await run(exitsAt(5))).found).toEqual(['service-runs at-work exit code 1']);
+  });
+
+  it('excuses a race at start-up', async () => {
+    let starts = 0;
+    const racing = (host, told) => (starts++ === 0 ? dead : billing())(host, told);
+    expect(await run(racing, { expect: paid() })).toMatchObject({
       ...passes,
-      warned: ['unexplained-exit', 'loss-not-checked'],
+      warned: ['still-starting'],
+    });
+  });
+
+  describe('an exit after a fault', () => {
+    const given = {
+      expect: paid(),
+      phases: { warmUpMs: 0, chaosMs: 2_000, calmMs: 0 },
+      ...script({ kind: 'pause', target: 'b1', atMs: 9_000, durationMs: 5_000 }),
+    };
+
+    it('fails if each process exits at that age without faults too', async () => {
+      const aging = program(async ({ host, told, sleep }) => {
+        billing()(host, told);
+        await sleep(15_000);
+        throw new Error('cannot flush');
+      });
+      const { result, found, about } = await run(aging, given);
+      expect([found, about.isInControl, result.needsFault]).toEqual([
+        ['service-runs at-work exit code 1'],
+        true,
+        false,
+      ]);
+    });
+
+    it('has a control whose length depends only on the age of the process', () => {
+      const lengths = [0, 60, 61, 120, 500].map((seconds) =>
+        controlLengthMs(seconds * 1e6, 60_000),
+      );
+      expect(lengths).toEqual([60_000, 60_000, 120_000, 120_000, 960_000]);
     });
   });
 
@@ -183,6 +219,33 @@ describe('service-stops', () => {
     expect(outcome).toMatchObject({
       found: ['service-stops keeps-consuming'],
       result: { processes: [{ started: 2 }] },
+    });
+  });
+
+  describe('an uncaught error after SIGTERM', () => {
+    const throwing = (when, more) =>
+      run(undefined, {
+        machine: { entry: new URL('stops.mjs', import.meta.url), args: [when] },
+        expect: paid(),
+        ...more,
+      });
+
+    it.each([
+      ['without a fault', {}],
+      ['if a control repeats it', script(restart)],
+    ])('fails %s', async (_, more) => {
+      const { found, about } = await throwing('always', more);
+      expect([found, about.error]).toEqual([
+        ['service-stops error-at-shutdown'],
+        'Error: cannot close',
+      ]);
+    });
+
+    it('passes if only a restart under load causes it', async () => {
+      expect(await throwing('busy', script(restart))).toMatchObject({
+        ...passes,
+        warned: expect.arrayContaining(['error-at-shutdown']),
+      });
     });
   });
 

@@ -87,8 +87,8 @@ export function checkRequests(context: ServiceContext, isJudged = false): void {
       )
         continue;
       const seconds = Math.ceil((late.at(-1)!.sentUs - healedUs) / 1e6);
-      const unserved = `all ${late.length} requests to ${http} failed in the ${seconds} s after the last fault. If the service needs longer to recover, raise phases.calmMs`;
-      findings.warnings.add('not-recovered', subject, unserved, 1, http);
+      const unserved = `all ${late.length} requests to ${http} failed in the ${seconds} s after the last fault, and no later request shows whether the service recovers`;
+      findings.warnings.add('recovery-not-checked', subject, unserved, 1, http);
     }
   }
 }

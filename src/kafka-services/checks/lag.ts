@@ -2,15 +2,17 @@
  * Verifies that the lag of a group does not grow while no fault is in effect and nothing
  * rebalances. Lag is the age of a record when its offset is committed, or 0 if no later record
  * waits. It does not verify how large a steady lag is, and it sees nothing of a group that does
- * not commit. The backlog of a broker outage belongs to that fault.
+ * not commit. Only records of a paced load count: not a preload, a burst or the backlog of an outage.
  */
 
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../base/time.ts';
 import { noCase } from '../../harness/check/exit.ts';
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { Narrated } from '../../services/checks/findings.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
+import type { LoadState } from '../../services/load/pace.ts';
 import { addRecord } from '../../services/story/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
@@ -57,10 +59,11 @@ export function growthOf<S extends LagSample>(samples: readonly S[]): [S, S] | n
 
 /**
  * `loadEndUs`: a batch that is fetched after it is no longer full, so its lag says nothing.
- * It calls `onLag` if the lag grew, even if the reader caught up after the end of a limited load.
+ * It calls `onLag` if the lag grew, even if the load was too short to judge that.
  */
 export function checkLag(
   context: KafkaContext,
+  load: LoadState,
   reader: Reader,
   targets: Targets,
   loadEndUs: Micros,
@@ -87,12 +90,16 @@ export function checkLag(
   const growing = reader.partitions.flatMap((partition) => {
     const log = targets(partition);
     const own = commits.filter((one) => one.partition === partition && one.atUs >= quietUs);
-    const samples = samplesOf(own, log, loadEndUs).filter(
-      ({ record }) => record.write.atUs >= backlogUs,
+    const fromUs = Math.max(backlogUs, load.beganUs, load.burstUs + settleUs);
+    const toUs = pacedUntilUs(context, load, topicOf(partition));
+    const all = samplesOf(own, log, Math.min(toUs, loadEndUs)).filter(
+      ({ record }) => record.write.atUs >= fromUs,
     );
+    const isLong = toUs - fromUs >= leastSpanUs;
+    const samples = all.filter(({ record }) => isLong && record.write.atUs <= toUs);
     if (samples.length >= 3) atRisk(serviceKeepsUp);
     const growth = growthOf(samples);
-    if (growth ?? growthOf(samples.slice(0, -1))) onLag();
+    if (growth ?? growthOf(all)) onLag();
     if (growth === null) return [];
     const { atUs, lagUs } = growth[1];
     const waiting = log.records.filter(
@@ -119,6 +126,15 @@ export function checkLag(
     const about = { service, cause: 'lag', group, partition, fromMs, toMs, overMs, records };
     context.findings.violation(serviceKeepsUp, about, tell);
   }
+}
+
+/** When the load of a topic ended by itself. Services write the other topics for any load. */
+function pacedUntilUs({ loads }: KafkaContext, { ended }: LoadState, topic: string): Micros {
+  const own = [...loads.keys()].filter((index) => loads[index]!.topic === topic);
+  const endsUs = (own.length > 0 ? own : [...loads.keys()]).map(
+    (one) => ended.get(one) ?? Infinity,
+  );
+  return endsUs.length === 0 ? Infinity : Math.max(...endsUs);
 }
 
 function samplesOf(

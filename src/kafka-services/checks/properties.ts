@@ -12,6 +12,9 @@ import { others, seconds, times } from '../../services/checks/property.ts';
 import { lossInWords } from '../../services/story/flows/causes.ts';
 
 export { sqlInvariant } from '../../dependencies/registry.ts';
+
+import { type Where, whereFound } from '../../services/checks/properties.ts';
+
 export * from '../../services/checks/properties.ts';
 
 type Stuck = Blamed & {
@@ -19,10 +22,10 @@ type Stuck = Blamed & {
   partition: string;
   offset: number;
   end: number;
-  deliveries: number;
-  rebalances: number;
+  deliveries?: number;
+  rebalances?: number;
   withinMs: number;
-};
+} & Where;
 
 const stuckBecause: Readonly<Record<string, string>> = {
   'too-slow': 'It still advances: make it faster, or raise catchUpWithinMs',
@@ -41,10 +44,12 @@ export const serviceMakesProgress = property({
   sentence: 'a consumer did not reach the end of its partition after all faults had ended',
   risk: 'a service reads a partition that has records',
   say: (c: Stuck) =>
-    `${c.reader} is at offset ${c.offset} of ${c.partition}, which ends at ${c.end}, after ` +
-    `${seconds(c.withinMs)} to catch up. That record was delivered ${times(c.deliveries)}, with ` +
-    `${c.rebalances} rebalance${c.rebalances === 1 ? '' : 's'} meanwhile` +
-    (c.cause in stuckBecause ? `. ${stuckBecause[c.cause]}` : ''),
+    c.deliveries === undefined
+      ? `${c.reader} stopped committing at offset ${c.offset} of ${c.partition}${whereFound(c)}, and did not commit it at shutdown. That record was ${seconds(c.withinMs)} old by then`
+      : `${c.reader} is at offset ${c.offset} of ${c.partition}, which ends at ${c.end}, after ` +
+        `${seconds(c.withinMs)} to catch up. That record was delivered ${times(c.deliveries)}, with ` +
+        `${c.rebalances} rebalance${c.rebalances === 1 ? '' : 's'} meanwhile` +
+        (c.cause in stuckBecause ? `. ${stuckBecause[c.cause]}` : ''),
 });
 
 type Lagging = Blamed & {

@@ -11,6 +11,7 @@ import { reported } from '../../harness/check/exit.ts';
 import { type EffectRow, isAttempt, isKept } from '../../services/effects/table/row.ts';
 import { tableOf } from '../../services/effects/table/table.ts';
 import type { LoadState } from '../../services/load/pace.ts';
+import { awaitsTimer, processesOf } from '../../services/recovery/timers.ts';
 import { noCounterpart } from '../checks/excuses.ts';
 import { inputHandled } from '../checks/properties.ts';
 import type { KafkaContext } from '../context.ts';
@@ -192,7 +193,10 @@ export class HandledCheck {
       findings.inconclusive.push(
         `${this.name}: ${one.input.label} may or may not have reached ${one.missing.to}: ${this.#unreadAt(one)}`,
       );
-    for (const first of lost.slice(0, 1)) {
+    // A timer cannot retry what a process held in its memory when it ended.
+    const mayCome = ({ interruption }: Difference): boolean =>
+      interruption === 'error' && awaitsTimer(this.#context, processesOf(this.#context, service));
+    for (const first of lost.filter((one) => !mayCome(one)).slice(0, 1)) {
       const { input, missing, interruption } = first;
       const cause =
         interruption !== 'error' ? 'process-ended' : hasError(input) ? 'error' : 'fault';

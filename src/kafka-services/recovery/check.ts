@@ -32,6 +32,8 @@ export class RecoveryCheck {
   readonly #context: KafkaContext;
   readonly #lapses: Lapses;
   #suspects: readonly Suspect[] = [];
+  /** By name, what still did not work after its service's stated `catchUpWithinMs`. */
+  readonly #late = new Map<string, Suspect>();
   /** The state before the final SIGTERM, at which a service may still flush its records. */
   #final: { readonly atUs: Micros; readonly absent: readonly string[] } | null = null;
 
@@ -41,18 +43,33 @@ export class RecoveryCheck {
   }
 
   get needsControl(): boolean {
-    return this.#suspects.length > 0 && this.#final !== null;
+    return this.#suspects.length + this.#late.size > 0 && this.#final !== null;
   }
 
   /** Call it when the wait for these lapses has run out. */
   ranOut(lapses: readonly Lapse[], fault: Disturbance, waitedUs: Micros): void {
-    this.#suspects = lapses.map((lapse) => ({
+    this.#suspects = lapses.map((one) => this.#suspectOf(one, fault, waitedUs));
+    this.#late.clear();
+  }
+
+  /** Call it whenever these lapses are seen after the stated limit of their service. */
+  exceeded(lapses: readonly Lapse[], fault: Disturbance, waitedUs: Micros): void {
+    for (const lapse of lapses) {
+      if (microsToMs(waitedUs) <= (this.#late.get(lapse.name)?.waitedMs ?? 0)) continue; // reported
+      const suspect = this.#suspectOf(lapse, fault, waitedUs);
+      if (lapse.lane === undefined || suspect.unserved >= leastUnserved)
+        this.#late.set(lapse.name, suspect);
+    }
+  }
+
+  #suspectOf(lapse: Lapse, fault: Disturbance, waitedUs: Micros): Suspect {
+    return {
       ...lapse,
       unserved: lapse.lane ? unservedIn(lapse.lane).length : 0,
       hasDriedUp: this.#context.now() - (lapse.lane?.inputs.at(-1)?.atUs ?? 0) > driedUpUs,
       waitedMs: Math.floor(microsToMs(waitedUs) / 1_000) * 1_000,
       tell: captured(() => this.#storyOf(lapse, fault)),
-    }));
+    };
   }
 
   beforeStop(): void {
@@ -65,6 +82,7 @@ export class RecoveryCheck {
     if (this.#suspects.length === 0)
       noteUndecidedRoutes(this.#context, lanesOfRoutes(this.#context));
     this.#lapses.destinations.noteResumed();
+    for (const one of this.#late.values()) if (isReported(one)) this.#late.delete(one.name);
     const open = this.#suspects.filter((one) => !isReported(one));
     this.#suspects = open.filter(
       ({ kind, unserved }) => kind === 'instance' || unserved >= leastUnserved,
@@ -86,6 +104,14 @@ export class RecoveryCheck {
         { service, cause, what, unserved, waitedMs },
         tell,
       );
+    const late = [...this.#late.values()].filter((one) => control.#worked(one));
+    this.#late.clear();
+    for (const [service, [first]] of Map.groupBy(late, (one) => one.service)) {
+      const { name: what, unserved, waitedMs, tell } = first!;
+      const limitMs = this.#context.machines[service]!.catchUpWithinMs!;
+      const about = { service, cause: 'too-slow', what, unserved, waitedMs, limitMs };
+      this.#context.findings.violation(serviceRecovers, about, tell);
+    }
   }
 
   /**

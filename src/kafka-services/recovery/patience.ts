@@ -5,7 +5,6 @@ import { secondsToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import { isHang } from '../../services/explore/point.ts';
 import { FlowCheck } from '../../services/flow/check.ts';
-import { usualCatchUpMs } from '../../services/machines/schema.ts';
 import { StoredRecords } from '../../services/recovery/stored.ts';
 import { serviceMakesProgress } from '../checks/properties.ts';
 import type { KafkaServices } from '../services.ts';
@@ -13,13 +12,9 @@ import type { Lapse } from './lapses.ts';
 
 const pollsWithinUs = secondsToMicros(65);
 
-/**
- * The longest wait for a service. A `catchUpWithinMs` below the default is a hard limit, unless the
- * service mix creates a backlog, whose size the scenario does not choose.
- */
+/** The longest wait for a service. One that states its `catchUpWithinMs` gets no more than that. */
 export function patienceOf({ context, recovery }: KafkaServices, service: string): Micros {
-  const isLowered = context.machines[service]!.catchUpWithinMs < usualCatchUpMs;
-  if (recovery.hasRunOut || (isLowered && !recovery.mayLeaveBacklog)) return 0;
+  if (recovery.hasRunOut || context.machines[service]!.catchUpWithinMs !== undefined) return 0;
   return context.findings.isRelaxed(serviceMakesProgress, service) ? 0 : recovery.withinUs;
 }
 

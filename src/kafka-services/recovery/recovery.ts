@@ -10,9 +10,13 @@ import { microsToMs, msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import { isHang } from '../../services/explore/point.ts';
 import type { Disturbance } from '../../services/faults/disturbance.ts';
-import { usualCatchUpMs } from '../../services/machines/schema.ts';
+import { isOfCluster } from '../../services/faults/reach.ts';
+import { catchUpMsOf, usualCatchUpMs } from '../../services/machines/schema.ts';
+import { sustainedUs } from '../../services/recovery/sustained.ts';
 import { serviceMakesProgress, serviceRecovers } from '../checks/properties.ts';
+import { mayBeUnknown } from '../checks/readers.ts';
 import { loadMachine } from '../load/load.ts';
+import { hasTime } from '../waits.ts';
 import { RecoveryCheck } from './check.ts';
 import { type Lapse, Lapses, type Subjects } from './lapses.ts';
 
@@ -44,7 +48,7 @@ interface Wait {
   lapses: readonly Lapse[];
 }
 
-/** Warns if the trial has waited for longer than the service's `catchUpWithinMs`. */
+/** Advice about a long wait. `RecoveryCheck` reports a limit that is known to be exceeded. */
 export function noteSlowness(
   { machines, findings }: ServiceContext,
   service: string,
@@ -52,7 +56,7 @@ export function noteSlowness(
   waitedUs: Micros,
 ): void {
   const message = `the trial waited ${Math.round(waitedUs / 1e6)} s for ${what}`;
-  if (waitedUs > msToMicros(machines[service]?.catchUpWithinMs ?? 0))
+  if (waitedUs > msToMicros(service in machines ? catchUpMsOf(machines[service]!) : 0))
     findings.warnings.add('slow-recovery', service, message);
 }
 
@@ -61,8 +65,6 @@ export class Recovery {
   readonly tally = { count: 0, longestMs: 0 };
   /** Whether the faults of the plan wait for recoveries. */
   isPlanned = false;
-  /** Set by the runner: the service mix has planned a hang, a cluster outage or new partitions. */
-  mayLeaveBacklog = false;
   /** How long the services may take. With 0, nothing waits for them. */
   withinUs: Micros = 0;
   hasRunOut = false;
@@ -191,6 +193,7 @@ export class Recovery {
       this.#lapses.askFiltersUntil(Math.max(wait.cutoffUs, untilUs));
       wait.lapses = this.#look(wait, withRecords, isScripted);
     }
+    this.#noteOverdue(wait, last);
     if (wait.lapses.length > 0 && nowUs < Math.max(deadlineUs, wait.beganUs + backlogUs))
       return true;
     this.hasRunOut = wait.lapses.length > 0;
@@ -201,6 +204,36 @@ export class Recovery {
       noteSlowness(context, slowest.service, what, nowUs - wait.fromUs);
     }
     return this.hasRunOut;
+  }
+
+  /** The wait goes on after a stated limit, to tell a slow service from one that is stuck. */
+  #noteOverdue({ lapses, fromUs, endUs }: Wait, last: Disturbance): void {
+    if (lapses.length === 0) return;
+    const { context } = this.#subjects;
+    const { machines, messaging, processes, now } = context;
+    // The brokers need an election before any service can work again.
+    const clusterUs = last.machines.some((one) => isOfCluster(context, one))
+      ? messaging.waitsOf(processes.all[0]!).recoveryUs
+      : 0;
+    // Progress shows only once it has lasted for a while.
+    const sinceUs = Math.max(this.#endOf(last), fromUs) + clusterUs + sustainedUs;
+    const isOverdue = ({ service, kind, name, lane }: Lapse): boolean =>
+      machines[service]?.catchUpWithinMs !== undefined &&
+      !hasTime(context, service, sinceUs) &&
+      (this.#hasAskedFilters || !lane?.hasFilter) &&
+      !(
+        kind === 'partition' &&
+        this.#subjects.readers.some(
+          (one) => one.partitions.includes(name) && mayBeUnknown(context, one, name),
+        )
+      );
+    // A service may seldom commit or write.
+    const judged = lapses.filter(({ kind }) => kind !== 'commit' && kind !== 'destination');
+    const overdue = judged.filter(isOverdue);
+    // An output or a response may wait for another service, which still has time.
+    const isOwn = ({ kind }: Lapse): boolean => kind === 'partition' || kind === 'instance';
+    const late = overdue.length === judged.length ? overdue : overdue.filter(isOwn);
+    this.check.exceeded(late, last, now() - endUs);
   }
 
   /** A filter may read what a stub has seen, so it is called only when nothing else is missing. */

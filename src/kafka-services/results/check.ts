@@ -11,6 +11,7 @@ import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
 import { isSustained } from '../../services/recovery/sustained.ts';
+import { awaitsTimer, processesOf } from '../../services/recovery/timers.ts';
 import { removedBeforeDelivery } from '../checks/excuses.ts';
 import type { WrongResult } from '../checks/properties.ts';
 import { aggregateResult, joinResult } from '../checks/properties.ts';
@@ -131,6 +132,7 @@ export class ResultCheck {
     const { outputs } = this;
     const about = wrongResultOf(this.#context, mismatch, outputs);
     if (isBlocked(about.service, 'unread')) return reported;
+    if (awaitsTimer(this.#context, processesOf(this.#context, about.service))) return reported;
     findings.violation(property, { ...about, to, count: mismatches.length }, () => ({
       story: resultStory(this.#context, mismatch, about.service, outputs),
     }));

@@ -16,6 +16,9 @@ import type { Blamed } from './property.ts';
 import { others, seconds, serviceProperty, times } from './property.ts';
 import { lost, type Overtaken, overtaken, repeated } from './symptoms.ts';
 
+export type Where = { isInControl?: boolean };
+export const whereFound = (c: Where): string => (c.isInControl ? ' in a run without faults' : '');
+
 function howItEnded(cause: string): string {
   if (cause === 'liveness-probe') return 'was restarted by its liveness probe';
   return cause.startsWith('start-up') ? 'failed at start-up' : 'exited';
@@ -24,35 +27,41 @@ function howItEnded(cause: string): string {
 export const serviceRuns = serviceProperty({
   name: 'service-runs',
   dependsOn: 'time',
-  sentence: 'a service fails at start-up, or keeps exiting although no fault explains it',
+  sentence: 'a service fails at start-up, or exits with an error although no fault explains it',
   risk: 'a scenario has `machines`',
-  say: (c: Blamed & { machine: string; exits: number; error: string; hint: string }) =>
-    `${c.machine} ${howItEnded(c.cause)} ${times(c.exits)}: ${c.error}${c.hint}`,
+  say: (c: Blamed & { machine: string; exits: number; error: string; hint: string } & Where) =>
+    `${c.machine} ${howItEnded(c.cause)} ${times(c.exits)}${whereFound(c)}: ${c.error}${c.hint}`,
 });
 
 export const serviceRecovers = serviceProperty({
   name: 'service-recovers',
   dependsOn: 'time',
   headline: 'A service did not recover',
-  sentence: 'a route, a flow or an instance did not work again by itself after a fault',
+  sentence:
+    'a route, a flow or an instance did not work again by itself after a fault, or not within its `catchUpWithinMs`',
   risk: 'a fault ends in a scenario with `machines`',
-  say: (c: Blamed & { what: string; unserved: number; waitedMs: number }) =>
-    (c.cause === 'instance'
-      ? `${c.what} was still missing`
-      : c.cause === 'route'
-        ? `${c.what} had failed ${c.unserved} requests in a row`
-        : `none of the last ${c.unserved} inputs had got from ${c.what}`) +
-    ` ${seconds(c.waitedMs)} after the last fault. If ${c.service} needs longer, raise ` +
-    'catchUpWithinMs. If its platform would restart it, declare its livenessProbe',
+  say: (c: Blamed & { what: string; unserved: number; waitedMs: number; limitMs?: number }) =>
+    c.limitMs !== undefined
+      ? `${c.what} did not work for ${seconds(c.waitedMs)} after a fault, and the catchUpWithinMs of ${c.service} allows ${seconds(c.limitMs)}`
+      : (c.cause === 'instance'
+          ? `${c.what} was still missing`
+          : c.cause === 'route'
+            ? `${c.what} had failed ${c.unserved} requests in a row`
+            : `none of the last ${c.unserved} inputs had got from ${c.what}`) +
+        ` ${seconds(c.waitedMs)} after the last fault. If ${c.service} needs longer, raise ` +
+        'catchUpWithinMs. If its platform would restart it, declare its livenessProbe',
 });
 
 export const serviceStops = serviceProperty({
   name: 'service-stops',
   dependsOn: 'time',
-  sentence: 'a process did not exit within its grace period after SIGTERM, on a healthy cluster',
+  sentence:
+    'a process did not exit within its grace period after SIGTERM, or threw an error, on a healthy cluster',
   risk: 'a service receives SIGTERM while no fault is in effect',
-  say: (c: Blamed & { machine: string; withinMs: number }) =>
-    `${c.machine} was still running ${seconds(c.withinMs)} after SIGTERM`,
+  say: (c: Blamed & { machine: string; withinMs?: number; error?: string } & Where) =>
+    c.error === undefined
+      ? `${c.machine} was still running ${seconds(c.withinMs!)} after SIGTERM`
+      : `${c.machine} threw after SIGTERM${whereFound(c)}: ${c.error}`,
 });
 
 export const serviceAssertions = serviceProperty({

@@ -1,8 +1,10 @@
 /**
- * Verifies that a service runs: it does not keep exiting without a cause, and it does something.
+ * Verifies that a service runs: it does not exit or fail its probe without a cause, and it does
+ * something.
  * It does not verify what the service does.
  */
 
+import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { noCase } from '../../harness/check/exit.ts';
 import { realProcessHint } from '../commands/advice.ts';
@@ -13,15 +15,16 @@ import { faultsReaching } from '../faults/reach.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { instancesOf } from '../machines/schema.ts';
 import { Story } from '../story/story.ts';
-import { exitDuringFault, sessionNotExpired } from './excuses.ts';
-import type { Narrated } from './findings.ts';
-import { serviceRuns } from './properties.ts';
-import { excusesStartUp, hasStarted } from './start-up.ts';
+import { exitDuringFault, sessionNotExpired, stillStarting } from './excuses.ts';
+import type { Narrated, Tell } from './findings.ts';
+import { serviceRuns, serviceStops } from './properties.ts';
+import { excusesStartUp, hasStarted, wasStarting } from './start-up.ts';
+import { shutdownErrorCause, shutdownStory } from './stops.ts';
 import { unreachedBy } from './works.ts';
 
-/** Fewer exits can be a race at start-up, such as with another service. They get a warning. */
+/** This many exits end the trial at once. Fewer are judged at its end. */
 const exitsThatFail = 3;
-/** A probe needs 30 s by default to cause a restart, so few restarts fit into a trial. */
+/** The same for restarts by a probe, which needs 30 s by default to cause one. */
 const probeRestartsThatFail = 2;
 
 export function explainingFault(
@@ -41,15 +44,44 @@ export function explainingFault(
   );
 }
 
+/** The last fault that reached a process, however long before its end. */
+function faultInLife(context: ServiceContext, one: ServiceProcess): Disturbance | undefined {
+  const fromUs = one.startedUs - context.messaging.waitsOf(one).recoveryUs;
+  const toUs = one.end?.atUs ?? context.now();
+  return (
+    explainingFault(context, one) ?? faultsReaching(context, [one.machine], fromUs, toUs).at(-1)
+  );
+}
+
+const nameOf = ({ kind, machines }: Disturbance): string => `${kind} of ${machines.join(', ')}`;
+const kindOfExit = ({ crash, end }: ServiceProcess): string =>
+  crash?.name ?? `exit code ${end!.code}`;
+
+/** An anomaly that a fault explains, unless a control without faults has it too. */
+export interface Excused {
+  readonly service: string;
+  readonly error?: string;
+  /** How long the control must last. */
+  readonly lifetimeUs: Micros;
+  readonly tell?: Tell;
+}
+
 export class RunsCheck {
   readonly name = 'services/runs';
   readonly properties = [serviceRuns];
+  readonly excused: (Excused & { readonly property: string })[] = [];
   readonly #context: ServiceContext;
   readonly #unexplained: ServiceProcess[] = [];
+  readonly #unexplainedRestarts: ServiceProcess[] = [];
   readonly #reported = new Set<string>();
 
   constructor(context: ServiceContext) {
     this.#context = context;
+  }
+
+  excuse({ name }: { readonly name: string }, anomaly: Excused): void {
+    if (!this.#context.findings.isRelaxed({ name }, anomaly.service))
+      this.excused.push({ ...anomaly, property: name });
   }
 
   /** Returns true if this exit fails the trial. */
@@ -57,13 +89,11 @@ export class RunsCheck {
     const { warnings } = this.#context.findings;
     const { service, machine, error, crash, sigtermUs } = exited;
     atRisk(serviceRuns);
-    if (sigtermUs !== null && crash !== null)
-      warnings.add('error-at-shutdown', service, `${machine} threw after SIGTERM: ${error}`);
+    if (sigtermUs !== null && crash !== null) this.#threwAtShutdown(exited);
     if (!exited.hasFailed) return false;
     const fault = explainingFault(this.#context, exited);
     if (fault !== undefined) {
-      const cause = `${fault.kind} of ${fault.machines.join(', ')}`;
-      warnings.add(exitDuringFault, service, `${machine} exited after ${cause}: ${error}`);
+      this.#excuseExit(exited, fault);
       return false;
     }
     const { error: rejection, holder } = this.#context.messaging.rejectionOf(exited) ?? {};
@@ -84,19 +114,22 @@ export class RunsCheck {
   failedProbe(probed: ServiceProcess): boolean {
     const context = this.#context;
     const { service, machine, probeFailure: error = '' } = probed;
-    const message = `${machine} was restarted by its liveness probe: ${error}`;
-    context.findings.warnings.add('liveness-restart', service, message);
     atRisk(serviceRuns);
-    const exits = context.processes.on(machine).filter((one) => one.probeFailure).length;
-    if (exits < probeRestartsThatFail || this.#reported.has(service)) return false;
+    const fault = faultInLife(context, probed);
+    if (fault !== undefined) {
+      const message = `${machine} was restarted by its liveness probe after ${nameOf(fault)}: ${error}`;
+      context.findings.warnings.add('liveness-restart', service, message);
+      const lifetimeUs = context.now() - probed.startedUs;
+      const tell = (): Narrated => this.#probeStory(probed);
+      this.excuse(serviceRuns, { service, error, lifetimeUs, tell });
+      return false;
+    }
+    this.#unexplainedRestarts.push(probed);
+    const own = this.#unexplainedRestarts.filter((one) => one.machine === machine);
+    if (own.length < probeRestartsThatFail || this.#reported.has(service)) return false;
     if (context.disturbances(0, context.now()).length > 0) return false;
     this.#reported.add(service);
-    const story = new Story(context);
-    story.add({ machine, atUs: probed.startedUs }, { did: 'start' });
-    story.sigterm(probed, context.now());
-    const hint = ` (no fault had occurred: check machines.${service}.livenessProbe)`;
-    const about = { service, cause: 'liveness-probe', machine, exits, error, hint };
-    return context.findings.violation(serviceRuns, about, story);
+    return this.#reportRestarts(own);
   }
 
   /** Whether the service was found to keep exiting, which explains its other failures. */
@@ -105,8 +138,11 @@ export class RunsCheck {
     return this.#reported.has(service) && !isRelaxed;
   }
 
-  /** `isUnloaded`: the scenario has no load, and no flow reads a dependency. */
-  conclude(isUnloaded: boolean): void {
+  /**
+   * `isUnloaded`: the scenario has no load, and no flow reads a dependency. `loadUs` is when the
+   * services were ready for the load.
+   */
+  conclude(isUnloaded: boolean, loadUs: Micros): void {
     const { findings, processes } = this.#context;
     for (const [service, names] of instancesOf(this.#context)) {
       const all = names.flatMap((name) => processes.on(name));
@@ -136,14 +172,72 @@ export class RunsCheck {
         findings.inconclusive.push(`${service} ${what}. ${remedy}`);
       }
     }
-    for (const { service, machine, error } of this.#unexplained) {
+    this.#concludeEnds(loadUs);
+  }
+
+  /** Judges the exits and restarts that were too few to end the trial. */
+  #concludeEnds(loadUs: Micros): void {
+    const context = this.#context;
+    const failures: ServiceProcess[] = [];
+    for (const one of [...this.#unexplained, ...this.#unexplainedRestarts]) {
+      const { service, machine, probeFailure } = one;
       if (this.#reported.has(service)) continue; // reported
-      findings.warnings.add(
-        'unexplained-exit',
-        service,
-        `${machine} exited with no fault: ${error}`,
-      );
+      const fault = probeFailure ? undefined : faultInLife(context, one);
+      const message = `${machine} ended while it started up: ${probeFailure ?? one.error}`;
+      if (wasStarting(one, loadUs)) context.findings.warnings.add(stillStarting, service, message);
+      else if (fault !== undefined) this.#excuseExit(one, fault);
+      else failures.push(one);
     }
+    const keyOf = (one: ServiceProcess): string => `${one.service} ${!one.probeFailure}`;
+    for (const alike of Map.groupBy(failures, keyOf).values())
+      if (alike[0]!.probeFailure) this.#reportRestarts(alike);
+      else this.#reportExits(alike, 'at-work');
+  }
+
+  #excuseExit(exited: ServiceProcess, fault: Disturbance): void {
+    const { service, machine, error } = exited;
+    const message = `${machine} exited after ${nameOf(fault)}: ${error}`;
+    this.#context.findings.warnings.add(exitDuringFault, service, message);
+    const lifetimeUs = exited.end!.atUs - exited.startedUs;
+    const tell = (): Narrated => this.#exitStory(exited);
+    this.excuse(serviceRuns, { service, error, lifetimeUs, tell });
+  }
+
+  #threwAtShutdown(crashed: ServiceProcess): void {
+    const context = this.#context;
+    const { service, machine, error } = crashed;
+    const about = { service, cause: shutdownErrorCause, machine, error };
+    const tell = (): Narrated => shutdownStory(context, crashed);
+    const fault = faultInLife(context, crashed);
+    if (fault === undefined) context.findings.violation(serviceStops, about, tell);
+    else {
+      const message = `${machine} threw at shutdown, after ${nameOf(fault)}: ${error}`;
+      context.findings.warnings.add('error-at-shutdown', service, message);
+      // Every control ends with a SIGTERM.
+      this.excuse(serviceStops, { service, error, lifetimeUs: 0, tell });
+    }
+  }
+
+  #probeStory(probed: ServiceProcess): Narrated {
+    const story = new Story(this.#context);
+    story.add({ machine: probed.machine, atUs: probed.startedUs }, { did: 'start' });
+    story.sigterm(probed, probed.sigtermUs!);
+    return { story };
+  }
+
+  #reportRestarts(restarts: readonly ServiceProcess[]): boolean {
+    const last = restarts.at(-1)!;
+    const { service, machine, probeFailure: error = '' } = last;
+    const hint = ` (no fault had reached it: check machines.${service}.livenessProbe)`;
+    const about = {
+      service,
+      cause: 'liveness-probe',
+      machine,
+      exits: restarts.length,
+      error,
+      hint,
+    };
+    return this.#context.findings.violation(serviceRuns, about, () => this.#probeStory(last));
   }
 
   /** The restarts by a wrong probe can both hide a defect and cause a violation. */
@@ -164,22 +258,29 @@ export class RunsCheck {
     return all.some(({ isConsumer, ports }) => isConsumer || (isUnloaded && ports.size > 0));
   }
 
+  /** Reports a service that keeps exiting, once. */
   #report(exits: readonly ServiceProcess[]): boolean {
-    const last = exits.at(-1)!;
-    const { service, machine, error, crash } = last;
+    const { service } = exits.at(-1)!;
     if (this.#reported.has(service)) return false;
     this.#reported.add(service);
-    const tell = (): Narrated => {
-      const story = new Story(this.#context);
-      story.add({ machine, atUs: last.startedUs }, { did: 'start' });
-      const sinceUs = this.#context.messaging.tellUnfinished(story, last) ?? 0;
-      const thrown = crash === null ? story.thrown(last, sinceUs, last.end!.atUs) : undefined;
-      story.blame(thrown, story.end(last));
-      story.output(last, sinceUs);
-      return { story };
-    };
-    const when = exits.some(hasStarted) ? 'crash-loop' : 'start-up';
-    const cause = `${when} ${crash?.name ?? `exit code ${last.end!.code}`}`;
+    return this.#reportExits(exits, exits.some(hasStarted) ? 'crash-loop' : 'start-up');
+  }
+
+  #exitStory(exited: ServiceProcess): Narrated {
+    const story = new Story(this.#context);
+    story.add({ machine: exited.machine, atUs: exited.startedUs }, { did: 'start' });
+    const sinceUs = this.#context.messaging.tellUnfinished(story, exited) ?? 0;
+    const thrown = exited.crash ? undefined : story.thrown(exited, sinceUs, exited.end!.atUs);
+    story.blame(thrown, story.end(exited));
+    story.output(exited, sinceUs);
+    return { story };
+  }
+
+  #reportExits(exits: readonly ServiceProcess[], when: string): boolean {
+    const last = exits.at(-1)!;
+    const { service, machine, error } = last;
+    const tell = (): Narrated => this.#exitStory(last);
+    const cause = `${when} ${kindOfExit(last)}`;
     const about = { service, cause, machine, exits: exits.length, error, hint: this.#hint(last) };
     const subject = exits.every((one) => one.machine === machine) ? machine : service;
     // A process that has connected to nothing cannot have run into a timeout.

@@ -1,4 +1,4 @@
-/** Tells an instance whose start-up a fault has cut short from one that hangs. */
+/** Tells an instance that is still starting up from one that hangs, or that has begun to work. */
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
@@ -13,6 +13,16 @@ const disturbedStartUpMs = 30_000;
 const leastStartUpMs = 2_000;
 
 export const hasStarted = (one: ServiceProcess): boolean => one.workedUs >= 0 || one.isConsumer;
+
+/**
+ * Whether a process ended in a race at start-up, such as with another service's migration.
+ * `loadUs` is when the services were ready for the load.
+ */
+export function wasStarting(one: ServiceProcess, loadUs: Micros): boolean {
+  const endUs = one.sigtermUs ?? one.end!.atUs;
+  const hasInput = one.isReady || one.hasEffect || one.deliveredUs >= 0;
+  return !(hasInput && endUs >= loadUs) && endUs - one.startedUs < msToMicros(disturbedStartUpMs);
+}
 
 /** `own` are the processes of an instance that did nothing, and `all` those of its service. */
 export function excusesStartUp(

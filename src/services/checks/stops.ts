@@ -1,6 +1,6 @@
 /**
- * Verifies that a process exits within its grace period after SIGTERM. It does not verify the exit
- * code, or what the process finishes before it exits.
+ * Verifies that a process exits within its grace period after SIGTERM, and without an uncaught
+ * error. It does not verify the exit code, or what the process finishes before it exits.
  */
 
 import { secondsToMicros } from '../../base/time.ts';
@@ -12,11 +12,21 @@ import { faultsReaching } from '../faults/reach.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { Story } from '../story/story.ts';
 import { killedDuringFault } from './excuses.ts';
-import { captured } from './findings.ts';
+import { captured, type Narrated } from './findings.ts';
 import { serviceStops } from './properties.ts';
 
 /** A client may still wait for a request that a fault of this age left without a response. */
 const aftermathUs = secondsToMicros(60);
+
+export const shutdownErrorCause = 'error-at-shutdown';
+
+export function shutdownStory(context: ServiceContext, crashed: ServiceProcess): Narrated {
+  const story = new Story(context);
+  const { machine, sigtermUs, code } = crashed;
+  story.add({ machine, atUs: sigtermUs!, site: code.signalHandlers[0] }, { did: 'sigterm' });
+  story.blame(story.end(crashed));
+  return { story };
+}
 
 /** Call it when the grace period is over, before the process is killed. */
 export function reportNotStopped(

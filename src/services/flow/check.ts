@@ -42,7 +42,7 @@ import { byId, intact, missingIds, ofUnidentified, repeatedIds, withoutSpoiled }
 import { checkOrder } from './order.ts';
 import { writesSeen } from './outlets.ts';
 import { sampleOf } from './sample.ts';
-import { type Whereabouts, wasDeleted, whereaboutsOf } from './whereabouts.ts';
+import { mayBeRetried, type Whereabouts, wasDeleted, whereaboutsOf } from './whereabouts.ts';
 
 export class FlowCheck {
   readonly name: string;
@@ -212,7 +212,7 @@ export class FlowCheck {
         const item = inputOf(id);
         return { id, item, ...whereaboutsOf(given, id, item) };
       })
-      .filter(({ service, cause }) => !isBlocked(service, cause));
+      .filter((one) => !isBlocked(one.service, one.cause) && !mayBeRetried(given, one.id, one));
     // What can excuse one loss does not excuse the others.
     const lacks = lacksOfServices(this.#context);
     const rank = (one: Whereabouts): number =>

@@ -5,6 +5,8 @@
  */
 
 import type { FlowFailure } from '../checks/findings.ts';
+import { StoredRecords } from '../recovery/stored.ts';
+import { awaitsTimer } from '../recovery/timers.ts';
 import { isReadOf } from '../story/calls.ts';
 import { positionOf } from '../story/journey/arrivals.ts';
 import {
@@ -41,6 +43,23 @@ export function whereaboutsOf(given: FlowCase, id: string, item: Item): Whereabo
     const services = Object.keys(context.machines);
     return { ...unknown, service: item.end.isInput ? services[0]! : writer, services };
   }
+}
+
+/** Whether a timer may still write the output of an input, from a process's memory or a store. */
+export function mayBeRetried(
+  given: FlowCase,
+  id: string,
+  { service, isFinal }: Whereabouts,
+): boolean {
+  const { context } = given;
+  const timed = context.processes.all.filter((one) => one.pendingTimerUs !== undefined);
+  if (timed.length === 0) return false;
+  const isStored = !isFinal || new StoredRecords(context).placeOf(id) !== null;
+  const holders = new Journey(given, id).attempts.map(({ origin }) => context.processes.of(origin));
+  return awaitsTimer(
+    context,
+    timed.filter((one) => holders.includes(one) || (isStored && one.service === service)),
+  );
 }
 
 function ofLoss(journey: Journey, input: Item): Omit<Whereabouts, 'machines'> {

@@ -55,9 +55,12 @@ export class LoadState {
   settingUp = 0;
   /** By entry of `load`, the inputs of a file or a count that were not sent. */
   readonly unsent = new Map<number, number>();
-  /** The entries that have sent their last input. */
-  readonly ended = new Set<number>();
-  /** Set by the runner: called when an entry has sent its last input. */
+  /** Set by the runner: when the services were ready for the load, and when its last burst came. */
+  beganUs: Micros = 0;
+  burstUs: Micros = Number.NEGATIVE_INFINITY;
+  /** When each entry that has ended sent its last input. */
+  readonly ended = new Map<number, Micros>();
+  /** Set by the runner: called when an entry has sent its last input. It adds to `ended`. */
   onEnd: (index: number) => void = () => {};
   /** Set by the runner: the inputs of an entry in warm-up and chaos, at its full rate. */
   planned: (index: number) => number = () => Infinity;
@@ -162,7 +165,6 @@ export function sendInput(given: Pace, n: number, make: () => Input | null): unk
       state.problem ??= `load.${index}.${field} returned nothing for n = 0, so that load is empty`;
     input?.send();
     if (input === null || n + 1 === total) {
-      state.ended.add(index);
       state.unsent.delete(index);
       state.onEnd(index);
     }

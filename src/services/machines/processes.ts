@@ -57,6 +57,8 @@ export abstract class ServiceProcess {
   rejections?: RejectedSend[];
   /** The time until each of its long timers fires. Only the simulated runtime knows them. */
   timersUs?: () => Micros[];
+  /** An output was missing at the end, and this long was left of a timer that was not awaited. */
+  pendingTimerUs?: Micros;
   sigtermUs: Micros | null = null;
   /** Set if its liveness probe caused the SIGTERM: how the probe failed. */
   probeFailure?: string;

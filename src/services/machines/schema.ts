@@ -130,10 +130,10 @@ export const machineSchema = z.strictObject({
   /** For a service that starts slowly: the load waits at least this long. */
   startUpMs: z.int().min(0).max(hourMs).optional(),
   /**
-   * The time that its consumers get to reach the end of their partitions once the load ends.
-   * After a fault, it gets [up to 15 minutes](recovery.md), or this if it is more.
+   * The [time](recovery.md#a-stated-limit) within which it must work again after a fault, and
+   * finish once the load ends. Default: 90 s, and up to 15 minutes after a fault.
    */
-  catchUpWithinMs: z.int().min(1_000).max(hourMs).default(usualCatchUpMs),
+  catchUpWithinMs: z.int().min(1_000).max(hourMs).optional(),
   /** The grace period between SIGTERM and SIGKILL. */
   stopWithinMs: z.int().min(100).max(hourMs).default(30_000),
   /** A process that fails this [probe](recovery.md#liveness-probes) is restarted. */
@@ -155,6 +155,9 @@ export type OwnMachine = OwnMachines[string];
 export interface HasMachines {
   readonly machines: OwnMachines;
 }
+
+export const catchUpMsOf = (machine: Pick<OwnMachine, 'catchUpWithinMs'>): number =>
+  machine.catchUpWithinMs ?? usualCatchUpMs;
 
 /** The entries that are not dependencies. */
 export const servicesIn = ({ machines }: HasMachines): OwnMachines =>

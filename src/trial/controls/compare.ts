@@ -5,14 +5,25 @@ import type { FinishedTrial } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { controlOf } from './control.ts';
 import { guessBehind, hasGuesses, lagsIn, recursIn } from './guesses.ts';
+import { withLifetimeControl } from './lifetime.ts';
 import type { TrialStart } from './rerun.ts';
 
 /** With `explains`, a failure gets a control even if its verdict does not depend on one. */
-export async function compared(
+export const compared = async (
   scenario: Scenario,
   done: FinishedTrial,
   run: TrialStart['run'],
   explains = false,
+): Promise<FinishedTrial> => {
+  const same = await withSameInputs(scenario, done, run, explains);
+  return explains ? same : withLifetimeControl(scenario, same, run);
+};
+
+async function withSameInputs(
+  scenario: Scenario,
+  done: FinishedTrial,
+  run: TrialStart['run'],
+  explains: boolean,
 ): Promise<FinishedTrial> {
   const { services } = done.experiment;
   if (services === null || done.measured.needsFault !== undefined) return done;

@@ -3,6 +3,7 @@
  * the end they get time to catch up before they are stopped and checked.
  */
 
+import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { startEndpoint } from '../../dependencies/registry.ts';
 import type { BaseFault } from '../../harness/faults/fields.ts';
@@ -17,7 +18,6 @@ import { brokersOf, type Orders } from '../../kafka-suite/run/clients.ts';
 import { abortProgram } from '../../kafka-suite/workload/abort-transactions.ts';
 import { serviceRecovers } from '../../services/checks/properties.ts';
 import { awaitCommands } from '../../services/commands/start-up.ts';
-import { isHang } from '../../services/explore/point.ts';
 import {
   awaitDependencies,
   finishDependencies,
@@ -25,6 +25,7 @@ import {
 } from '../../services/machines/dependencies.ts';
 import { startOwnMachines, stopOwnMachines } from '../../services/machines/lifecycle.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
+import { catchUpMsOf } from '../../services/machines/schema.ts';
 import type { Experiment, KafkaOptions } from '../run/experiment.ts';
 import { wiringOf } from '../run/real-time.ts';
 import { endpointsOf } from '../scenario/addresses.ts';
@@ -73,6 +74,9 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
   if (scenario.load.length > 0) await startLoad(experiment, services, orders, loader);
 }
 
+const longestCatchUpUs = ({ context }: KafkaServices): Micros =>
+  msToMicros(Math.max(0, ...Object.values(context.machines).map(catchUpMsOf)));
+
 /** Call it before the first fault. */
 export function beginRecovery(
   experiment: Experiment,
@@ -83,17 +87,10 @@ export function beginRecovery(
   if (breaks === scenario.breaks && judge.properties.some(({ name }) => name === breaks)) return;
   // A scenario that must break another property relies on the times of its faults.
   if (services === null || isRealTime || breaks !== serviceRecovers.name) return;
-  const { recovery, context } = services;
-  const ownUs = Object.values(context.machines).map((one) => msToMicros(one.catchUpWithinMs));
+  const { recovery } = services;
   recovery.begin(
-    Math.max(shortWait ? 0 : recoversWithinUs, ...ownUs),
+    Math.max(shortWait ? 0 : recoversWithinUs, longestCatchUpUs(services)),
     plan.faults.some(({ afterRecovery }) => afterRecovery),
-  );
-  recovery.mayLeaveBacklog = plan.faults.some(
-    (one) =>
-      one.mixPart === 'cluster-outages' ||
-      (one.afterRecovery && one.mixPart === 'added-partitions') ||
-      (one.afterRecovery && 'actions' in one && one.actions.some(isHang)),
   );
   arena.faultPoints.isRecovering = () => awaitsRecovery(experiment, { afterRecovery: true });
 }
@@ -121,6 +118,9 @@ export async function watchServices(experiment: Experiment): Promise<void> {
     return services.isLagging;
   };
   await awaitCommands(experiment, services.context);
+  // In real time no fault waits for a recovery, but the end of the trial does.
+  if (experiment.commands?.isRealTime && experiment.scenario.breaks === undefined)
+    services.recovery.begin(longestCatchUpUs(services), false);
   const isRecovering = (): boolean => {
     abort(experiment, services.takeOrphans());
     return services.recovery.isPendingAtEnd();

@@ -46,7 +46,10 @@ export async function preload(
   orders: Orders,
 ): Promise<Host | undefined> {
   const { load: state } = services;
-  state.onEnd = (index) => noteLoadEnd(experiment, services, index);
+  state.onEnd = (index) => {
+    state.ended.set(index, experiment.world.now);
+    noteLoadEnd(experiment, services, index);
+  };
   if (!experiment.scenario.load.some((one) => one.preload)) return undefined;
   let started: Host | undefined;
   experiment.world.addMachine(loadMachine).start((host) => {
@@ -79,6 +82,10 @@ export async function startLoad(
     () => isAnyStarting(context) && !services.areListening,
     startsWithinUs,
   );
+  state.beganUs = world.now;
+  state.bursts.push(({ sameKey }) => {
+    if (!sameKey) state.burstUs = world.now;
+  });
   const role = roleOf(experiment, services, orders);
   const { seconds, isPaused } = role;
   const { recovery } = services;
