@@ -49,7 +49,6 @@ export default scenario({
     orders: {
       entry: new URL('orders.mjs', import.meta.url),
       env: { BUG: process.env.BUG ?? '0' },
-      catchUpWithinMs: 80_000,
     },
   },
   load: [

@@ -13,7 +13,6 @@ export default scenario({
       cwd: new URL(`../../examples/real-processes/${EXAMPLE}`, import.meta.url),
       env: { BUG },
       count: EXAMPLE === 'go' ? 2 : 1,
-      catchUpWithinMs: 45_000,
     },
   },
 });

@@ -15,7 +15,6 @@ export default scenario({
       ],
       cwd: new URL('.', import.meta.url),
       env: { BUG },
-      catchUpWithinMs: 45_000,
     },
   },
 });

@@ -9,7 +9,6 @@ export default scenario({
       command: ['java', '-jar', 'target/views.jar'],
       cwd: new URL('.', import.meta.url),
       env: { BUG },
-      catchUpWithinMs: 45_000,
     },
   },
   topics: [{ name: 'views' }, { name: 'counts' }],

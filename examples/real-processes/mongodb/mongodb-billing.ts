@@ -25,7 +25,6 @@ export default scenario({
       command: ['node', 'billing.mjs'],
       cwd: new URL('.', import.meta.url),
       env: { BUG, MONGO_URL: 'mongodb://mongo:27017/shop?directConnection=true' },
-      catchUpWithinMs: 45_000,
     },
   },
   expect: [flow({ from: 'orders', to: { name: 'payments', read }, id, delivery: 'exactly-once' })],

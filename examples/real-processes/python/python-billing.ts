@@ -10,7 +10,6 @@ export default scenario({
       cwd: new URL('.', import.meta.url),
       env: { BUG },
       count: 2,
-      catchUpWithinMs: 45_000,
     },
   },
 });
