@@ -91,17 +91,18 @@ describe('handled', () => {
     expect((await run(each, { expect: except })).verdict).toBe('pass');
   });
 
-  it('excuses a result that depends on order', async () => {
+  it('has a gap for a result that depends on order, which the printed line accepts', async () => {
     const each = "if (seen++ % 7 === 0) await send('payments'); await commit();";
-    const { verdict, warned, note } = await run(each, { before: 'let seen = 0;' });
-    expect(note).toMatch(/^checked delivery; \d+ missing writes? (is|are) unexplained$/);
-    expect([verdict, warned]).toEqual(['pass', expect.arrayContaining(['depends-on-order'])]);
+    const { acceptGaps, warned, given } = await run(each, { before: 'let seen = 0;' });
+    expect(warned).toContain('depends-on-order');
+    expect(acceptGaps.at(-1)).toBe('write-unexplained:topic payments');
+    expect((await trial({ ...given, acceptGaps })).result.verdict).toBe('pass');
   });
 
-  it('excuses a file beside another write, and not one that is the only write', async () => {
+  it('has a gap for a file beside another write, and fails one that is the only write', async () => {
     const logs = "fs.appendFileSync('orders.txt', value + '\\n');";
-    const { verdict, warned } = await run(pays + logs);
-    expect([verdict, warned]).toEqual(['pass', expect.arrayContaining(['secondary-write'])]);
+    const { reason } = await run(pays + logs);
+    expect(reason).toMatch(/secondary-write: .* except: \["[^"]*orders.txt"\]/);
     expect(await run(`await commit(); ${logs}`)).toMatchObject(
       lost(expect.stringContaining('orders.txt')),
     );
@@ -139,8 +140,8 @@ describe('handled', () => {
       "fs.appendFileSync('parked', value + '\\n');",
       /^checked delivery and outputs$/,
     ],
-    ['keeps it encoded', "fs.appendFileSync('parked', value.toString('hex'));", /unexplained$/],
-    ['forwards it encoded', "await post('errors', value.toString('hex'));", /unexplained$/],
+    ['keeps it encoded', "fs.appendFileSync('parked', value.toString('hex'));", 'gap'],
+    ['forwards it encoded', "await post('errors', value.toString('hex'));", 'gap'],
   ])('judges a service that cannot write a record, and %s', async (_, onError, note) => {
     const fault = {
       kind: 'at-effect',
@@ -161,7 +162,11 @@ describe('handled', () => {
       },
     );
     expect(result).toMatchObject(
-      note ? { verdict: 'pass', note: expect.stringMatching(note) } : lost('http://bank/pay'),
+      note === 'gap'
+        ? { incomplete: true }
+        : note
+          ? { verdict: 'pass', note: expect.stringMatching(note) }
+          : lost('http://bank/pay'),
     );
     expect(result.warned.includes('unread-write')).toBe(onError.includes('hex'));
   });
@@ -219,10 +224,7 @@ describe('handled', () => {
     expect(note).toBe('checked delivery and outputs');
     const audit = { ...given.machines.billing, env: { GROUP: 'audit' } };
     const { result } = await trial({ ...given, machines: { ...given.machines, audit } });
-    expect([result.verdict, checkedNote([result])]).toEqual([
-      'pass',
-      'checked delivery; handled could not check audit',
-    ]);
+    expect(result.acceptGaps).toContain('service-not-checked:audit');
   });
 
   it.skipIf(lacks(mongodb())).each([

@@ -22,6 +22,7 @@ async function post({
     load: [{ http, perSecond: 5, request, ...load }],
     expect: [flow({ from: { http }, to: 'orders', id, ...rules })],
     phases,
+    acceptGaps: ['outside-flows:billing'],
     ...more,
   });
   return { ...outcome, requests: outcome.history.observed.of('request') };

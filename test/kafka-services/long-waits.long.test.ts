@@ -3,7 +3,6 @@
 import { describe, expect, it } from 'vitest';
 import { flow } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
-import { withoutLine } from '../../src/report/left-out-fault.ts';
 import { base, billing, id, order, paid, passes, program, run, script } from './kit.ts';
 import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
@@ -230,73 +229,4 @@ it('reports an id that throws for a row, and not the loss of that row', async ()
     expect: [flow({ from: 'orders', to: { sql: 'select body from orders', id: ofRow }, id })],
   });
   expect([verdict, reason]).toEqual(['inconclusive', expect.stringContaining('cannot read')]);
-});
-
-describe('the line that leaves out a fault', () => {
-  const crash = { kind: 'crash', target: 'billing', mixPart: 'crashes' };
-
-  it('names both faults if the one planned first takes effect last', async () => {
-    const armed = { kind: 'at-effect', target: 'billing', actions: ['retriable-error'] };
-    const { result } = await run(
-      billing(({ n }, { never }) => n >= 12 && never()),
-      {
-        ...small,
-        phases,
-        ...script(
-          { ...armed, operation: 'Produce payments', hit: 8, durationMs: 14_000, mixPart: 'pairs' },
-          { ...pause, atMs: 1_500, durationMs: 500, mixPart: 'pauses' },
-        ),
-      },
-    );
-    expect(withoutLine({ ...result, needsFault: true })).toContain("without: ['pauses', 'pairs']");
-  });
-
-  it('names a pair whose second fault comes after the loss', async () => {
-    const service = billing(async (record, { send, commit, sleep }) => {
-      await Promise.race([send('payments', record), sleep(1_000)]);
-      await commit();
-      return true;
-    });
-    const pair = { kind: 'at-effect', target: 'billing', operation: 'Produce payments' };
-    const { result } = await run(service, {
-      ...small,
-      phases,
-      ...script(
-        { ...pause, atMs: 0, durationMs: 200, mixPart: 'pauses' },
-        {
-          ...pair,
-          actions: ['crash-during-errors'],
-          atMs: 3_000,
-          durationMs: 9_000,
-          mixPart: 'pairs',
-        },
-      ),
-    });
-    const { at, beganAt } = result.faults[1];
-    expect(at - beganAt).toBeGreaterThan(1_000);
-    // The story of a swallowed error need not show any fault.
-    const [first] = result.violations;
-    const evidence = first.evidence.filter(({ did }) => did !== 'fault' && did !== 'killed');
-    const violations = [{ ...first, at: at - 1, evidence }];
-    expect(withoutLine({ ...result, violations, needsFault: true })).toContain("['pairs']");
-  });
-
-  it('is not printed if the service spreads a key over partitions', async () => {
-    const service = billing(async ({ n, value }, { send, commit }) => {
-      await send('payments', { key: `o${n}`, value });
-      await commit();
-      return true;
-    });
-    const given = { ...script({ ...crash, atMs: 0 }), expect: paid({ order: 'per-key' }) };
-    const load = [{ ...small.load[0], perSecond: 0.5 }];
-    const { found, result } = await run(service, {
-      ...given,
-      load,
-      phases: { ...phases, chaosMs: 40_000 },
-    });
-    expect([found, withoutLine({ ...result, needsFault: undefined })]).toEqual([
-      ['flow-order different-partitions'],
-      '',
-    ]);
-  });
 });

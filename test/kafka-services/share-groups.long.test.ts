@@ -196,7 +196,7 @@ it('reports group settings that are wrong or unused', async () => {
     /groupConfigs.billing: .*earliest/,
   );
   const unused = { biling: earliest.groupConfigs.billing };
-  expect((await run(worker(), { ...flows, groupConfigs: unused })).warned).toEqual([
-    'setting-without-effect',
-  ]);
+  expect((await run(worker(), { ...flows, groupConfigs: unused })).reason).toContain(
+    'groupConfigs.biling: share.auto.offset.reset had no effect',
+  );
 });

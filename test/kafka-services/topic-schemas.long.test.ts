@@ -2,7 +2,6 @@ import { symlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { explain, trial } from '../../src/index.ts';
-import { checkedNote } from '../../src/report/checked-note.ts';
 import { schemaRegistry } from '../../src/schema-registry.ts';
 import { client, consumer } from '../init/trials/project.ts';
 import { writePackage } from '../node-runtime/stage.ts';
@@ -47,31 +46,29 @@ it('encodes a load and decodes outputs with schema files', async () => {
   );
 });
 
+const foundIn = ({ violations }) => violations.map((one) => `${one.property} ${one.about.cause}`);
+
 it.each([
   ['a valid value', [payments], Uint8Array.of(2, 97), []],
-  ['an invalid value', [payments], Uint8Array.of(126), ['schema-mismatch']],
+  ['an invalid value', [payments], Uint8Array.of(126), ['flow-content undecodable']],
   ['a malformed input', [payments, { ...payments, topic: 'orders' }], Uint8Array.of(126), []],
-])('checks the schema of the output if a service forwards %s', async (_, schemas, value, gaps) => {
+])('checks the schema of the output if a service forwards %s', async (_, schemas, value, found) => {
   const { result } = await trial({
     ...base,
     schemas,
     machines: { billing: { program: billing() } },
     load: [{ topic: 'orders', count: 5, record: (n) => ({ key: `o${n}`, value }) }],
     expect: paid({ id: ({ key }) => key }),
-    complete: true,
   });
-  expect(result.gaps.map(({ name }) => name)).toEqual(gaps);
-  expect(result.verdict).toBe(gaps.length === 0 ? 'pass' : 'inconclusive');
-  expect(checkedNote([result]).includes('outputs did not fit the schema of payments')).toBe(
-    gaps.length > 0,
-  );
+  expect(foundIn(result)).toEqual(found);
+  expect(result.verdict).toBe(found.length === 0 ? 'pass' : 'fail');
 });
 
 it.each([
   ['fits', [0, 0, 0, 0, 1, 2, 97], []],
-  ['does not fit', [0, 0, 0, 0, 1, 126], ['schema-mismatch']],
+  ['does not fit', [0, 0, 0, 0, 1, 126], ['flow-content undecodable']],
   ['names no registered schema', [0, 0, 0, 0, 2, 126], []],
-])('checks an output with a header that %s', async (_, bytes, rules) => {
+])('checks an output with a header that %s', async (_, bytes, found) => {
   const source = consumer(
     `await send('payments', Buffer.from([${bytes}]), message.key);`,
     'orders',
@@ -85,24 +82,19 @@ it.each([
     machines: { billing: { entry }, registry: schemaRegistry({ schemas }) },
     load: [{ topic: 'orders', count: 5, record: (n) => ({ key: `o${n}`, value: '' }) }],
     expect: paid({ id: ({ key }) => key }),
-    complete: true,
   });
-  expect(result.gaps.map(({ name }) => name)).toEqual(rules);
+  expect(foundIn(result)).toEqual(found);
 });
 
-it('names a field of the load that its Avro schema lacks', async () => {
-  const { result } = await trial({
+it('refuses a field of the load that its Avro schema lacks', async () => {
+  const running = trial({
     ...base,
     schemas: [payments, { ...payments, topic: 'orders' }],
     machines: { billing: { program: billing() } },
     load: [{ topic: 'orders', count: 5, record: (n) => ({ value: { id: `o${n}`, nte: 1 } }) }],
     expect: paid(),
   });
-  expect(result.verdict).toBe('pass');
-  expect(result.warnings).toContainEqual(
-    expect.objectContaining({ rule: 'field-not-sent', class: 'not-checked', count: 5 }),
-  );
-  expect(checkedNote([result])).toContain('the load could not send a_payment.nte');
+  await expect(running).rejects.toThrow('load: a_payment.nte does not reach the readers of orders');
 });
 
 it.each([

@@ -54,7 +54,7 @@ describe('a service that catches its errors', () => {
   it.each([
     [['select 1', bad], inconclusive('every "INSERT paid" of app failed (1 in all): 23502')],
     [[good, probe, probe, probe], inconclusive('"absent" does not exist')],
-    [[bad, good, probe], { ...passes, warned: ['statement-failed'] }],
+    [[bad, good, probe], inconclusive('statement-failed:')],
   ])('needs SQL that works: %j', async (texts, expected) => {
     const machines = { db: postgres({ init: 'create table paid (id int primary key)' }) };
     const app = steps(texts.map((text) => `sql ${text}`));

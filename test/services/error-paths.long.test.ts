@@ -48,7 +48,7 @@ async function run(machines, { seed = 1, ...more } = {}) {
     inputs: history.observed.of('produce').filter(({ topic }) => topic === 'orders').length,
     found: result.violations.map(({ property }) => property),
     warned: result.warnings.map(({ rule }) => rule),
-    note: checkedNote([result]),
+    note: result.acceptGaps?.at(-1) ?? checkedNote([result]),
   };
 }
 
@@ -166,7 +166,7 @@ describe('handled', () => {
     [
       'that a retry has made stale',
       `if (Date.now() - timestamp < 1500) ${retried(5000)}`,
-      { verdict: 'pass', note: expect.stringContaining('unexplained') },
+      { incomplete: true, reason: expect.stringContaining('write-unexplained:') },
     ],
   ])('judges a service that skips records %s', async (_, each, expected) => {
     const billing = service(each, 'let untilMs = 0;');
@@ -220,17 +220,14 @@ describe('a verdict', () => {
     const notes = [];
     for (const TOPIC of ['orders', 'payments'])
       notes.push((await run({ first, billing: service(posts, '', { TOPIC }) })).note);
-    expect(notes).toEqual([
-      'checked delivery and flows; no flow covers first',
-      'checked delivery and outputs',
-    ]);
+    expect(notes).toEqual(['outside-flows:first', 'checked delivery and outputs']);
   });
 
   it('names a consumer that shares only a server with a flow, unless handled checks it', async () => {
     const each = "await fetch('http://bank/audit', { method: 'POST', body: value });";
     const machines = { billing: service(posts), audit: service(each, '', { GROUP: 'audit' }) };
     const paying = flow({ from: 'orders', to: { http: 'http://bank/pay' }, id });
-    expect((await run(machines)).note).toContain('no flow covers audit');
+    expect((await run(machines)).note).toContain('outside-flows:audit');
     const both = { expect: [paying, handled({ from: 'orders' })] };
     expect((await run(machines, both)).note).toBe('checked delivery and outputs');
   });
@@ -248,7 +245,7 @@ describe('a verdict', () => {
       compute: 'count',
     });
     const { note } = await run({ counter, billing: service(posts) }, { expect: [counts] });
-    expect(note).toContain('no flow covers billing');
+    expect(note).toContain('outside-flows:billing');
   });
 
   it.each([
@@ -266,7 +263,7 @@ describe('a verdict', () => {
       net.createServer((socket) => socket.pipe(socket)).listen(7);`;
     const billing = service(`net.connect(7, 'billing').resume().end('hello'); ${posts}`, before);
     const { note } = await run({ billing }, at('POST bank/pay', 'retriable-error'));
-    expect(note).toBe('checked delivery and flows; could not read the requests to billing');
+    expect(note).toBe('protocol-not-read:billing');
   });
 
   it.each([

@@ -81,9 +81,9 @@ it('computes as Redis does', async () => {
   expect(Object.fromEntries(got)).toEqual(replies);
 });
 
-it('passes a service that handles the error of a missing command, with a warning', async () => {
+it('has a gap if a service handles the error of a missing command', async () => {
   const { result } = await runRows('wait 1 0');
-  expect(result.verdict).toBe('pass');
+  expect(result.incomplete).toBe(true);
   expect(result.warnings).toContainEqual(
     expect.objectContaining({
       rule: 'refused-call',

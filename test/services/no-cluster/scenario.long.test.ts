@@ -15,6 +15,7 @@ const echo = (more = {}) =>
     machines: { api: { entry } },
     load: [{ http, perSecond: 2 }],
     phases: { warmUpMs: 1_000, chaosMs: 3_000, calmMs: 0 },
+    acceptGaps: ['loss-not-checked'],
     ...more,
   });
 const fault = (more) => ({

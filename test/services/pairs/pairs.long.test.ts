@@ -29,9 +29,7 @@ it.each([
 ])('%s shows the defect %s, and a correct service passes', async (action, defect, property) => {
   const { result } = await under(action, defect, { mixPart: 'pairs' });
   expect(result.violations.map((one) => one.property)).toEqual([property]);
-  expect(describeFailure(result, '')).toContain(
-    `to leave out ${action}, set faults: { service: { without: ['pairs'] } }`,
-  );
+  expect(describeFailure(result, '')).not.toContain('without:');
   expect(await under(action, 'none')).toMatchObject(passes);
 });
 
