@@ -17,7 +17,20 @@ const inUrl = anyOf(
 );
 /** A name and its value: quoted, right after `=`, or after `: ` if it has a digit. */
 const named =
-  /(?<![\w.-])([\w.-]{1,60})(?:(\\?["']?\s?[:=]\s?|(?<=password) )(\\?["'`])(.{1,2000}?)\3|(=|: (?=[^\s,;]*\d))([^\s&;,"'`\\]+))/gi;
+  /(?<![\w.-])([\w.-]{1,60})(?:(\\?["']?\s{0,40}(?:=>|[:=])\s{0,40}|(?<=password) )(\\?["'`])(.{1,2000}?)\3|(=|: (?=[^\s,;]*\d))([^\s&;,"'`\\]+))/gi;
+/** Each matches a name with its separator, and then a value without quotes. Code has no such value. */
+const inSettings = [
+  // A line of an INI, properties or YAML file.
+  /^([ \t]*([\w.-]{1,60})(?:[ \t]+=[ \t]*|=[ \t]+))(?!await |new )([^\s"'`(][^\n(]{0,500}?)(?<![,;{])$/gm,
+  /^([ \t]*([\w.-]{1,60})[ \t]*:[ \t]+)([^\s"'`.,;({[]{1,500})$/gm,
+  /(?<![\w.-]|(?:const|let|var) )(([\w.-]{1,60})[ \t]{1,40}=[ \t]{1,40})(?!await |new )([^\s&;,"'`\\([]+)(?![^\s&;,"'`\\])/g,
+  // An option, an XML element, and a line of .netrc.
+  /(?<!\S)(--([\w.-]{1,60}) )([^\s"'`-][^\s"'`]*)/g,
+  /(<([\w.-]{1,60})>)([^<\n]{1,500})(?=<\/)/g,
+  /(?<=\blogin \S{1,200}\s{1,40}|^\s{0,40})((password) )(\S+)(?=\s*$|\s+(?:machine|account) )/gm,
+];
+/** A line of .pgpass. */
+const inPgpass = /(?<=^[\w.*-]{1,200}:(?:\d{4,5}|\*):[\w*-]{1,63}:[\w*@.-]{1,63}:)\S+$/gm;
 /** A login without a scheme: `user:password@tcp(db)/shop`, `…@/shop` or `…@db:5432`. */
 const inLogin =
   /(?<=\w:)(?!\/\/)(?:[^\s"'`]{1,200}(?=@(?:tcp[46]?|unix)\()|[^\s"'`:/@]{1,200}(?=@(?:\/\w|[\w.-]+:\d{2,5}\b)))/g;
@@ -119,14 +132,17 @@ export class Redactor {
 
 /** The recogniser that reports and written scenarios share. `hide` may get its results again. */
 export function replaceSecrets(text: string, hide: (secret: string) => string): string {
-  let rest = text.replace(knownLook, hide).replace(inUrl, hide);
+  let rest = text.replace(knownLook, hide).replace(inUrl, hide).replace(inPgpass, hide);
   if (rest.includes('@')) rest = rest.replace(inLogin, hide);
   return hint.test(rest) ? withoutNamed(withoutUnquoted(rest, hide), hide) : rest;
 }
 
-/** Headers and struct fields, whose values have no quotes and may have spaces. */
+/** Settings, headers and struct fields, whose values have no quotes and may have spaces. */
 function withoutUnquoted(text: string, hide: (secret: string) => string): string {
-  return text
+  const inSetting = (all: string, before: string, name: string, value: string): string =>
+    isSecretField(name) && !isProse.test(value) ? before + hide(value) : all;
+  return inSettings
+    .reduce((rest, pattern) => rest.replace(pattern, inSetting), text)
     .replace(inHeader, (all, before: string, scheme: string, value: string) => {
       const isSecret = knownScheme.test(scheme)
         ? !isProse.test(value)
