@@ -1,6 +1,7 @@
 /* Namespaces, mounts and capabilities. The simulation decides what is mounted. */
 #include "supervisor.h"
 #include <linux/capability.h>
+#include <mntent.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
@@ -114,17 +115,34 @@ static void create_mount_point(const char *target, bool is_file) {
   if (is_file) mknod(path, S_IFREG | 0644, 0);
 }
 
+/* Covers the mounts inside `target` too. A user namespace must keep their other flags. */
+static void make_read_only(const char *target, const char *what) {
+  char top[PATH_MAX];
+  FILE *all = setmntent("/proc/self/mounts", "re");
+  if (!all || !realpath(target, top)) fail(what);
+  size_t length = strlen(top);
+  for (const struct mntent *one; (one = getmntent(all));) {
+    const char *path = one->mnt_dir;
+    if (!starts_with(path, top) || (path[length] && path[length] != '/')) continue;
+    u64 flags = MS_REMOUNT | MS_BIND | MS_RDONLY | (hasmntopt(one, "nosuid") ? MS_NOSUID : 0) |
+                (hasmntopt(one, "nodev") ? MS_NODEV : 0) |
+                (hasmntopt(one, "noexec") ? MS_NOEXEC : 0);
+    /* A mount that is hidden, or that the user may not reach, cannot be written either. */
+    if (mount(nullptr, path, nullptr, flags, nullptr) && !access(path, W_OK)) fail(what);
+  }
+  endmntent(all);
+}
+
 void add_mount(const char *source, const char *target, const char *type, const char *options,
-               const char *if_refused, MountFlags flags) {
+               MountFlags flags) {
   if (access(target, F_OK)) create_mount_point(target, flags & IS_FILE);
   char what[PATH_MAX];
   snprintf(what, sizeof what, "%s mount of %s", *type ? type : "bind", source);
   if (*type && mount(source, target, type, 0, options) == 0) return;
   if (*type && !(flags & MAY_BIND)) fail(what);
-  if (*type) create_mount_point(if_refused, false);
-  if (mount(source, target, nullptr, MS_BIND | MS_REC, nullptr) && !(flags & MAY_BIND)) fail(what);
-  const long read_only = MS_REMOUNT | MS_BIND | MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC;
-  if (flags & IS_READ_ONLY && mount(nullptr, target, nullptr, read_only, nullptr)) fail(what);
+  if (mount(source, target, nullptr, MS_BIND | MS_REC, nullptr)) {
+    if (*type || !(flags & MAY_BIND)) fail(what);
+  } else if (*type || flags & IS_READ_ONLY) make_read_only(target, what);
 }
 
 void enter_root(const char *root, const char *directory, const char *host_name) {

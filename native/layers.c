@@ -24,3 +24,9 @@ int try_layers(const char *folder) {
   if (!has_attributes) return NO_ATTRIBUTES;
   return !statvfs(".", &system) && system.f_flag & ST_NOEXEC ? NO_PROGRAMS : WORKS;
 }
+
+/* Whether this folder of an overlay's layer hides the folders below it. */
+bool is_opaque(const char *folder) {
+  char value = 0;
+  return getxattr(folder, "user.overlay.opaque", &value, 1) == 1 && value == 'y';
+}

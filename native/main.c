@@ -1,7 +1,7 @@
 /* Usage: supervisor [--launcher] INPUT OUTPUT. Both are FIFOs, and carry the messages of link.h.
  * `supervisor --calls` lists the system calls with their classes. For `--owners`, see
- * files/owners.c, and for `--layers`, layers.c. `--counter` exits with 0 if the kernel can trap
- * reads of the time counter. */
+ * files/owners.c, and for `--layers` and `--opaque`, layers.c. `--counter` exits with 0 if the
+ * kernel can trap reads of the time counter. */
 #include "snapshot/snapshot.h"
 #include <sys/prctl.h>
 
@@ -36,8 +36,7 @@ static void set_up() {
   sigprocmask(SIG_SETMASK, &(sigset_t){}, nullptr);
   for (; texts && m.type != M_START; texts = read_message(&m)) {
     if (m.type == M_MOUNT)
-      add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), text_at(texts, 4),
-                m.id);
+      add_mount(texts, text_at(texts, 1), text_at(texts, 2), text_at(texts, 3), m.id);
     else if (m.type == M_DEFER) defer_launch(texts);
     else if (m.type == M_USER) set_user(m.id, (gid_t)m.value);
     else if (m.type == M_ADDRESS) own_ip = (uint32_t)m.value;
@@ -95,6 +94,7 @@ int main(int count, char **words) {
   }
   if (count == 2 && strcmp(words[1], "--owners") == 0) return store_owners();
   if (count == 3 && strcmp(words[1], "--layers") == 0) _exit(try_layers(words[2]));
+  if (count == 3 && strcmp(words[1], "--opaque") == 0) return !is_opaque(words[2]);
   if (count == 2 && strcmp(words[1], "--counter") == 0) return prctl(PR_GET_TSC, &(int){0}) != 0;
   bool is_launcher = count == 4 && strcmp(words[1], "--launcher") == 0;
   if (count != 3 && !is_launcher) {

@@ -112,12 +112,13 @@ extern Page *page;
 void unshare_with_power(int kinds);
 void enter_namespaces();
 void add_mount(const char *source, const char *target, const char *type, const char *options,
-               const char *if_refused, MountFlags flags);
+               MountFlags flags);
 void enter_root(const char *root, const char *directory, const char *host_name);
 bool drop_capabilities();
 
 /* layers.c */
 int try_layers(const char *folder);
+bool is_opaque(const char *folder);
 
 /* launcher.c */
 void serve_as_launcher();

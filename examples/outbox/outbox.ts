@@ -65,5 +65,4 @@ export default scenario({
       id: (record) => JSON.parse(record.value).id,
     }),
   ],
-  sharedFiles: false,
 });

@@ -16,7 +16,5 @@ export const billing = {
     },
   ],
   expect: [flow({ from: 'orders', to: 'payments', id })],
-  // With this, a failure needs no trial that tests whether other files or another date would help.
-  sharedFiles: false,
   phases: { chaosMs: 30_000, calmMs: 2_000 },
 } satisfies Partial<ScenarioInput>;

@@ -37,5 +37,4 @@ export default scenario({
       id: (record) => JSON.parse(record.value).id,
     }),
   ],
-  sharedFiles: false,
 });

@@ -17,7 +17,7 @@ static long look_up(Thread *t, int folder_at, int text_at, Path *path) {
   bool is_statx = request.number == SYS_statx;
   if (is_statx) request.args[3] |= STATX_BASIC_STATS;
   long result = perform(t, other || is_statx ? &request : nullptr);
-  if (result == -ENOENT) record_missing(path);
+  record_failure(t, path, result);
   return result;
 }
 

@@ -75,7 +75,9 @@ static void set_times(const Thread *t, int own, u64 address) {
 static bool perform_on_entry(Thread *t, bool creates, const Path *path, int before) {
   struct stat file;
   Inode *replaced = fstat(before, &file) ? nullptr : inode_for(&file);
-  if (perform(t, nullptr) != 0) return false;
+  long result = perform(t, nullptr);
+  record_failure(t, path, result);
+  if (result != 0) return false;
   touch_attributes(before);
   if (replaced) replaced->is_removed = fstat(before, &file) || file.st_nlink == 0;
   SCOPED_FD after = find_file(t, path, O_NOFOLLOW);

@@ -78,7 +78,7 @@ void open_bytecode_cache(const char *path);
 const char *bytecode_for(const Thread *t, const Path *path);
 
 /* missing.c */
-void record_missing(const Path *path);
+void record_failure(const Thread *t, const Path *path, long result);
 void record_socket(const Thread *t);
 
 /* programs.c */

@@ -52,7 +52,7 @@ static Progress open_changing(Thread *t, u64 flags, const Path *path, int before
   if (!is_permitted(t, &call, real.text, "")) return wait_or_fail(t);
   if (!is_new && is_on_disk(&call, real.text)) report_replaced(before, 0, call.size);
   long fd = perform(t, nullptr);
-  if (fd == -ENOENT) record_missing(path);
+  record_failure(t, path, fd);
   SCOPED_FD own = fd < 0 ? -1 : borrow(t, fd);
   if (fstat(own, &file) || !S_ISREG(file.st_mode)) return DONE;
   if (is_new) own_new_file(t, own);
@@ -101,7 +101,7 @@ Progress on_open(Thread *t) {
   bool may_block = !(flags & (O_NONBLOCK | O_PATH | O_RDWR));
   if (is_plain && may_block && is_named_fifo(own)) return open_fifo(t, at + 1);
   bool is_new = (own < 0 && flags & O_CREAT) || (flags & O_TMPFILE) == O_TMPFILE;
-  if (own < 0 && !is_new) record_missing(&path);
+  if (own < 0 && !is_new) record_failure(t, &path, -ENOENT);
   if (is_new || flags & O_TRUNC) return open_changing(t, flags, &path, is_new ? -1 : own);
   if (own < 0) return DONE;
   if (has_fixed_time(path.text)) inode_of(own)->is_library = true;

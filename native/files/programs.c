@@ -41,7 +41,7 @@ Progress on_execve(Thread *t) {
   read_path(t, NO_ARGUMENT, 0, &path);
   SCOPED_FD own = find_file(t, &path, 0);
   record_file(own);
-  if (own < 0) record_missing(&path);
+  if (own < 0) record_failure(t, &path, -ENOENT);
   if (own < 0 || !starts_with(path.text, LINKS) || readlink(path.text, target, PATH_MAX - 1) < 0)
     return DONE;
   Request request = request_of(t);

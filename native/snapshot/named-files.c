@@ -167,7 +167,7 @@ void restore_named_files() {
     get(&saved, sizeof saved);
     snprintf(path.text, sizeof path.text, "%s", entry + 1);
     if (own >= 0) restore_inode(own, &saved);
-    else record_missing(&path);
+    else record_failure(nullptr, &path, -ENOENT);
   }
   free(entry);
 }

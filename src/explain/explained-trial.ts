@@ -82,7 +82,6 @@ export async function runLocated(
     coverage: null,
     recordDigests: false,
     plan: done.trial.plan,
-    isNewPlan: false,
     trace: more?.trace ?? null,
     callSites: true,
     brokerChecks: true,

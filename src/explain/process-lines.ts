@@ -176,7 +176,7 @@ async function stacksAt(
   };
   const replay = await rerun(
     { scenario, seed, options, run: runOnce },
-    { options: { ...unwatched, plan, isNewPlan: false, commands } },
+    { options: { ...unwatched, plan, commands } },
   );
   if (replay instanceof Error) return { ...found, problem: `its replay failed: ${replay.message}` };
   const timesIn = ({ experiment }: FinishedTrial): string =>

@@ -4,18 +4,12 @@ import { createInterface } from 'node:readline/promises';
 import { relative } from '../base/paths.ts';
 import { commandsIn } from '../formats/shell.ts';
 import { checkCommands } from '../processes/launch.ts';
-import { isolation } from '../processes/network/availability.ts';
-import { Ports } from '../processes/ports.ts';
-import { whyFallback, whyRealTime } from '../processes/virtual/availability.ts';
 import { printableLines } from '../report/printable.ts';
 import { machineSchema } from '../services/machines/schema.ts';
 import { UsageError } from '../sweep/exit.ts';
-import { announceFallback } from '../sweep/fallback-notice.ts';
-import { addAddress, type Draft } from './draft.ts';
+import { checkHost } from '../sweep/real-time.ts';
+import type { Draft } from './draft.ts';
 import { initWith } from './steps.ts';
-
-export const realNetworkWarning =
-  'Where it cannot be isolated, a real process reaches the real network. Never give it production settings.';
 
 /** The words of `--command`. Throws a UsageError. */
 export function commandOf(line: string, cwd: string): string[] {
@@ -39,7 +33,7 @@ function whyNotStartable(command: readonly string[], cwd: string): string | null
   }
 }
 
-/** Gives a problem to each real service that is not to be started. */
+/** Gives a problem to each real service that is not to be started. Throws a UsageError. */
 export async function prepareRealServices(
   draft: Draft,
   flags: { readonly real?: boolean; readonly command?: string },
@@ -60,15 +54,10 @@ export async function prepareRealServices(
   }
   const ready = real.filter(({ problem }) => problem === undefined);
   if (ready.length === 0) return;
-  const available =
-    whyRealTime({ machines: {} }) === null ? { isSupervised: true } : await isolation();
-  announceFallback(whyFallback({ machines: {} }));
   const lines = [
     'These run as real processes:',
     ...ready.map(({ name, command }) => `  ${name}: ${command!.join(' ')}`),
-    'whyNot' in available
-      ? `They can reach the real network, because ${available.whyNot}. Never give them production settings.`
-      : 'Each is isolated, and reaches only the simulated network.',
+    'Each is isolated, and reaches only the simulated network.',
   ];
   say(printableLines(`${lines.join('\n')}\n`));
   if (!(flags.real || flags.command !== undefined || (await isConfirmed('Start them?')))) {
@@ -78,16 +67,10 @@ export async function prepareRealServices(
     }
     return;
   }
+  await checkHost();
   say('Watching them can take a few minutes.\n\n');
-  if (!('whyNot' in available)) {
-    // Their own settings then work as they are.
-    if (flags.command === undefined) for (const service of ready) service.defaultEnv = false;
-    return;
-  }
-  // It stays in the scenario only if a service uses it.
-  const ports = new Ports();
-  if (await ports.listen(9092)) addAddress(draft, 'cluster', 'localhost:9092');
-  await ports.close();
+  // Their own settings then work as they are.
+  if (flags.command === undefined) for (const service of ready) service.defaultEnv = false;
 }
 
 async function isConfirmed(question: string): Promise<boolean> {

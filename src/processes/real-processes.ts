@@ -1,8 +1,8 @@
-/** Runs the `command` machines of one trial in real time, each isolated if the host allows. */
+/** Runs the `command` machines of one trial in real time, as the scenario has asked. */
 
 import { chmodSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { Strain } from '../harness/run/verdict.ts';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { Address } from '../host/network.ts';
@@ -10,10 +10,11 @@ import { placeholder, type RealMachine } from '../services/commands/fields.ts';
 import type { CommandMachine, CommandRunner, RunningCommand } from '../services/commands/runner.ts';
 import type { Launch, Wiring } from '../services/commands/wiring.ts';
 import { addressName } from '../services/machines/router.ts';
-import { servicesIn } from '../services/machines/schema.ts';
+import { type OwnMachine, servicesIn } from '../services/machines/schema.ts';
 import type { World } from '../sim/world.ts';
 import { HiddenPaths } from './files/hidden-paths.ts';
 import { InstanceFiles } from './files/instance-files.ts';
+import { ReadView } from './files/read-view.ts';
 import type { Root } from './files/root.ts';
 import { SharedFiles } from './files/shared-files.ts';
 import { Incarnation, type IncarnationParts } from './incarnation.ts';
@@ -27,16 +28,10 @@ import {
   mapTexts,
   withAddresses,
 } from './launch.ts';
-import { type Isolation, isolation } from './network/availability.ts';
-import {
-  awaitTurn,
-  canAttribute,
-  groupOf,
-  listenFixed,
-  servedLocally,
-} from './network/fixed-ports.ts';
+import { requireIsolation } from './network/availability.ts';
+import { awaitTurn, canAttribute, groupOf, listenFixed } from './network/fixed-ports.ts';
 import { IsolatedNetwork } from './network/isolated.ts';
-import { gatewayAddress } from './network/namespace.ts';
+import { gatewayAddress, Namespace, type Privilege } from './network/namespace.ts';
 import type { NetworkParts, ProcessNetwork } from './network/network.ts';
 import { sharedNetwork } from './network/shared.ts';
 import { Pacer } from './pacer.ts';
@@ -47,26 +42,27 @@ import { Workspace } from './workspace.ts';
 
 /** The set-up of the cluster runs faster than real time, and no clock may step back after it. */
 const setUpMs = 60_000;
-const withoutOverlay = ". The kernel refused an overlay, so processes wrote to the host's files";
 
 export class RealProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};
-  readonly shared = new Map<string, string>();
-  readonly usedFixed = new Set<string>();
+  readonly shared = new Set<string>();
   readonly files = new Map<string, InstanceFiles>();
-  readonly hiddenPaths = new HiddenPaths();
+  readonly #hiddenPaths = new HiddenPaths();
+  readonly deniedPaths = this.#hiddenPaths.found;
   readonly isRealTime = true;
-  whyInexact: string;
+  readonly whyInexact: string;
   /** Grows while it waits for a fixed port, as a sign of life. */
   waits = 0;
   readonly #world: World;
   readonly #ports = new Ports();
   /** The latest one of each machine. */
   readonly #running = new Map<string, Incarnation>();
-  readonly #networks: ProcessNetwork[] = [];
+  readonly #networks: { close(): Promise<void> }[] = [];
   readonly #setUps: Root[] = [];
   #wiring!: Wiring;
-  #isolation!: Isolation;
+  /** Undefined if each machine has the host's network and files. */
+  #privilege: Privilege | undefined;
+  #view: ReadView | undefined;
   #workspace: Workspace | undefined;
   #sharedFiles: SharedFiles | undefined;
   #pacer: Pacer | undefined;
@@ -82,20 +78,13 @@ export class RealProcesses implements CommandRunner {
     if (this.#workspace !== undefined) return;
     this.#wiring = wiring;
     checkCommands(wiring.layout);
-    const available = await isolation();
-    this.#isolation = available;
-    let isUnprotected = false;
-    for (const [name, { command, realNetwork }] of Object.entries(wiring.layout.machines)) {
-      if (command === undefined) continue;
-      if (realNetwork) this.shared.set(name, 'the scenario sets realNetwork');
-      else if ('whyNot' in available) {
-        this.shared.set(name, available.whyNot);
-        isUnprotected = true;
-      }
-    }
-    await this.#openFixed(isUnprotected ? wiring.usualPorts : []);
+    const real = Object.entries(wiring.layout.machines).filter(([, { command }]) => command);
+    for (const [name, { realNetwork }] of real) if (realNetwork) this.shared.add(name);
+    if (real.some(([, one]) => !isOnHost(one))) this.#privilege = await requireIsolation();
+    await this.#openFixed();
     this.#workspace = new Workspace();
-    if (!wiring.layout.sharesFiles || 'whyNot' in available) return;
+    this.#view = new ReadView(this.#workspace, this.files);
+    if (!wiring.layout.sharesFiles || this.#privilege === undefined) return;
     this.#sharedFiles = new SharedFiles(this.#workspace);
     await this.#sharedFiles.start();
   }
@@ -115,7 +104,10 @@ export class RealProcesses implements CommandRunner {
           '--clear-groups',
         ]
       : [];
-    const real = { address: `${loopback}:${port}`, host: loopback, port, scratch };
+    const cwd = cwdOf(settings);
+    const pathOf = (path: string): string =>
+      files ? this.#view!.pathIn(files.root, resolve(files.cwd, path)) : resolve(cwd, path);
+    const real = { address: `${loopback}:${port}`, host: loopback, port, scratch, pathOf };
     this.machines[machine.name] = real;
     const served = this.#wiring.portsOf(given.name);
     const launches = launchesOf(given, this.shared.has(given.name) ? served : null).map((launch) =>
@@ -125,8 +117,8 @@ export class RealProcesses implements CommandRunner {
     const files = this.#filesOf(given, launches);
     files?.root.bind(scratch);
     const notePaths =
-      files && !given.ignoresShell ? this.hiddenPaths.watch(given.name, files) : null;
-    const network = await this.#openNetwork(files, {
+      files && !given.ignoresShell ? this.#hiddenPaths.watch(given.name, files) : null;
+    const network = await this.#openNetwork(given.name, files, {
       wiring: this.#wiring,
       ports: this.#ports,
       real,
@@ -135,7 +127,6 @@ export class RealProcesses implements CommandRunner {
       onConnect: (address, socket) => hand(socket, current(), address),
     });
     const fill = await this.#placeholders(launches, real);
-    const cwd = cwdOf(settings);
     const base = {
       ...inheritedEnv(),
       TMPDIR: giveTo(user, this.#workspace!.folder(`${machine.name}.tmp`)),
@@ -182,6 +173,14 @@ export class RealProcesses implements CommandRunner {
     return call();
   }
 
+  read<T>(call: () => T | Promise<T>): Promise<T> {
+    return this.#view!.during(call);
+  }
+
+  get wereFilesRead(): boolean {
+    return this.#view?.wasUsed === true;
+  }
+
   strain(chaosUs: number): Strain | null {
     return this.#pacer?.strain(chaosUs) ?? null;
   }
@@ -190,7 +189,7 @@ export class RealProcesses implements CommandRunner {
     const all = [...this.#running.values()];
     for (const one of all) one.become('ended');
     await Promise.all(all.map(({ gone }) => gone));
-    this.hiddenPaths.collect();
+    this.#hiddenPaths.collect();
     this.#world.pacer = null;
     await Promise.all(this.#networks.splice(0).map((network) => network.close()));
     await this.#ports.close();
@@ -199,17 +198,17 @@ export class RealProcesses implements CommandRunner {
   }
 
   #filesOf(
-    { machine, name, settings }: CommandMachine,
+    { machine, settings }: CommandMachine,
     launches: readonly Launch[],
   ): InstanceFiles | null {
-    if (this.shared.has(name)) return null;
+    if (isOnHost(settings)) return null;
     const files = new InstanceFiles({
       workspace: this.#workspace!,
       machine: machine.name,
       settings,
       launches,
-      nameServer: gatewayAddress,
-      usesHostFiles: this.#wiring.usesHostFiles(name),
+      nameServer: settings.realNetwork ? null : gatewayAddress,
+      usesHostFiles: settings.hostFiles === true,
       allSettings: this.#wiring.allSettings,
       below: this.#setUps,
       shared: this.#sharedFiles,
@@ -220,18 +219,22 @@ export class RealProcesses implements CommandRunner {
     return files;
   }
 
-  async #openNetwork(files: InstanceFiles | null, parts: NetworkParts): Promise<ProcessNetwork> {
-    if (files === null || 'whyNot' in this.#isolation) return sharedNetwork(parts);
-    const { privilege } = this.#isolation;
-    const network = new IsolatedNetwork(parts, {
-      workspace: this.#workspace!,
-      privilege,
-      root: files.root,
-    });
+  async #openNetwork(
+    name: string,
+    files: InstanceFiles | null,
+    parts: NetworkParts,
+  ): Promise<ProcessNetwork> {
+    if (files === null) return sharedNetwork(parts, null);
+    const own = { workspace: this.#workspace!, privilege: this.#privilege!, root: files.root };
+    if (this.shared.has(name)) {
+      const namespace = new Namespace({ ...own, onConnect: null });
+      this.#networks.push(namespace);
+      await namespace.start();
+      return sharedNetwork(parts, namespace);
+    }
+    const network = new IsolatedNetwork(parts, own);
     this.#networks.push(network);
     await network.start();
-    if (network.lacksOverlay && !this.whyInexact.endsWith(withoutOverlay))
-      this.whyInexact += withoutOverlay;
     return network;
   }
 
@@ -245,8 +248,8 @@ export class RealProcesses implements CommandRunner {
     return (text) => text.replace(placeholder, (whole, name) => values.get(name) ?? whole);
   }
 
-  /** Serves the ports in the sources of processes on the host's network. `usual` must be free. */
-  async #openFixed(usual: readonly number[]): Promise<void> {
+  /** Serves the ports in the sources of processes on the host's network. */
+  async #openFixed(): Promise<void> {
     const services = Object.entries(servicesIn(this.#wiring.layout)).filter(([name]) =>
       this.shared.has(name),
     );
@@ -255,23 +258,14 @@ export class RealProcesses implements CommandRunner {
       throw new InvalidInputError(
         `addresses: only on Linux can several real processes share ${addressName(fixed[0]!)}: run one, or pass the address in env`,
       );
-    // What responds may be another trial.
-    if (fixed.length === 0 && (await servedLocally(this.#ports, usual)) === undefined) return;
+    if (fixed.length === 0) return;
     await awaitTurn(this.#ports, () => {
       this.waits++;
       if (this.#world.failure !== null) throw this.#world.failure;
     });
-    const taken = await servedLocally(this.#ports, usual);
-    if (taken !== undefined) {
-      const [name, why] = [...this.shared].find(([, one]) => !one.includes('realNetwork'))!;
-      throw new InvalidInputError(
-        `machines.${name}: port ${taken} is taken by a server of this host, and the process could write the trial's data to it, because ${why}. Stop that server, or set realNetwork: true if the service cannot use it`,
-      );
-    }
     for (const address of fixed)
       await listenFixed(this.#ports, address.port, (socket) => {
         const owner = canAttribute ? this.#ownerOf(socket) : this.#running.get(services[0]![0]);
-        if (owner !== undefined) this.usedFixed.add(addressName(address));
         hand(socket, owner, address);
       });
   }
@@ -281,6 +275,9 @@ export class RealProcesses implements CommandRunner {
     return byGroup.get(groupOf(socket, [...byGroup.keys()]) ?? 0);
   }
 }
+
+const isOnHost = ({ realNetwork, hostFiles }: OwnMachine): boolean =>
+  realNetwork === true && hostFiles === true;
 
 function hand(socket: Socket | null, owner: Incarnation | undefined, address: Address): void {
   if (owner === undefined) socket?.destroy();

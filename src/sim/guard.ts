@@ -34,7 +34,7 @@ export class EscapeError extends Error {
  * `loading`: modules are being loaded, which may read files. A function refuses nothing, and is told
  * of each use of the clock, timers or chance in an event.
  */
-export type GuardedPhase = 'trial' | 'loading' | ((call: string) => void);
+export type GuardedPhase = 'trial' | 'loading' | ((call: string, site: string) => void);
 
 type AnyFunction = (...args: unknown[]) => unknown;
 type Target = Record<string, unknown>;
@@ -175,7 +175,8 @@ function check(call: string, { isFiles, isSealed }: Kind): void {
   const phase = phases.at(-1);
   if (typeof phase === 'function') {
     if (isFiles || isSealed || !inSimulation() || isFree(nearestCaller(unmapped))) return;
-    if (!isFree(nearestCaller(Error.prepareStackTrace))) phase(call);
+    const site = nearestCaller(Error.prepareStackTrace);
+    if (!isFree(site)) phase(call, site!);
     return;
   }
   if (isSealed) checkSeal(call, phase);

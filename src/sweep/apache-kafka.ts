@@ -13,16 +13,14 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findProgram } from '../processes/launch.ts';
-import { isolation } from '../processes/network/availability.ts';
 import { withoutShim } from '../processes/toolchain/search-path.ts';
-import { whyFallback, whyRealTime } from '../processes/virtual/availability.ts';
 import { cachedOutput } from '../processes/virtual/cached-output.ts';
 import { printable } from '../report/printable.ts';
 import type { ApacheKafka, LogFiles } from '../trial/apache/distribution.ts';
 import { isBefore } from '../trial/apache/versions.ts';
 import { fetchedRelease, isVersion } from './apache-releases.ts';
 import { UsageError } from './exit.ts';
-import { announceFallback } from './fallback-notice.ts';
+import { checkHost } from './real-time.ts';
 import type { KeptTrial } from './results/result-folder.ts';
 import type { TrialRunner } from './trial/request.ts';
 
@@ -120,11 +118,7 @@ export async function checkApacheKafka(folder: string): Promise<void> {
     throw new UsageError(
       `--kafka: ${java} is not Java ${leastJava} or later: set JAVA_HOME to one`,
     );
-  if (whyRealTime({ machines: {} }) === null) return;
-  const available = await isolation();
-  if ('whyNot' in available)
-    throw new UsageError(`--kafka: each node needs a network of its own, but ${available.whyNot}`);
-  announceFallback(whyFallback({ machines: {} }));
+  await checkHost();
 }
 
 /** With a `folder`, the runner's trials run on Apache Kafka. Throws a UsageError. */

@@ -7,6 +7,7 @@ import { hasSupervisor, phases } from './kit.ts';
 
 const http = 'http://api:8080/';
 const serve = "require('http').createServer((_, response) => response.end()).listen(8080)";
+const id = ({ value }) => value;
 const connecting = (path) => `require('net').connect('${path}', () => ${serve})`;
 
 function folderIn(parent) {
@@ -22,7 +23,7 @@ async function socketAt(path) {
   return path;
 }
 
-/** The paths are in the service's source, because a path in its settings stays the host's. */
+/** The paths are in the service's source, because the trial shows a path in its settings. */
 async function run(source, machine = {}, more = {}) {
   const cwd = folderIn('/tmp');
   fs.writeFileSync(`${cwd}/main.cjs`, source);
@@ -37,41 +38,48 @@ async function run(source, machine = {}, more = {}) {
     phases,
     ...more,
   });
-  const advice = result.warnings?.find(({ rule }) => rule === 'host-file-hidden')?.message;
-  return { passes: result.verdict === 'pass', advice };
+  return { verdict: result.verdict, reason: result.reason };
 }
 
-const failsWith = (text) => ({ passes: false, advice: expect.stringContaining(text) });
+const passes = { verdict: 'pass', reason: null };
+const needs = (text) => ({ verdict: 'inconclusive', reason: expect.stringContaining(text) });
 
 describe.runIf(hasSupervisor())('a process that needs a path of the host', () => {
-  it.each([{}, { realTime: true }])('is told to set hostFiles for a socket: %o', async (mode) => {
+  it.each([{}, { realTime: true }])('is told to name a socket: %o', async (mode) => {
     const path = await socketAt(`${folderIn('/var/tmp')}/socket`);
-    expect(await run(connecting(path), mode)).toEqual(failsWith(`${path}: set hostFiles: true`));
-    expect(await run(connecting(path), { ...mode, hostFiles: true })).toEqual({ passes: true });
+    expect(await run(connecting(path), mode)).toEqual(needs(`NEEDS: '${path}'`));
+    expect(await run(connecting(path), { ...mode, env: { NEEDS: path } })).toEqual(passes);
   });
 
   it('is told to name a socket that hostFiles does not show', async () => {
     const path = await socketAt(`${folderIn('/tmp')}.socket`);
-    expect(await run(connecting(path), { hostFiles: true })).toEqual(failsWith("machine's env"));
-    expect(await run(connecting(path), { env: { SOCKET: path } })).toEqual({ passes: true });
+    expect(await run(connecting(path), { hostFiles: true })).toEqual(needs("machine's env"));
+    expect(await run(connecting(path), { env: { SOCKET: path } })).toEqual(passes);
   });
 
-  it('is told to set hostFiles for a file only if the host has it and the trial fails', async () => {
+  it('is told to name a file only if the host has it and the trial fails', async () => {
     const path = `${folderIn('/tmp')}/settings`;
     fs.writeFileSync(path, '');
     const using = (call, file = path) => run(`require('fs').${call}('${file}'); ${serve}`);
-    expect(await using('readFileSync')).toEqual(failsWith(`${path}: set hostFiles: true`));
-    expect(await using('readFileSync', '/tmp/ordeal-no-such-file')).toEqual({ passes: false });
-    expect(await using('existsSync')).toEqual({ passes: true });
+    expect(await using('readFileSync')).toEqual(needs(`NEEDS: '${path}'`));
+    expect(await using('readFileSync', '/tmp/ordeal-no-such-file')).toMatchObject({
+      verdict: 'fail',
+    });
+    expect(await using('existsSync')).toEqual(passes);
   });
 
-  it("is told to set hostFiles for a file that a flow's read expects on the host", async () => {
-    const path = `${folderIn('/var/tmp')}/orders`;
-    const source = `require('fs').writeFileSync('${path}', ''); ${serve}`;
-    const read = () => (fs.existsSync(path) ? ['order'] : []);
-    const more = { expect: [flow({ from: { http }, to: { read }, id: ({ value }) => value })] };
-    expect(await run(source, { hostFiles: false }, more)).toEqual(failsWith(path));
-    expect(await run(source, { hostFiles: true }, more)).toEqual({ passes: true });
+  it('is told to name a file of HOME, and keeps a failure that the file does not explain', async () => {
+    const home = folderIn('/var/tmp');
+    fs.writeFileSync(`${home}/.settings`, '');
+    vi.stubEnv('HOME', home);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const using = (call) => `require('fs').${call}(process.env.HOME + '/.settings'); ${serve}`;
+    const NEEDS = `${home}/.settings`;
+    expect(await run(using('readFileSync'))).toEqual(needs(`NEEDS: '${NEEDS}'`));
+    expect(await run(using('readFileSync'), { env: { NEEDS } })).toEqual(passes);
+    const more = { expect: [flow({ from: { http }, to: { http: 'http://bank/' }, id })] };
+    const { reason } = await run(using('existsSync'), {}, more);
+    expect(reason ?? '').not.toContain('NEEDS');
   });
 
   it('is told to set sharedFiles for a file that another service wrote', async () => {
@@ -80,9 +88,14 @@ describe.runIf(hasSupervisor())('a process that needs a path of the host', () =>
     fs.writeFileSync(`${cwd}/read.cjs`, `require('fs').readFileSync('${path}'); ${serve}`);
     const machines = {
       vault: { command: ['node', 'write.cjs'], cwd, mayIdle: true },
-      api: { command: ['node', 'read.cjs'], cwd },
+      api: { command: ['node', 'read.cjs'], cwd, dependsOn: ['vault'] },
     };
-    expect(await run('', {}, { machines })).toEqual(failsWith('which vault wrote'));
+    const sharing = (sharedFiles) => run('', {}, { machines, sharedFiles });
+    expect(await sharing(undefined)).toEqual(
+      needs('vault wrote to its own files: set sharedFiles'),
+    );
+    expect(await sharing(true)).toEqual(passes);
+    expect(await sharing(false)).toMatchObject({ verdict: 'fail' });
   });
 
   it('is told to set hostPath for a file beside a script on the PATH', async () => {
@@ -93,7 +106,7 @@ describe.runIf(hasSupervisor())('a process that needs a path of the host', () =>
     vi.stubEnv('PATH', `${tools}/bin:${process.env.PATH}`);
     onTestFinished(() => void vi.unstubAllEnvs());
     const machine = { command: ['bash', 'start'] };
-    expect(await run(serve, machine)).toEqual(failsWith('set hostPath: true'));
-    expect(await run(serve, machine, { hostPath: true })).toEqual({ passes: true });
+    expect(await run(serve, machine)).toEqual(needs('set hostPath: true'));
+    expect(await run(serve, machine, { hostPath: true })).toEqual(passes);
   });
 });

@@ -5,7 +5,6 @@ import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { trial } from '../../src/index.ts';
 import { keptCapabilities, withoutPrivileges } from '../../src/processes/capabilities.ts';
-import { suitsOverlay } from '../../src/processes/files/writable-folders.ts';
 import { cachePath } from '../../src/processes/workspace.ts';
 import { ScenarioFolder } from '../cli/scenario-folder.ts';
 import { hasSupervisor, phases } from './kit.ts';
@@ -66,7 +65,7 @@ describe.runIf(hasSupervisor())('the power of a process', () => {
         'read-only',
         '65534',
       ]);
-      expect([fs.readdirSync(other), fs.readdirSync(named)]).toEqual([[], ['file']]);
+      expect([fs.readdirSync(other), fs.readdirSync(named)]).toEqual([[], []]);
     },
   );
 
@@ -112,16 +111,6 @@ describe.runIf(hasSupervisor())('the power of a process', () => {
     };
     const { processes } = await resultOf({}, { machines });
     expect(processes.flatMap(({ output }) => output)).toEqual(['a']);
-  });
-
-  it('gets no overlay on a named folder, or where an ordinary user could not write', () => {
-    const folder = folderWith({ 'data/file': '' });
-    expect(suitsOverlay('/var', '--data=/var', [])).toBe(false);
-    expect(suitsOverlay(folder, `${folder}2`, [])).toBe(true);
-    expect(suitsOverlay(`${folder}/data`, folder, [])).toBe(false);
-    const other = vi.spyOn(process, 'getuid').mockReturnValue(12_345);
-    onTestFinished(() => other.mockRestore());
-    expect([folder, folderWith()].map((one) => suitsOverlay(one, '', []))).toEqual([false, true]);
   });
 
   it.each([{}, { realTime: true }])("does not reach the host's processes: %o", async (mode) => {
@@ -184,7 +173,7 @@ describe.runIf(hasSupervisor())('the host of a process', () => {
     expect(await outputOf({ command: shell('date; expr 1 + 1') })).toEqual(['own', '2']);
   });
 
-  it("gets the host's PATH if a script looks for files beside its entry there", async () => {
+  it("gets the host's PATH with hostPath, so that a script finds the files beside it", async () => {
     const serve = `exec node -e 'http.createServer((_, response) => response.end()).listen(8080)'`;
     const tools = folderWith({
       'bin/start': 'cd "$(dirname "$BASH_SOURCE")/.." && . lib/first',
@@ -194,9 +183,8 @@ describe.runIf(hasSupervisor())('the host of a process', () => {
     vi.stubEnv('PATH', `${tools}/bin:${process.env.PATH}`);
     const load = [{ http: 'http://one:8080/', request: () => ({}) }];
     const machine = { command: ['bash', 'start'], mayIdle: false, cwd: folderWith() };
-    const { result, plan } = await trial(idle(machine, { load, sharedFiles: undefined }));
+    const { result } = await trial(idle(machine, { load, hostPath: true }));
     expect(result.verdict, result.reason).toBe('pass');
-    expect([plan.hostPath, plan.startDate]).toEqual([true, undefined]);
     expect(result.toolchain.variables.PATH).toContain(`${tools}/bin`);
   });
 

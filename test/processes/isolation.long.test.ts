@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { flow, trial } from '../../src/index.ts';
 import { Root } from '../../src/processes/files/root.ts';
@@ -79,12 +79,12 @@ describe.runIf('privilege' in (await isolation())).each(['0', '1'])(
       expect(result.reason).toContain('api never reached localhost:5433');
     });
 
-    it('reaches that listener with realNetwork, and the result says so', async () => {
+    it('reaches that listener with realNetwork', async () => {
       const outside = await listener({ host: '127.0.0.1', port: 0 });
       const first = `net.connect(${outside.address().port}, '127.0.0.1').on('error', () => {})`;
       const api = { command: serving("process.env.PORT, '127.0.0.1'", first), realNetwork: true };
       const { result } = await trial(served({ api }));
-      expect([result.verdict, result.warnings[0].rule]).toEqual(['pass', 'not-isolated']);
+      expect(result.verdict, result.reason).toBe('pass');
       expect(outside.reached).toBe(true);
     });
 
@@ -151,17 +151,22 @@ describe.runIf('privilege' in (await isolation())).each(['0', '1'])(
       expect(['/etc/ordeal', '/ordeal-app'].filter(existsSync)).toEqual([]);
     });
 
-    it.each(['the project', '/tmp'])('shares a file in %s with read', async (place) => {
-      const cwd = project();
-      const file = join(place === '/tmp' ? project() : cwd, 'given');
-      const command =
-        script(`http.createServer((request, response) => require('stream/consumers').text(request).then((body) =>
+    it.each(['the project', '/tmp'])(
+      'shows read a file in %s, and leaves it as it was',
+      async (place) => {
+        const cwd = project();
+        const file = join(place === '/tmp' ? project() : cwd, 'given');
+        const env = { FOLDER: dirname(file) };
+        const command =
+          script(`http.createServer((request, response) => require('stream/consumers').text(request).then((body) =>
       fs.appendFile(atob('${btoa(file)}'), body + os.EOL, () => response.end()))).listen(8080)`);
-      const read = () => readFileSync(file, 'utf8').split('\n').slice(0, -1);
-      const flows = [flow({ from: { http: 'http://api:8080/' }, to: { read }, id })];
-      const { result } = await trial(served({ api: { command, cwd } }, { expect: flows }));
-      expect(result.verdict, result.reason).toBe('pass');
-    });
+        const read = () => readFileSync(file, 'utf8').split('\n').slice(0, -1);
+        const flows = [flow({ from: { http: 'http://api:8080/' }, to: { read }, id })];
+        const { result } = await trial(served({ api: { command, cwd, env } }, { expect: flows }));
+        expect(result.verdict, result.reason).toBe('pass');
+        expect(readFileSync(file, 'utf8')).toBe('');
+      },
+    );
 
     it("keeps its user in a user namespace, and sees none of the host's interfaces", async () => {
       const workspace = new Workspace();
@@ -181,19 +186,20 @@ describe.runIf('privilege' in (await isolation())).each(['0', '1'])(
   },
 );
 
-it('without namespaces, says so, and refuses to start beside a local server', async () => {
+it('without namespaces, starts only a machine that asks for the network and files of the host', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'no-namespaces-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'unshare'), '#!/bin/sh\necho denied >&2\nexit 1\n', { mode: 0o755 });
   vi.stubEnv('PATH', `${folder}:${process.env.PATH}`);
   onTestFinished(() => vi.unstubAllEnvs());
-  const local = await listener({ host: '127.0.0.1', port: 0 });
-  const { port } = local.address();
-  const command = serving("process.env.PORT, '127.0.0.1'");
-  const given = served({ store: { command, server: { port } }, api: { command, realTime: true } });
-  await expect(trial(given)).rejects.toThrow(`port ${port} is taken by a server of this host`);
-  local.close();
-  const { result } = await trial(given);
-  expect(result.verdict).toBe('pass');
-  expect(JSON.stringify(result.warnings)).toMatch(/api was not isolated.*(denied|only Linux)/);
+  const command = serving("process.env.PORT, '127.0.0.1'", "fs.writeFileSync('started', '')");
+  const run = (mode) => trial(served({ api: { command, cwd: folder, ...mode } }));
+  for (const mode of [
+    { realTime: true },
+    { realNetwork: true },
+    { realTime: true, hostFiles: true },
+  ])
+    await expect(run(mode)).rejects.toThrow(/namespaces are unavailable \((denied|only Linux)/);
+  expect(readdirSync(folder)).toEqual(['unshare']);
+  expect((await run({ realNetwork: true, hostFiles: true })).result.verdict).toBe('pass');
 });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { whyRealTime } from '../../src/processes/virtual/availability.ts';
+import { supervisorFailure } from '../../src/processes/virtual/availability.ts';
 import { base, paid } from '../kafka-services/kit.ts';
 
 export const node = (file, ...args) => ['node', join(import.meta.dirname, file), ...args];
@@ -17,4 +17,4 @@ export const billing = (machine = {}, more = {}) => ({
 
 /** Our CI must not skip these tests. */
 export const hasSupervisor = () =>
-  whyRealTime({ machines: {} }) === null || process.env.NEEDS_SUPERVISOR === '1';
+  supervisorFailure('/') === null || process.env.NEEDS_SUPERVISOR === '1';

@@ -30,7 +30,7 @@ it.each([
   [/login.authSource: it needs mongodb/, onRedis({ password: 'a', authSource: 'admin' })],
   [/mounts: .*missing does not exist/, { mounts: { '/a': 'missing' } }],
   [/mounts: "\/proc" cannot be replaced/, { mounts: { '/proc': '.' } }],
-  [/realNetwork: .* remove mounts/, { realNetwork: true, mounts: { '/a': '.' } }],
+  [/mounts: .* remove mounts/, { realNetwork: true, hostFiles: true, mounts: { '/a': '.' } }],
   [/only as an output/, {}, { expect: [flow({ from: { read }, to: 'payments', id })] }],
 ])('rejects a scenario: %s', (message, machine, more = {}) =>
   expect(trial(billing({ realTime: true, ...machine }, more))).rejects.toThrow(message),

@@ -34,12 +34,14 @@ describe.runIf(hasSupervisor())('on the virtual clock', () => {
     expect((await ended).stdout).toMatch(/What happened.*crashes/s);
   });
 
-  it('a scenario that reads the real clock runs in real time, without clock faults', async () => {
+  it('a scenario that reads the real clock needs realTime, and then has no clock faults', async () => {
     const load = [{ topic: 'orders', record: (n) => ({ value: { id: `o${n}`, at: Date.now() } }) }];
     const jump = script({ kind: 'clock-jump', target: 'billing', atMs: 0 });
-    expect((await trial(billing({}, { load, ...jump }))).result).toMatchObject({
+    await expect(trial(billing({}, { load }))).rejects.toThrow(
+      /calls Date\.now at \S+virtual\.long\.test\.ts:\d+.* realTime: true/,
+    );
+    expect((await trial(billing({ realTime: true }, { load, ...jump }))).result).toMatchObject({
       realTime: true,
-      inexact: "the scenario's own code calls Date.now",
       violations: [],
       faults: [{ tookEffect: false }],
     });

@@ -14,6 +14,5 @@ export default scenario({
   topics: [{ name: 'views' }, { name: 'counts' }],
   load: [{ topic: 'views', perSecond: 5, record: (n) => ({ key: `page-${n % 5}`, value: { n } }) }],
   expect: [aggregate({ from: 'views', to: 'counts', compute: 'count', delivery: 'exactly-once' })],
-  sharedFiles: false,
   phases: { chaosMs: 30_000, calmMs: 2_000 },
 });

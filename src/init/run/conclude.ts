@@ -25,13 +25,6 @@ export function conclude(session: Session): void {
   addDeadLetters(session);
   const isLoaded = ({ name }: DraftService): boolean =>
     draft.loads.some(({ target }) => target.startsWith(`http://${name}:`));
-  if (
-    experiment.commands?.shared.size &&
-    experiment.commands.usedFixed.size === 0 &&
-    !JSON.stringify(draft.services).includes(':9092')
-  )
-    draft.addresses.cluster =
-      draft.addresses.cluster?.filter((one) => one !== 'localhost:9092') ?? [];
   for (const service of draft.services) {
     const { name } = service;
     addOtherBrokers(session, service);

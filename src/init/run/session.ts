@@ -19,7 +19,6 @@ import type { KafkaServices } from '../../kafka-services/services.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import { codeOf, userFiles } from '../../node-runtime/runtimes/user-files.ts';
 import { realServers } from '../../processes/lock-step/servers.ts';
-import { whyRealTime } from '../../processes/virtual/availability.ts';
 import type { HttpCall } from '../../services/flow/calls.ts';
 import { hasCommands } from '../../services/machines/schema.ts';
 import { withRealProcesses } from '../../sweep/real-time.ts';
@@ -106,7 +105,7 @@ export class Session {
     this.draft = draft;
     this.#repository = new Repository(draft.project.root);
     const plain = { watch, sourceRoot: draft.project.root, servers: realServers };
-    const options = hasCommands(given) ? withRealProcesses(plain, whyRealTime(given)) : plain;
+    const options = hasCommands(given) ? withRealProcesses(plain, given) : plain;
     this.#running = new Trial(kafka, given, '1', options).running as KafkaRunning;
     this.experiment = this.#running.experiment;
     this.services = this.experiment.services!;

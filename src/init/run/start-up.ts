@@ -6,11 +6,7 @@ import { KafkaClient } from '../../kafka/client/client.ts';
 import type { KafkaProcess } from '../../kafka-services/observe/process-state.ts';
 import { mostTopics } from '../../kafka-suite/config/size.ts';
 import { userFiles } from '../../node-runtime/runtimes/user-files.ts';
-import {
-  isUnconnected,
-  startsWithinUs,
-  unconnectedHint,
-} from '../../services/commands/start-up.ts';
+import { startsWithinUs } from '../../services/commands/start-up.ts';
 import type { DraftService } from '../draft.ts';
 import type { Session } from './session.ts';
 import { supplyVariables } from './variables.ts';
@@ -129,7 +125,7 @@ export async function awaitStartUp(session: Session): Promise<void> {
     const words = (loggedError ?? output.at(-1))?.text;
     session.giveUp(
       service,
-      `It neither listens nor uses a topic${last.end ? '' : ` after ${startsWithinUs / 1e6} s`}${isUnconnected(all.at(-1)!) && session.experiment.commands?.shared.has(service.name) ? ` (${unconnectedHint})` : ''}.${words ? ` It logged: ${words}` : ''}`,
+      `It neither listens nor uses a topic${last.end ? '' : ` after ${startsWithinUs / 1e6} s`}.${words ? ` It logged: ${words}` : ''}`,
     );
   }
 }

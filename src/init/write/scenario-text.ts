@@ -15,7 +15,6 @@ import {
 } from '../draft.ts';
 import type { UnknownServer } from '../read/project.ts';
 import { namedTopics } from '../read/topics.ts';
-import { realNetworkWarning } from '../real-services.ts';
 import { keyOf, quoted, Slot, written } from '../template.ts';
 import { leftOutOf } from './inventory.ts';
 
@@ -169,7 +168,6 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
     draft.loads.length > 0 &&
     draft.loads.every(({ kind }) => kind === 'topic');
   const settings = [
-    ...commented(command ? [realNetworkWarning] : []),
     ...fields({
       ...(command ? { command } : { entry: file(entry) }),
       cwd: !command && packageAround(entry)?.directory === cwd ? undefined : file(cwd),

@@ -15,10 +15,14 @@ const packages = join(createRequire(import.meta.url).resolve('acorn/package.json
 export const cacheFile = (name: string): string | null =>
   basename(packages) === 'node_modules' ? join(packages, '.cache/ordeal', name) : null;
 
-/** The folder that all projects of the user share. Null if it cannot be written. */
+/** The folder that all projects of the user share. */
+export const userCachePath = (): string =>
+  join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'ordeal');
+
+/** Creates that folder. Null if it cannot be written. */
 export function userCacheFolder(): string | null {
   try {
-    const folder = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'ordeal');
+    const folder = userCachePath();
     mkdirSync(folder, { recursive: true });
     accessSync(folder, fs.constants.W_OK);
     return folder;

@@ -3,9 +3,7 @@
  */
 
 import { existsSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
-import type { Launch } from '../../services/commands/wiring.ts';
-import { isFolder, isPlainFile, isWithin, isWritable, type Root, resolved } from './root.ts';
+import { isPlainFile, isWithin, isWritable, type Root } from './root.ts';
 import { localDisk } from './writable-folders.ts';
 
 const devices = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
@@ -17,7 +15,6 @@ const deviceLinks = {
   ptmx: 'pts/ptmx',
 };
 const kernelSettings = ['sys', 'sysrq-trigger', 'irq', 'bus', 'fs', 'acpi', 'scsi'];
-const ofSystem = /^\/(usr|etc|opt|boot|lib\w*|s?bin|dev|proc|sys|tmp|run|$)(\/|$)/;
 
 /** Gives it a container's /dev, and read-only settings. With `ownsSys`, /sys is not the host's. */
 export function protectKernel(root: Root, ownsSys: boolean): void {
@@ -29,14 +26,8 @@ export function protectKernel(root: Root, ownsSys: boolean): void {
     if (existsSync(path)) root.makeReadOnly(path);
 }
 
-/**
- * Covers the host's folders with overlays. Data that a launch names stays the host's, as a volume.
- */
-export function protectFiles(
-  root: Root,
-  below: readonly Root[],
-  launches: readonly Launch[],
-): void {
+/** Covers the host's folders with overlays, so that root can write there as in a container. */
+export function protectFiles(root: Root, below: readonly Root[]): void {
   const shown = root.mounts.filter(
     ({ source, isFile }) => !isFile && !/^\/(proc|sys)$/.test(source),
   );
@@ -45,11 +36,6 @@ export function protectFiles(
   for (const [path, type] of root.hostTypes)
     if (localDisk.test(type) && root.isOfHost(path) && isPlainFile(path) && isWritable(path))
       root.overlay(path, below);
-  const texts = launches.flatMap(({ words, env }) => [...words.slice(1), ...Object.values(env)]);
-  const named = texts.join('\n').match(/(?<![\w.}-])(\/[\w.-]+){2,}/g) ?? [];
-  const volumes = named.map((path) => (isFolder(path) || isSocket(path) ? path : dirname(path)));
-  for (const path of new Set(volumes.filter((one) => existsSync(one)).map(resolved)))
-    if (!ofSystem.test(path)) root.bind(path);
 }
 
 export const isSocket = (path: string): boolean => existsSync(path) && statSync(path).isSocket();

@@ -1,21 +1,25 @@
 /**
- * The files that one instance sees. It starts from the project and HOME as they are, at fixed paths
- * and at their own, and what it writes there lasts until the end of the trial.
+ * The files that one instance sees. It starts from the project and a nearly empty HOME, at fixed
+ * paths and at their own. What it writes anywhere lasts until the end of the trial.
  */
 
-import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { homedir, hostname } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { userCachePath } from '../../node-runtime/loader/disk-cache.ts';
 import { addressOf } from '../../node-runtime/modules/addresses.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
 import { cwdOf, mapTexts, pathsOf } from '../launch.ts';
 import { isRoot } from '../user.ts';
 import { cachePath, type Workspace } from '../workspace.ts';
-import { protectFiles, protectKernel } from './host-protection.ts';
+import { shownInHome } from './home.ts';
+import { isSocket, protectFiles, protectKernel } from './host-protection.ts';
+import { layersOf } from './layers.ts';
 import { isFolder, isReadable, isWithin, Root, resolved, upFrom } from './root.ts';
 import type { SharedFiles } from './shared-files.ts';
-import { namesPath, suitsOverlay, writableFolders } from './writable-folders.ts';
+import { namesPath, pathsIn, writableFolders } from './writable-folders.ts';
 
 export interface FileParts {
   readonly workspace: Workspace;
@@ -24,7 +28,8 @@ export interface FileParts {
   readonly launches: readonly Launch[];
   /** `Wiring.allSettings`. */
   readonly allSettings?: string;
-  readonly nameServer: string;
+  /** Null on the host's network. */
+  readonly nameServer: string | null;
   /** Whether it writes to the host's project, HOME and /tmp. */
   readonly usesHostFiles: boolean;
   /** Those of the set-up programs, whose files it starts with. */
@@ -62,7 +67,7 @@ export class InstanceFiles {
     ];
     this.#parts = parts;
     this.hostCwd = resolved(cwdOf(settings));
-    this.#project = usesHostFiles ? undefined : projectOf(this.hostCwd, launches);
+    this.#project = usesHostFiles ? undefined : projectOf(this.hostCwd, launches, this.#home);
     if (this.#project !== undefined) this.#places.set(this.#project, fixedProject);
     this.cwd = this.#inside(this.hostCwd);
     const mounts = Object.entries(settings.mounts ?? {}).map(([at, cwd]) => ({
@@ -73,25 +78,35 @@ export class InstanceFiles {
     const isInProject = ({ at }: { at: string }): boolean => this.#inside(at) !== at;
     const added = mounts.filter((one) => !isInProject(one) && !existsSync(one.at));
     const own = ['/ordeal', ...temporary, ...hidden, ...added.map(({ at }) => at)];
-    this.root = new Root(() => workspace.numberedFolder(), own, parts.shared);
-    if (isRoot() && !usesHostFiles) protectFiles(this.root, parts.below, launches);
-    for (const folder of writableFolders(this.root))
-      if (this.root.isOfHost(folder) && this.#suitsOverlay(folder))
+    const emptyHome = workspace.folder('.home');
+    this.root = new Root(() => workspace.numberedFolder(), own, parts.shared, usesHostFiles);
+    if (isRoot() && !usesHostFiles) protectFiles(this.root, parts.below);
+    const covered = [this.#home, this.#project].filter((one) => one !== undefined);
+    for (const folder of usesHostFiles ? [] : writableFolders(this.root, parts.allSettings ?? ''))
+      if (this.root.isOfHost(folder) && !covered.some((one) => isWithin(folder, one)))
         this.root.cover(folder, parts.below);
     if (parts.isSupervised) this.root.mount('proc', '/proc', '');
     if (isRoot()) protectKernel(this.root, parts.isSupervised);
     this.#addTemporary();
     this.#addNames();
-    if (!usesHostFiles) this.#addOverlays();
-    // Ordeal runs code from its cache, which may lie in a folder that stays the host's.
+    if (!usesHostFiles) this.#addOverlays(emptyHome);
+    this.#addSockets();
+    // Ordeal runs code from its cache.
     const cache = resolved(cachePath(''));
-    if (isFolder(cache) && this.root.isOfHost(cache)) this.root.cover(cache, this.#parts.below);
+    if (usesHostFiles && isFolder(cache) && this.root.isOfHost(cache))
+      this.root.cover(cache, parts.below);
+    // A snapshot has the memory of a process, which may be of another project.
+    const snapshots = resolved(join(userCachePath(), 'snapshots'));
+    if (isFolder(snapshots) && this.has(snapshots)) this.root.bindReadOnly(emptyHome, snapshots);
     for (const { source, at } of mounts.filter(isInProject)) this.#add(source, at);
     if (this.#project !== undefined) {
       this.#add(this.#project, fixedProject);
       this.linkSiblings(this.#project, fixedProject);
     }
     for (const { source, at } of mounts.filter((one) => !isInProject(one))) this.#add(source, at);
+    if (usesHostFiles) return;
+    if (this.#home === undefined) this.root.folder(fixedHome);
+    else this.root.bind(join(this.root.path, this.#home), fixedHome, false);
   }
 
   /** On the host. */
@@ -157,7 +172,7 @@ export class InstanceFiles {
     return upper && firstFileIn(upper);
   }
 
-  /** A file that it has written, and that would be the host's with `hostFiles`. */
+  /** A file that it has written, and that the host does not see. */
   get unseenByHost(): string | undefined {
     const { mounts, shared, path } = this.root;
     const copies = new Map(
@@ -170,22 +185,19 @@ export class InstanceFiles {
     return undefined;
   }
 
-  /** Whether it has written this path to an overlay or to its own /tmp. */
+  /** Whether a path inside exists. */
+  has(path: string): boolean {
+    return layersOf(this.root.stackAt(path)).length > 0;
+  }
+
+  /** Whether it has something at this path that does not come from the host. */
   hasWritten(path: string): boolean {
-    const mount = this.root.mountAt(path);
-    const inside = join(this.root.path, path);
-    if (mount === undefined) return existsSync(inside);
-    return !!mount.layers && existsSync(mount.layers.upper + inside.slice(mount.target.length));
+    const [top] = layersOf(this.root.stackAt(path));
+    return top !== undefined && isWithin(top, this.#parts.workspace.directory);
   }
 
   #inside(text: string): string {
     return replacePaths(text, this.#places);
-  }
-
-  #suitsOverlay(folder: string): boolean {
-    const { usesHostFiles, allSettings = '' } = this.#parts;
-    const covered = [this.#home, this.#project].filter((one) => one !== undefined);
-    return !usesHostFiles && suitsOverlay(folder, allSettings, covered);
   }
 
   #addTemporary(): void {
@@ -204,14 +216,28 @@ export class InstanceFiles {
         if (usesHostFiles && folder === '/tmp') {
           if (entry.isSocket() && !isNamed(path)) root.bind('/dev/null', path);
         } else if (isNamed(path) && existsSync(path)) {
-          if (isFolder(path) && this.#suitsOverlay(path)) root.cover(path, this.#parts.below);
-          else root.bind(path);
+          if (usesHostFiles) root.bind(path);
+          else if (isFolder(path)) root.cover(path, this.#parts.below);
+          else if (!isSocket(path)) root.overlay(path, this.#parts.below);
         }
       }
   }
 
+  /** A socket in an overlay refuses connections. */
+  #addSockets(): void {
+    const { launches, usesHostFiles } = this.#parts;
+    const texts = launches.flatMap(({ words, env }) => [...words, ...Object.values(env)]);
+    for (const path of usesHostFiles ? [] : new Set(pathsIn(texts.join('\n')).filter(isSocket)))
+      this.root.bindReadOnly(resolved(path));
+  }
+
   #addNames(): void {
     const { machine, nameServer, isSupervised } = this.#parts;
+    if (nameServer === null) {
+      // It may be a link into /run.
+      if (existsSync('/etc/resolv.conf')) this.root.bindReadOnly(resolved('/etc/resolv.conf'));
+      return;
+    }
     const files = {
       hosts: isSupervised
         ? `127.0.0.1 localhost\n::1 localhost\n${addressOf(machine, machine)} ${machine}\n`
@@ -229,20 +255,33 @@ export class InstanceFiles {
     }
   }
 
-  #addOverlays(): void {
-    const home = this.#home;
-    for (const folder of new Set([home, this.#project].sort())) {
-      if (folder === undefined) continue;
-      this.root.overlay(folder, this.#parts.below);
-      this.#private.push(folder);
+  #addOverlays(emptyHome: string): void {
+    const { launches, allSettings = '', below } = this.#parts;
+    const [home, project] = [this.#home, this.#project];
+    const isEmptied = home !== undefined && home !== project;
+    const shown = isEmptied ? shownInHome(home, this.hostCwd, launches, allSettings) : [];
+    const isInProject = (path: string): boolean =>
+      project !== undefined && isWithin(path, project) && !isWithin(home!, project);
+    if (isEmptied) chmodSync(emptyHome, statSync(home).mode | 0o700);
+    for (const path of new Set(
+      [home, project, ...shown.filter((one) => !isInProject(one))].sort(),
+    )) {
+      if (path === undefined) continue;
+      const isEmpty = isEmptied && path === home;
+      this.root.overlay(isEmpty ? emptyHome : resolved(path), below, path);
+      if (!isEmpty) this.#private.push(path);
     }
-    if (home === undefined) this.root.folder(fixedHome);
-    else this.#add(home, fixedHome);
   }
 
   #add(source: string, at: string): void {
     const { root } = this;
-    if (this.#parts.usesHostFiles || this.#private.some((one) => isWithin(source, one)))
+    const { machine, usesHostFiles } = this.#parts;
+    if (usesHostFiles && root.isOfHost(at) && !existsSync(at))
+      throw new InvalidInputError(
+        `mounts of ${machine}: with hostFiles, ${at} would be created on the host: create it yourself, or remove hostFiles`,
+      );
+    if (usesHostFiles) root.bind(source, at);
+    else if (this.#private.some((one) => isWithin(source, one)) && this.has(source))
       root.bind(join(root.path, source), at, !isFolder(source));
     else root.overlay(source, this.#parts.below, at);
   }
@@ -273,16 +312,28 @@ function replacePaths(text: string, places: ReadonlyMap<string, string>): string
 const canBeCovered = (folder: string): boolean =>
   isFolder(folder) && !['/', ...temporary].includes(folder);
 
-const homeOf = (): string | undefined => [resolved(process.env.HOME || '/')].find(canBeCovered);
+function homeOf(): string | undefined {
+  try {
+    return [resolved(resolve(process.env.HOME || homedir()))].find(canBeCovered);
+  } catch {
+    // The user has no entry in /etc/passwd.
+    return undefined;
+  }
+}
 
 /**
  * The repository around `cwd`, or else its outermost package. It has each `../` of the settings.
+ * It is HOME only if `cwd` is, although HOME may have a repository or a package.json.
  */
-function projectOf(cwd: string, launches: readonly Launch[]): string | undefined {
-  const folders = upFrom(cwd).filter(canBeCovered);
+function projectOf(cwd: string, launches: readonly Launch[], home = '/'): string | undefined {
+  const isBelowHome = cwd !== home && isWithin(cwd, home);
+  const folders = upFrom(cwd).filter(
+    (one) => canBeCovered(one) && !(isBelowHome && isWithin(home, one)),
+  );
   const has = (name: string) => (folder: string) => existsSync(join(folder, name));
   const top = folders.find(has('.git')) ?? folders.findLast(has('package.json')) ?? cwd;
   const outside = JSON.stringify(launches).match(/(\.\.\/)+/g) ?? [];
   const needed = [relative(cwd, top), ...outside].map((path) => resolve(cwd, path));
-  return folders.find((folder) => needed.every((path) => isWithin(path, folder)));
+  const whole = folders.find((folder) => needed.every((path) => isWithin(path, folder)));
+  return whole ?? (isBelowHome && home !== '/' ? top : undefined);
 }

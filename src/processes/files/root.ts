@@ -1,4 +1,7 @@
-/** Builds a root directory out of the host's, as a list of mounts. It mounts nothing itself. */
+/**
+ * Builds a root directory out of the host's, as a list of mounts. It mounts nothing itself. A file
+ * of the host is read-only there, unless an overlay or a copy covers it, or `bind` was called for it.
+ */
 
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
@@ -15,8 +18,9 @@ export interface Mount {
   readonly layers?: Layers;
   /** Set for a file system of the kernel, such as `proc`. `source` is then its type. */
   readonly options?: string;
+  /** It applies to the mounts inside the source too. */
   readonly isReadOnly?: boolean;
-  /** If the kernel refuses it, the source is bound as it is, or else left out. */
+  /** If the kernel refuses an overlay, its source is bound read-only. A bind is left out. */
   readonly mayFail?: boolean;
 }
 
@@ -26,12 +30,19 @@ export interface Layers {
   readonly upper: string;
 }
 
+/** Where a path inside lies on the host: at `rest` in each of `folders`, the topmost first. */
+export interface Stack {
+  readonly folders: readonly string[];
+  readonly rest: string;
+}
+
 /** The members of `SharedFiles` that a root uses. */
 export interface SharedViews {
   readonly temporary: string;
   readonly prefix: string[];
   readonly keepsUsers: boolean;
-  viewOf(source: string, layers: Layers, mayFail: boolean): string;
+  viewOf(source: string, layers: Layers, mayFail: boolean): string | null;
+  layersAt(path: string): Stack | undefined;
   existingViewOf(path: string, hostMounts: readonly string[]): string | undefined;
 }
 
@@ -41,7 +52,6 @@ interface Overlay {
   readonly upper: string;
   /** Set if a copy takes the place of `source` as the lowest layer. */
   readonly top: TopLevel | null;
-  readonly mayFail: boolean;
 }
 
 /**
@@ -73,16 +83,13 @@ export class Root {
   readonly path: string;
   readonly mounts: Mount[] = [];
   readonly shared: SharedViews | undefined;
-  /** A larger file that cannot be part of an overlay stays the host's. */
+  /** A larger file that cannot be part of an overlay is read-only. */
   protected readonly mostCopiedBytes: number = 16 << 20;
   readonly #newFolder: () => string;
   /** The files that are bound in place of an overlay. */
   readonly #copies = new Set<string>();
   /** By upper layer, the folder of which it starts as a copy. */
   readonly #seeds = new Map<string, string>();
-  readonly #uncovered = new Set<string>();
-  /** By the path that shows a refused overlay, its source. */
-  readonly #ifRefused = new Map<string, string>();
   /** By mount point of the host, the type of its file system. */
   readonly hostTypes: ReadonlyMap<string, string> = new Map(
     fs
@@ -93,16 +100,26 @@ export class Root {
   );
   readonly hostMounts = [...this.hostTypes.keys()];
 
-  /** It shows all of the host's files, except that the paths in `own` do not exist yet. */
-  constructor(newFolder: () => string, own: readonly string[], shared?: SharedViews) {
+  /**
+   * It shows all of the host's files, except that the paths in `own` do not exist yet. With
+   * `usesHostFiles`, they can be written.
+   */
+  constructor(
+    newFolder: () => string,
+    own: readonly string[],
+    shared?: SharedViews,
+    usesHostFiles = false,
+  ) {
     this.shared = shared;
     this.#newFolder = newFolder;
     this.path = newFolder();
     fs.chmodSync(this.path, 0o755);
     const show = (folder: string): void =>
-      this.#forEntries(folder, this.folder(folder), own, (path) =>
-        own.some((one) => isWithin(one, path)) && isFolder(path) ? show(path) : this.bind(path),
-      );
+      this.#forEntries(folder, this.folder(folder), own, (path) => {
+        if (own.some((one) => isWithin(one, path)) && isFolder(path)) show(path);
+        else if (usesHostFiles || path === '/proc') this.bind(path);
+        else this.bindReadOnly(path);
+      });
     if (!own.includes('/')) show('/');
   }
 
@@ -124,13 +141,9 @@ export class Root {
     this.mounts.push({ source, target: join(this.path, at), isFile });
   }
 
-  bindReadOnly(folder: string, at: string): void {
-    this.mounts.push({
-      source: folder,
-      target: join(this.path, at),
-      isFile: false,
-      isReadOnly: true,
-    });
+  bindReadOnly(source: string, at: string = source): void {
+    const target = join(this.path, at);
+    this.mounts.push({ source, target, isFile: !isFolder(source), isReadOnly: true });
   }
 
   mount(type: string, at: string, options: string): void {
@@ -152,8 +165,8 @@ export class Root {
     }
     const upper = this.#newFolder();
     fs.chmodSync(upper, fs.statSync(source).mode | 0o700);
-    const top = this.#mountsIn(source).length > 0 ? this.#topOf(source) : null;
-    this.#addLayers({ source, at, upper, top, mayFail: false }, below);
+    const top = this.mountsIn(source).length > 0 ? this.#topOf(source) : null;
+    this.#addLayers({ source, at, upper, top }, below);
     for (const path of top?.left ?? [])
       if (isFolder(path) || isPlainFile(path)) this.overlay(path, below, join(at, basename(path)));
   }
@@ -167,6 +180,19 @@ export class Root {
   isOfHost(path: string): boolean {
     const mount = this.mountAt(path);
     return mount !== undefined && !mount.layers && mount.target === join(this.path, mount.source);
+  }
+
+  /** Follows the binds within the root, down to an overlay or to a path of the host. */
+  stackAt(path: string): Stack {
+    let own = join(this.path, path);
+    for (const { source, target, layers } of this.mounts.toReversed()) {
+      if (!isWithin(own, target)) continue;
+      const rest = own.slice(target.length);
+      if (layers) return { folders: [layers.upper, ...layers.lower], rest };
+      own = source + rest;
+      if (!isWithin(source, this.path)) break;
+    }
+    return this.shared?.layersAt(own) ?? { folders: [own], rest: '' };
   }
 
   isCopy(source: string): boolean {
@@ -183,22 +209,20 @@ export class Root {
         fs.rmSync(join(this.path, name), { recursive: true, force: true });
   }
 
-  /** Like `overlay`, but the mounts inside the folder stay the host's. */
+  /** Like `overlay`, but the mounts inside the folder are read-only. */
   cover(folder: string, below: readonly Root[]): void {
     this.#coverAround(folder, below);
-    const inner = this.#mountsIn(folder);
+    const inner = this.mountsIn(folder);
     for (const source of inner.filter(
       (one) => !upFrom(dirname(one)).some((it) => inner.includes(it)),
     ))
-      this.mounts.push({ source, target: join(this.path, source), isFile: false, mayFail: true });
-  }
-
-  /** What a process could change on the host, although an overlay or a copy was to prevent it. */
-  get uncovered(): string[] {
-    const refused = [...this.#ifRefused].filter(([marker]) => fs.existsSync(marker));
-    return [...new Set([...this.#uncovered, ...refused.map(([, path]) => path)])].filter(
-      isWritable,
-    );
+      this.mounts.push({
+        source,
+        target: join(this.path, source),
+        isFile: false,
+        isReadOnly: true,
+        mayFail: true,
+      });
   }
 
   /** A new folder whose files replace those of `folder`. Undefined if that is in no own overlay. */
@@ -210,16 +234,10 @@ export class Root {
     return join(layer, join(this.path, folder).slice(mount.target.length));
   }
 
-  /**
-   * The type is empty for a bind mount. If an overlay is refused and its folder is bound instead,
-   * the program that mounts creates the path `ifRefused`.
-   */
-  argumentsOf(mount: Mount): [type: string, options: string, ifRefused: string] {
-    const { source, layers, options } = mount;
-    if (!layers) return options === undefined ? ['', '', ''] : [source, options, ''];
-    const work = this.#newFolder();
-    this.#ifRefused.set(join(work, 'refused'), source);
-    return ['overlay', overlayOptions(layers, work), join(work, 'refused')];
+  /** The type is empty for a bind mount. */
+  argumentsOf({ source, layers, options }: Mount): [type: string, options: string] {
+    if (layers) return ['overlay', overlayOptions(layers, this.#newFolder())];
+    return options === undefined ? ['', ''] : [source, options];
   }
 
   /** The kernel refuses a lower layer inside another one, so its files go into the upper layer. */
@@ -235,7 +253,7 @@ export class Root {
       });
   }
 
-  #mountsIn(folder: string): string[] {
+  mountsIn(folder: string): string[] {
     return this.hostMounts.filter((one) => one !== folder && isWithin(one, folder));
   }
 
@@ -245,8 +263,7 @@ export class Root {
 
   #showCopy(file: string, at: string): void {
     if (!canCopy(file, this.mostCopiedBytes)) {
-      this.#uncovered.add(file);
-      this.bind(file, at);
+      this.bindReadOnly(file, at);
       return;
     }
     const copy = join(this.#newFolder(), 'copy');
@@ -261,15 +278,15 @@ export class Root {
     const file = fs.statSync(folder);
     fs.chmodSync(upper, file.mode | 0o700);
     takeOwner(upper, file);
-    const isRefused = this.#mountsIn(folder).length > 0 && usesUserNamespace();
+    const isRefused = this.mountsIn(folder).length > 0 && usesUserNamespace();
     const top = isRefused && isReadable(folder) ? this.#topOf(folder) : null;
-    this.#addLayers({ source: folder, at: folder, upper, top, mayFail: true }, below);
+    this.#addLayers({ source: folder, at: folder, upper, top }, below);
     for (const path of top?.left.filter((one) => !this.hostTypes.has(one)) ?? [])
       if (isFolder(path)) this.#coverAround(path, below);
       else if (isPlainFile(path)) this.#showCopy(path, path);
   }
 
-  #addLayers({ source, at, upper, top, mayFail }: Overlay, below: readonly Root[]): void {
+  #addLayers({ source, at, upper, top }: Overlay, below: readonly Root[]): void {
     const existing = this.shared?.existingViewOf(source, this.hostMounts);
     if (existing) {
       this.bind(existing, at, false);
@@ -285,10 +302,10 @@ export class Root {
     }
     const lower = [...written, lowest];
     const [target, layers] = [join(this.path, at), { lower, upper }];
-    const view = this.shared?.viewOf(source, layers, mayFail);
-    if (view === source) this.#uncovered.add(source);
-    if (view) this.bind(view, at, false);
-    else this.mounts.push({ source, target, isFile: false, layers, mayFail });
+    const view = this.shared?.viewOf(source, layers, true);
+    if (view === null) this.bindReadOnly(source, at);
+    else if (view) this.bind(view, at, false);
+    else this.mounts.push({ source, target, isFile: false, layers, mayFail: true });
   }
 
   /** Copies the links of `folder` into `copy`, and visits its files and folders. */

@@ -12,7 +12,7 @@ import { remedyFor } from '../doctor/remedy.ts';
 import { findTool } from '../launch.ts';
 import { canKeepUsers, keepUsersIn } from '../user-namespace.ts';
 import type { Workspace } from '../workspace.ts';
-import { isWithin, type Layers, overlayOptions, type SharedViews } from './root.ts';
+import { isWithin, type Layers, overlayOptions, type SharedViews, type Stack } from './root.ts';
 
 const tool = (name: string): string => findTool(name) ?? name;
 
@@ -36,6 +36,8 @@ export class SharedFiles implements SharedViews {
   readonly #workspace: Workspace;
   /** By the host's folder, where its overlay is mounted. */
   readonly #views = new Map<string, string>();
+  /** By the folder where an overlay is mounted. */
+  readonly #layers = new Map<string, Layers>();
   readonly #needsUser = spawnSync(tool('unshare'), ['-m', tool('true')]).status !== 0;
   /** Whether `prefix` enters a user namespace with all users, in which root has all capabilities. */
   readonly keepsUsers: boolean = this.#needsUser && canKeepUsers();
@@ -72,17 +74,18 @@ export class SharedFiles implements SharedViews {
     return [...this.#entering, ...(isMapped ? [tool('unshare'), ...ids] : [])];
   }
 
-  /** Where the overlay of `source` is. Throws InvalidInputError, unless it `mayFail`. */
-  viewOf(source: string, layers: Layers, mayFail: boolean): string {
+  /** Where the overlay of `source` is. If it is refused: null if it `mayFail`, or else it throws. */
+  viewOf(source: string, layers: Layers, mayFail: boolean): string | null {
     if (this.#views.has(source)) return this.#views.get(source)!;
     const view = this.#workspace.numberedFolder();
     const options = overlayOptions(layers, this.#workspace.numberedFolder());
     const [program, ...args] = [...this.#entering, tool('mount'), '-nt', 'overlay', '-o', options];
     const { status, stderr } = spawnSync(program!, [...args, source, view]);
-    if (status !== 0 && mayFail) return source;
+    if (status !== 0 && mayFail) return null;
     if (status !== 0)
       throw failureOf('mount', `overlay mount of ${source}: ${stderr}`.split('\n')[0]);
     this.#views.set(source, view);
+    this.#layers.set(view, layers);
     if (layers.lower.at(-1) !== source) this.#shallow.add(source);
     return view;
   }
@@ -95,6 +98,13 @@ export class SharedFiles implements SharedViews {
         hostMounts.some((one) => isWithin(path, one) && !isWithin(source, one));
       if (isWithin(path, source) && !isHidden) return join(view, path.slice(source.length));
     }
+    return undefined;
+  }
+
+  layersAt(path: string): Stack | undefined {
+    for (const [view, { upper, lower }] of this.#layers)
+      if (isWithin(path, view))
+        return { folders: [upper, ...lower], rest: path.slice(view.length) };
     return undefined;
   }
 

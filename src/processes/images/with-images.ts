@@ -7,11 +7,9 @@ import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { signalNumberOf, withoutPlaceholders } from '../../services/commands/fields.ts';
 import { launchOf } from '../../services/commands/wiring.ts';
 import { type HasMachines, hasImages, type OwnMachine } from '../../services/machines/schema.ts';
-import { remedyFor } from '../doctor/remedy.ts';
 import { isWithin } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';
-import { layerFolder, noAttributes } from '../layer-folder.ts';
-import { whyRealTime } from '../virtual/availability.ts';
+import { requireSupervisor, whyRealTime } from '../virtual/availability.ts';
 import { accountIn } from './account.ts';
 import { type Image, ImageError } from './image.ts';
 import { isInOwnFolder } from './image-files.ts';
@@ -31,11 +29,8 @@ export function withImages<T extends HasMachines>(scenario: T): T {
   const all = Object.entries(scenario.machines);
   return getOrCreate(completed as Map<HasMachines, HasMachines>, scenario, () => {
     const why = whyRealTime(scenario);
-    if (why !== null) throw needsVirtualClock(scenario, why);
-    const { path, flaw } = layerFolder();
-    // The owners of files are attributes.
-    if (flaw === noAttributes)
-      throw problemOf(scenario, `${path} ${flaw}: ${remedyFor(`${path} ${flaw}`)}`);
+    if (why !== null) throw problemOf(scenario, `it needs the virtual clock, but ${why}`);
+    requireSupervisor(scenario);
     const machines = all.map(([name, machine]) => {
       const isAwaited = all.some(([, { dependsOn }]) => dependsOn?.includes(name));
       return [name, machine.image === undefined ? machine : complete(name, machine, isAwaited)];
@@ -43,10 +38,6 @@ export function withImages<T extends HasMachines>(scenario: T): T {
     return { ...scenario, machines: Object.fromEntries(machines) };
   }) as T;
 }
-
-/** The error for a scenario with an image that would run in real time. */
-export const needsVirtualClock = (scenario: HasMachines, why: string): InvalidInputError =>
-  problemOf(scenario, `it needs the virtual clock, but ${why}`);
 
 function problemOf({ machines }: HasMachines, problem: string): InvalidInputError {
   const name = Object.keys(machines).find((one) => machines[one]!.image !== undefined);

@@ -2,20 +2,27 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { remedyFor, withCause } from '../doctor/remedy.ts';
 import { Root } from '../files/root.ts';
+import { requireLayerFolder } from '../layer-folder.ts';
 import { Workspace } from '../workspace.ts';
 import { Namespace, type Privilege } from './namespace.ts';
 import { tool } from './shell.ts';
 
-/** `failure` is the error of the probe. `whyNot` has it too, and ends with the remedy. */
-export type Isolation =
-  { readonly privilege: Privilege } | { readonly failure: string; readonly whyNot: string };
+/** `failure` is the error of the probe. */
+export type Isolation = { readonly privilege: Privilege } | { readonly failure: string };
 
-const unavailable = (failure: string): Isolation => ({
-  failure,
-  whyNot: `namespaces are unavailable (${failure}): ${remedyFor(failure)}`,
-});
+/** For processes in real time. Throws InvalidInputError. */
+export async function requireIsolation(): Promise<Privilege> {
+  const available = await isolation();
+  if ('failure' in available)
+    throw new InvalidInputError(
+      `no real process was started, because namespaces are unavailable (${available.failure}): ${remedyFor(available.failure)}. Only a machine with realNetwork: true and hostFiles: true runs without them`,
+    );
+  requireLayerFolder();
+  return available.privilege;
+}
 
 /** By PATH, which decides which tools are found. */
 const known = new Map<string | undefined, Promise<Isolation>>();
@@ -27,7 +34,7 @@ export function isolation(): Promise<Isolation> {
 }
 
 async function probe(): Promise<Isolation> {
-  if (process.platform !== 'linux') return unavailable('only Linux has namespaces');
+  if (process.platform !== 'linux') return { failure: 'only Linux has namespaces' };
   const workspace = new Workspace();
   const privileges: Privilege[] = process.getuid!() === 0 ? ['root', 'user'] : ['user'];
   let failure = '';
@@ -48,7 +55,7 @@ async function probe(): Promise<Isolation> {
         await namespace.close();
       }
     }
-    return unavailable(failure);
+    return { failure };
   } finally {
     await workspace.close();
   }

@@ -24,23 +24,15 @@ export async function awaitTurn(ports: Ports, goesOn: () => void): Promise<void>
   );
 }
 
-/** The first port with a server. It connects, because macOS can bind beside a wildcard listener. */
-export async function servedLocally(
-  ports: Ports,
-  candidates: readonly number[],
-): Promise<number | undefined> {
-  for (const port of candidates)
-    if ((await ports.isOpen(port)) || (await ports.isOpen(port, '::1'))) return port;
-  return undefined;
-}
-
 /** Throws InvalidInputError. */
 export async function listenFixed(
   ports: Ports,
   port: number,
   accept: (socket: Socket) => void,
 ): Promise<void> {
-  const first = (await servedLocally(ports, [port]))
+  // It connects, because macOS can bind beside a wildcard listener.
+  const isTaken = (await ports.isOpen(port)) || (await ports.isOpen(port, '::1'));
+  const first = isTaken
     ? null
     : await ports.listen(port, accept).catch((error: Error) => error.message);
   // `localhost` can mean either address. A host need not have IPv6.

@@ -64,10 +64,6 @@ export class IsolatedNetwork implements ProcessNetwork {
     this.#timer = setInterval(() => void this.#poll(), pollMs);
   }
 
-  get lacksOverlay(): boolean {
-    return this.#namespace.lacksOverlay;
-  }
-
   wired(launch: Launch): Launch {
     const { wiring, served, real } = this.#parts;
     const usesPort = JSON.stringify(launch).includes('{{port}}');

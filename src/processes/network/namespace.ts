@@ -36,7 +36,8 @@ export interface NamespaceParts {
   readonly workspace: Workspace;
   readonly privilege: Privilege;
   readonly root: Root;
-  onConnect(address: Address, socket: Socket): void;
+  /** Null if it stays on the host's network, and has only files and processes of its own. */
+  readonly onConnect: ((address: Address, socket: Socket) => void) | null;
 }
 
 export class Namespace {
@@ -55,7 +56,12 @@ export class Namespace {
 
   /** Throws the error of the command that failed. Call `close` in either case. */
   async start(): Promise<void> {
-    const { privilege } = this.#parts;
+    if (this.#parts.onConnect === null) {
+      const file = join(this.#folder, 'files.sh');
+      writeFileSync(file, ['set -e', ...this.#mounting(), 'echo', 'read _'].join('\n'));
+      this.inner = this.#first('mi', ['/bin/sh', file]);
+      return this.#awaitFirst(this.inner);
+    }
     const [outbound, inbound] = [join(this.#folder, 'out'), join(this.#folder, 'in')];
     await new Promise<void>((done, fail) => this.#server.on('error', fail).listen(outbound, done));
     const [ipPath, unshare] = [tool('ip'), tool('unshare')];
@@ -78,23 +84,14 @@ export class Namespace {
       optional(setting('tcp_child_ehash_entries', '1024')),
       optional(silent('-4', 65_534)),
     ];
-    const { shared } = this.#parts.root;
-    const hasPower = privilege === 'root' || (this.#keepsUsers && shared?.keepsUsers);
-    const mapsIds = this.#keepsUsers && !hasPower;
-    this.gateway = new Agent([
-      ...(shared?.prefix ?? []),
-      unshare,
-      ...(mapsIds ? ['-Unm', ...awaitingIds] : [hasPower ? '-nm' : '-rnm']),
-      ...script(
+    this.gateway = this.#first(
+      'nm',
+      script(
         [ip(`address add ${gatewayAddress}/32 dev lo`), ...gateway],
         ...['gateway', ipPath, outbound, gatewayAddress],
       ),
-    ]);
-    await this.gateway.acknowledged();
-    if (mapsIds) {
-      keepUsersIn(this.gateway.pid);
-      await this.gateway.resume();
-    }
+    );
+    await this.#awaitFirst(this.gateway);
     const inGateway = (words: string): string => `${line(this.#entering('-n'))} ${ip(words)}`;
     const clientPorts = setting('ip_local_port_range', `${firstClientPort} 65534`);
     const inner = [
@@ -109,8 +106,6 @@ export class Namespace {
       optional(setting('tcp_tw_reuse', '1')),
       optional([clientPorts, ...['-4', '-6'].map((one) => silent(one, firstClientPort - 1))]),
       ...this.#mounting(),
-      // A container that hides parts of /proc allows no new one.
-      optional([line([unshare, '-pf', '--mount-proc', 'true']), `: >${line([this.#folder])}/pids`]),
     ];
     this.inner = new Agent([
       ...this.#entering('-n', '-m', ...this.#user),
@@ -125,7 +120,8 @@ export class Namespace {
     const ids = [`--map-user=${process.getuid!()}`, `--map-group=${process.getgid!()}`];
     const isMapped = this.#user.length > 0 && !this.#keepsUsers;
     return [
-      ...[tool('nsenter'), '-t', String(this.inner.pid), '-n', '-m', '-i', ...this.#user],
+      ...[tool('nsenter'), '-t', String(this.inner.pid), '-m', '-i', ...this.#user],
+      ...(this.#parts.onConnect ? ['-n'] : []),
       ...(existsSync(join(this.#folder, 'pids')) ? withOwnProcesses(this.#parts.root, env) : []),
       ...[tool('unshare'), ...(isMapped ? ids : [])],
       ...[`--root=${this.#parts.root.path}`, `--wd=${cwd}`, '--'],
@@ -147,9 +143,23 @@ export class Namespace {
     await Promise.all([this.inner?.close(), this.gateway?.close()]);
   }
 
-  /** Whether the kernel refused an overlay, so that the process writes to the host's folder. */
-  get lacksOverlay(): boolean {
-    return existsSync(join(this.#folder, 'no-overlay'));
+  /** Starts the process that creates these kinds of namespaces, and a user namespace if needed. */
+  #first(kinds: string, words: readonly string[]): Agent {
+    const user = this.#hasPower ? '' : this.#keepsUsers ? 'U' : 'r';
+    const unshare = [tool('unshare'), `-${user}${kinds}`, ...(user === 'U' ? awaitingIds : [])];
+    return new Agent([...(this.#parts.root.shared?.prefix ?? []), ...unshare, ...words]);
+  }
+
+  async #awaitFirst(agent: Agent): Promise<void> {
+    await agent.acknowledged();
+    if (this.#hasPower || !this.#keepsUsers) return;
+    keepUsersIn(agent.pid);
+    await agent.resume();
+  }
+
+  get #hasPower(): boolean {
+    const { privilege, root } = this.#parts;
+    return privilege === 'root' || (this.#keepsUsers && root.shared?.keepsUsers === true);
   }
 
   #mounting(): string[] {
@@ -158,22 +168,31 @@ export class Namespace {
       [tool('mount'), '-n'],
       [tool('mkdir'), '-p'],
     ];
-    return root.mounts.flatMap((one) => {
+    const mounts = root.mounts.flatMap((one) => {
       const { source, target, isFile, mayFail } = one;
       const create = isFile
         ? `${line([...mkdir, dirname(target)])}; : >${line([target])}`
         : line([...mkdir, target]);
       const bind = line([...mount, '--rbind', source, target]);
-      const [type, options, ifRefused] = root.argumentsOf(one);
-      const otherwise = mayFail ? optional(bind) : `${bind}; : >${line([this.#folder])}/no-overlay`;
-      const noted = mayFail ? `${line([...mkdir, ifRefused])}; ` : '';
-      const typed = `${line([...mount, '-t', type, '-o', options, source, target])} || { ${noted}${otherwise}; }`;
+      const [type, options] = root.argumentsOf(one);
+      // A mount that is hidden, or that the user may not reach, cannot be written either.
+      const readOnly = [
+        target,
+        ...root.mountsIn(source).map((it) => target + it.slice(source.length)),
+      ]
+        .map((it) => `${line([...mount, '-o', 'remount,bind,ro', it])} || [ ! -w ${line([it])} ]`)
+        .join('; ');
+      const typed = line([...mount, '-t', type, '-o', options, source, target]);
+      const bound = one.isReadOnly || type ? `${bind}; ${readOnly}` : bind;
+      const ifAllowed = `if ${bind}; then ${readOnly}; fi`;
       return [
         `[ -e ${line([target])} ] || { ${create}; }`,
-        type ? typed : mayFail ? otherwise : bind,
-        ...(one.isReadOnly ? [line([...mount, '-o', 'remount,bind,ro', target])] : []),
+        type ? `${typed} || { ${bound}; }` : mayFail ? ifAllowed : bound,
       ];
     });
+    // A container that hides parts of /proc allows no new one.
+    const withProc = line([tool('unshare'), '-pf', '--mount-proc', 'true']);
+    return [...mounts, optional([withProc, `: >${line([this.#folder])}/pids`])];
   }
 
   get #keepsUsers(): boolean {
@@ -194,7 +213,7 @@ export class Namespace {
       if (header === null) return;
       socket.off('readable', readHeader);
       const [host, port] = String(header).trim().split(' ');
-      this.#parts.onConnect({ host: host!, port: Number(port) }, socket);
+      this.#parts.onConnect!({ host: host!, port: Number(port) }, socket);
     };
     socket.on('readable', readHeader);
   }

@@ -6,9 +6,14 @@ import { isLoopback } from '../../services/commands/wiring.ts';
 import { addressName } from '../../services/machines/router.ts';
 import { withoutPrivileges } from '../capabilities.ts';
 import { loopback } from '../ports.ts';
+import type { Namespace } from './namespace.ts';
 import type { NetworkParts, ProcessNetwork } from './network.ts';
 
-export async function sharedNetwork(parts: NetworkParts): Promise<ProcessNetwork> {
+/** Without `files`, it has the host's files too. */
+export async function sharedNetwork(
+  parts: NetworkParts,
+  files: Namespace | null,
+): Promise<ProcessNetwork> {
   const { wiring, ports, real, served, launches } = parts;
   const local = new Map<string, Address>();
   const named = launches.flatMap((launch) => wiring.addressesIn(launch));
@@ -20,14 +25,13 @@ export async function sharedNetwork(parts: NetworkParts): Promise<ProcessNetwork
     local.set(addressName(address), { host: loopback, port: port! });
   }
   const localOf = (address: Address): Address | undefined => local.get(addressName(address));
-  const prefix = withoutPrivileges();
   let isOpen = false;
   return {
     localOf,
     wired: (launch) => wiring.replace(launch, (address) => localOf(address)!),
-    enter(words) {
+    enter(words, cwd, env) {
       isOpen = false;
-      return [...prefix, ...words];
+      return files?.enter(words, cwd, env) ?? [...withoutPrivileges(), ...words];
     },
     async openPorts() {
       isOpen ||= await ports.isOpen(real.port);

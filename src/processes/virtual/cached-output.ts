@@ -1,13 +1,13 @@
 /** Runs a job once under the supervisor, so its result is the same whenever it is made again. */
 
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { scratchPath } from '../../services/commands/fields.ts';
 import type { Job } from '../../services/commands/runner.ts';
 import { imageOf } from '../images/opened.ts';
 import { cachePath, Workspace } from '../workspace.ts';
-import { whyNoSupervisor } from './availability.ts';
+import { supervisorFailure } from './availability.ts';
 import { Connections } from './connections.ts';
 import { supervisorHash, supervisorPath } from './executable.ts';
 import { fill, Sandbox } from './sandbox.ts';
@@ -23,7 +23,7 @@ const wallMs = Date.UTC(2025, 0);
  * if the supervisor cannot run, the cache cannot be written, or the job fails.
  */
 export function cachedOutput(job: Job, inputs: readonly string[]): string | null {
-  if (whyNoSupervisor('/') !== null) return null;
+  if (supervisorFailure('/') !== null) return null;
   // The supervisor's file time changes if several workers compile it at once.
   const versions = [supervisorHash(), inputs.map((path) => Math.floor(fs.statSync(path).mtimeMs))];
   const hashOf = (value: unknown): string =>
@@ -35,7 +35,8 @@ export function cachedOutput(job: Job, inputs: readonly string[]): string | null
   const parent = job.image ? dirname(imageOf(job)!.root) : cachePath('');
   const path = join(parent, family, hashOf(versions));
   if (fs.existsSync(path)) return path;
-  const draft = `${path}.${process.pid}`;
+  // A process id can recur in another container, or after a kill.
+  const draft = `${path}.${randomUUID()}`;
   fs.writeSync(2, `${job.description}, once…\n`);
   try {
     fs.mkdirSync(draft, { recursive: true });

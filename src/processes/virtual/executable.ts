@@ -1,7 +1,7 @@
 /** Finds the supervisor's program: the one in the package, or else one that it compiles once. */
 
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { findProgram } from '../launch.ts';
@@ -45,8 +45,9 @@ function find(): string {
   if (isPacked) {
     // Some package managers drop the permission to execute.
     fs.mkdirSync(dirname(path), { recursive: true });
-    fs.writeFileSync(`${path}.${process.pid}`, fs.readFileSync(packed), { mode: 0o755 });
-    fs.renameSync(`${path}.${process.pid}`, path);
+    const draft = `${path}.${randomUUID()}`;
+    fs.writeFileSync(draft, fs.readFileSync(packed), { mode: 0o755 });
+    fs.renameSync(draft, path);
     return path;
   }
   const lack = `this package of Ordeal has no supervisor for ${own}`;

@@ -2,7 +2,6 @@
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import type { FileLimit } from '../../services/commands/runner.ts';
 import { architecture } from './architecture.ts';
 import { supervisorPath } from './executable.ts';
 
@@ -40,8 +39,7 @@ export const hostCounter = {
   remedy: 'use Linux 6.12 or later',
 } as const;
 
-export const hostCounterWarning: FileLimit = {
-  rule: 'host-counter',
+export const hostCounterWarning: { readonly about: string; readonly message: string } = {
   about: 'kernel',
   message: `on this kernel, ${hostCounter.effect}: ${hostCounter.remedy}`,
 };

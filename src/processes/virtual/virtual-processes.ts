@@ -1,7 +1,7 @@
 /** Runs the `command` machines of one trial on the virtual clock. */
 
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { RealMachine } from '../../services/commands/fields.ts';
@@ -18,6 +18,7 @@ import type { World } from '../../sim/world.ts';
 import { RealDisk } from '../disk/real-disk.ts';
 import { HiddenPaths } from '../files/hidden-paths.ts';
 import { InstanceFiles } from '../files/instance-files.ts';
+import { ReadView } from '../files/read-view.ts';
 import { empty, type Root } from '../files/root.ts';
 import { SharedFiles } from '../files/shared-files.ts';
 import { HealthCheck } from '../images/health-check.ts';
@@ -41,8 +42,7 @@ const deliveredWithinUs = 20_000;
 
 export class VirtualProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};
-  readonly shared = new Map<string, string>();
-  readonly usedFixed = new Set<string>();
+  readonly shared = new Set<string>();
   readonly files = new Map<string, InstanceFiles>();
   readonly isRealTime = false;
   whyInexact: string | null = null;
@@ -51,7 +51,9 @@ export class VirtualProcesses implements CommandRunner {
   wantedStacks: StackRequest | undefined;
   readonly refusedCalls = new Map<string, Set<string>>();
   readonly sparedFiles = new Map<string, string>();
-  readonly hiddenPaths = new HiddenPaths();
+  readonly #hiddenPaths = new HiddenPaths();
+  readonly deniedPaths = this.#hiddenPaths.found;
+  hostCounter: typeof hostCounterWarning | undefined;
   readonly #sandboxes: Sandbox[] = [];
   readonly #world: World;
   readonly #outside: OutsideCalls;
@@ -62,6 +64,7 @@ export class VirtualProcesses implements CommandRunner {
   #wiring!: Wiring;
   #workspace: Workspace | undefined;
   #sharedFiles: SharedFiles | undefined;
+  #view: ReadView | undefined;
   #problem: string | null = null;
 
   /** It starts nothing. */
@@ -77,6 +80,7 @@ export class VirtualProcesses implements CommandRunner {
     this.#wiring = wiring;
     checkCommands(wiring.layout);
     this.#workspace = new Workspace();
+    this.#view = new ReadView(this.#workspace, this.files);
     if (wiring.layout.sharesFiles) this.#sharedFiles = new SharedFiles(this.#workspace);
     await this.#sharedFiles?.start();
     this.#world.pacer = {
@@ -94,10 +98,13 @@ export class VirtualProcesses implements CommandRunner {
     const { machine, onOutput } = given;
     const parts = await this.#prepare(given);
     const { name } = machine;
+    const { files } = this.#sandboxes.at(-1)!;
+    const isWatched = files instanceof InstanceFiles && !given.ignoresShell;
+    const notePaths = isWatched ? this.#hiddenPaths.watch(given.name, files) : null;
     let starts = 0;
     return {
       localOf: null,
-      cwd: this.#sandboxes.at(-1)!.files.cwd,
+      cwd: files.cwd,
       settle: () => parts.disk.settle(),
       whyNotReady: () =>
         this.#running.has(name)
@@ -111,6 +118,7 @@ export class VirtualProcesses implements CommandRunner {
         this.#launchers.get(name)?.setRunning(true);
         const started = new VirtualIncarnation(host, parts, starts++ === 0, (line) => {
           host.log('info', line);
+          notePaths?.(line);
           onOutput(line, incarnation);
         });
         this.#running.set(name, started);
@@ -121,6 +129,14 @@ export class VirtualProcesses implements CommandRunner {
 
   outside<T>(call: () => T | Promise<T>): Promise<T> {
     return this.#outside.call(call);
+  }
+
+  read<T>(call: () => T | Promise<T>): Promise<T> {
+    return this.outside(() => this.#view!.during(call));
+  }
+
+  get wereFilesRead(): boolean {
+    return this.#view?.wasUsed === true;
   }
 
   get outsideOverheadUs(): number {
@@ -142,8 +158,8 @@ export class VirtualProcesses implements CommandRunner {
   async close(): Promise<void> {
     for (const one of this.#running.values()) one.kill();
     if (this.#sandboxes.length > 0) this.toolchain = toolchainOf(this.#sandboxes.splice(0));
-    this.hiddenPaths.collect();
-    if (this.toolchain && !trapsCounter()) this.hiddenPaths.limits.push(hostCounterWarning);
+    this.#hiddenPaths.collect();
+    if (this.toolchain && !trapsCounter()) this.hostCounter = hostCounterWarning;
     this.#world.pacer = null;
     await this.#ports.close();
     this.#sharedFiles?.close();
@@ -157,7 +173,7 @@ export class VirtualProcesses implements CommandRunner {
     } = given;
     const launches = launchesOf(given, null);
     const isImage = settings.image !== undefined;
-    const usesHostFiles = !isImage && this.#wiring.usesHostFiles(given.name);
+    const usesHostFiles = settings.hostFiles === true;
     const workspace = this.#workspace!;
     const user = isImage ? undefined : otherUserOf(settings);
     const sandboxParts = {
@@ -182,7 +198,6 @@ export class VirtualProcesses implements CommandRunner {
     const { files } = sandbox;
     const { root } = files;
     if (files instanceof InstanceFiles) {
-      if (!given.ignoresShell) this.hiddenPaths.watch(given.name, files);
       if (settings.setUp) this.#setUps.push(root);
       else this.files.set(name, files);
     }
@@ -190,7 +205,8 @@ export class VirtualProcesses implements CommandRunner {
     const port = await this.#serve(given);
     const scratch = giveTo(user, workspace.folder(name));
     root.bind(scratch, scratchPath);
-    const real = { address: `${loopback}:${port}`, host: loopback, port, scratch };
+    const pathOf = (path: string): string => this.#view!.pathIn(root, resolve(files.cwd, path));
+    const real = { address: `${loopback}:${port}`, host: loopback, port, scratch, pathOf };
     this.machines[name] = real;
     const { addresses, all, first, health } = await startStepsOf(
       given,

@@ -152,10 +152,6 @@ export const adviceRules = {
     'late-error',
     'setting-without-effect',
     'unexplained-exit',
-    'setting-added',
-    'host-file-exposed',
-    'temporary-files',
-    'not-isolated',
   ],
   /** Printed with the story or the reason of a trial that did not pass. */
   explanation: [

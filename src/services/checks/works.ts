@@ -46,7 +46,7 @@ const mayNotReach = ({ machines }: ServiceContext, service: string, address: str
   (machines[service]!.mayNotReach ?? []).some((one) => addressName(parseAddress(one)) === address);
 
 /** It was delivered a record, got a request, wrote a record or reported something. */
-const hasWorked = (one: ServiceProcess): boolean => one.deliveredUs >= 0 || one.hasEffect;
+export const hasWorked = (one: ServiceProcess): boolean => one.deliveredUs >= 0 || one.hasEffect;
 
 /**
  * What a service needed and the trial did not provide, each with its remedy. Another service that

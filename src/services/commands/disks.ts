@@ -33,12 +33,14 @@ export function noteDiskLimits({ commands, world }: ServiceTrial, services: Serv
   }
 }
 
-/** A flow's `read` runs on the host, so it may have looked for a file that only the process has. */
+/** Only `node:fs` and `pathOf` show a flow's `read` the trial's files. It may have used neither. */
 export function noteUnseenFiles({ commands }: ServiceTrial, { readEnds, context }: Services): void {
-  if (!readEnds.some(({ isEmpty }) => isEmpty)) return;
+  const hasServer = [...context.declared.values()].some(({ isCommand }) => isCommand);
+  if (commands!.wereFilesRead || hasServer || !readEnds.some(({ isEmpty }) => isEmpty)) return;
   for (const [name, { unseenByHost }] of commands!.files) {
-    if (unseenByHost === undefined) continue;
-    const message = `read found no record, and cannot see what ${name} wrote to its own copy of the host's files, such as ${unseenByHost}: if read needs that, set hostFiles: true on the machine, or write to {{scratch}}`;
-    context.findings.warnings.add('host-file-hidden', name, message);
+    const service = context.processes.on(name)[0]?.service;
+    if (unseenByHost === undefined || service === undefined) continue;
+    const message = `read found no record, and did not look at the files that ${name} wrote, such as ${unseenByHost}: open such a file at machines['${name}'].pathOf(path), where machines is the parameter of read`;
+    context.findings.lacks.set(service, message);
   }
 }

@@ -11,6 +11,11 @@ export interface RealMachine {
   readonly port: number;
   /** The value of `{{scratch}}`. */
   readonly scratch: string;
+  /**
+   * Where the host finds the file or folder that the process has at `path`, which may be relative to
+   * its working directory. Call it again in each `read`.
+   */
+  pathOf(path: string): string;
 }
 
 export type ReadyCheck = (server: RealMachine) => unknown;

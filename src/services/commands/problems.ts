@@ -42,11 +42,10 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
     else if (server?.login?.authSource && !(watches === 'collection' && server.login.password))
       yield `machines.${name}.server.login.authSource: it needs mongodb() and a password: remove it`;
     const paths = Object.keys(machine.mounts ?? {});
-    if (
-      machine.realNetwork &&
-      (paths.length > 0 || machine.hostFiles === false || machine.realTime === false)
-    )
-      yield `machines.${name}.realNetwork: it runs in real time on the host's files: remove mounts, hostFiles and realTime`;
+    if (machine.realNetwork && machine.realTime === false)
+      yield `machines.${name}.realNetwork: it runs in real time: remove realTime`;
+    if (machine.realNetwork && machine.hostFiles && paths.length > 0)
+      yield `machines.${name}.mounts: with realNetwork and hostFiles, it has no files of its own: remove mounts or hostFiles`;
     for (const path of paths.filter((one) => /^\/+((proc|sys|dev|ordeal)(\/|$)|$)|\0/.test(one)))
       yield `machines.${name}.mounts: ${JSON.stringify(path)} cannot be replaced: choose another path`;
     const texts = {

@@ -100,7 +100,7 @@ export class ReadEnd implements EndSource {
   }
 
   async #read(): Promise<Entry[]> {
-    const rows = await this.#commands.outside(() => this.#end.read!(this.#commands.machines));
+    const rows = await this.#commands.read(() => this.#end.read!(this.#commands.machines));
     if (!Array.isArray(rows)) throw new Error('read must return an array of records');
     const origin = { machine: this.#end.name, incarnation: 0, atUs: this.#context.now() };
     const exact = (_: string, one: unknown): unknown => (typeof one === 'bigint' ? `${one}` : one);

@@ -58,10 +58,8 @@ export interface RunningCommand {
 export interface CommandRunner {
   /** By instance. */
   readonly machines: Readonly<Record<string, RealMachine>>;
-  /** The entries of `machines` that run on the host's network, each with the reason. */
-  readonly shared: ReadonlyMap<string, string>;
-  /** The addresses of `Wiring.fixedOf` to which a process has connected. */
-  readonly usedFixed: ReadonlySet<string>;
+  /** The entries of `machines` that set `realNetwork`. */
+  readonly shared: ReadonlySet<string>;
   /** By isolated instance that is no set-up program. */
   readonly files: ReadonlyMap<
     string,
@@ -74,11 +72,12 @@ export interface CommandRunner {
   readonly toolchain?: Toolchain | undefined;
   /** By entry of `machines`, the system calls that the supervisor has refused. */
   readonly refusedCalls?: ReadonlyMap<string, ReadonlySet<string>>;
-  /** After `close`, by entry of `machines`: a path of the host that it lacked, with the remedy. */
-  readonly hiddenPaths?: {
-    readonly found: ReadonlyMap<string, string>;
-    readonly limits: readonly FileLimit[];
-  };
+  /** After `close`, by entry of `machines`: a path that it could not use. */
+  readonly deniedPaths: ReadonlyMap<string, DeniedPath>;
+  /** After `close`: set if a process could read the processor's real time. */
+  readonly hostCounter?: { readonly about: string; readonly message: string } | undefined;
+  /** Whether a `read` has looked at the files of the trial. */
+  readonly wereFilesRead: boolean;
   /** By instance, a file that a power loss has spared, because others share it. */
   readonly sparedFiles?: ReadonlyMap<string, string>;
   /** The instances that began with snapshots, each with the reason if it went on without them. */
@@ -89,12 +88,14 @@ export interface CommandRunner {
   readonly isAtFirstSnapshot?: boolean;
   /** On the virtual clock, the trial ends at that moment, because reading disturbs the process. */
   wantedStacks?: StackRequest | undefined;
-  /** Throws InvalidInputError if a process could reach a local server. The first call counts. */
+  /** Throws InvalidInputError if this host cannot run the processes. The first call counts. */
   open(wiring: Wiring): Promise<void>;
   /** In real time, from the first call on, virtual time follows the wall clock. */
   add(machine: CommandMachine): Promise<RunningCommand>;
   /** Runs a function of the scenario that uses real files or sockets. */
   outside<T>(call: () => T | Promise<T>): Promise<T>;
+  /** The same for a flow's `read`, which sees the files of the trial. */
+  read<T>(call: () => T | Promise<T>): Promise<T>;
   /** The virtual time that Ordeal has added to the round trips of those functions so far. */
   readonly outsideOverheadUs?: number;
   /** Stalls before `chaosUs`, when code is loaded, weigh less. */
@@ -116,9 +117,10 @@ export interface Job extends Pick<OwnMachine, 'mounts' | 'image'> {
   readonly stopsAfterUs?: number;
 }
 
-/** A warning about what the host allowed for the files or the clock of a trial. */
-export interface FileLimit {
-  readonly rule: 'host-file-exposed' | 'temporary-files' | 'host-counter';
-  readonly about: string;
+/** A path that the trial has hidden from a process, or made read-only. */
+export interface DeniedPath {
+  /** It ends with the remedy. */
   readonly message: string;
+  /** `certain`: a write failed, or the process printed the path. `shared`: another service has it. */
+  readonly need: 'certain' | 'shared' | 'possible';
 }

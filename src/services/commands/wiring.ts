@@ -16,8 +16,6 @@ export interface Layout extends HasMachines {
   /** Stubs and the HTTP ends of flows. */
   readonly endpoints: readonly Address[];
   readonly loaded: readonly Address[];
-  /** The `read` functions of flows. */
-  readonly reads?: readonly ((...given: never[]) => unknown)[];
   /** In `init`, a connection to an unknown address opens, so that its first bytes can be read. */
   readonly learnsAddresses?: boolean;
   /** All processes see one overlay of the project, HOME and /tmp. */
@@ -73,23 +71,6 @@ export class Wiring {
         ];
       })
       .join('\n');
-  }
-
-  /** A `read` that can use neither a server nor a `{{scratch}}` must get its records from files. */
-  usesHostFiles(name: string): boolean {
-    const { machines, reads = [] } = this.layout;
-    const hasOtherSource = Object.values(machines).some(
-      ({ server, command, args, env }) =>
-        server || JSON.stringify([command, args, env]).includes('{{scratch}}'),
-    );
-    return machines[name]!.hostFiles ?? reads.some(({ length }) => length === 0 || !hasOtherSource);
-  }
-
-  /** The ports at which a service may look for its brokers and dependencies without being told. */
-  get usualPorts(): number[] {
-    const { brokers } = this.layout;
-    const all = [...brokers, ...dependenciesOf(this.layout).values()];
-    return [...new Set(all.flatMap(({ port }) => port ?? []))];
   }
 
   /**

@@ -75,11 +75,11 @@ export const machineSchema = z.strictObject({
   dependsOn: z.array(z.string()).max(mostMachines).optional(),
   /** Makes the `command` a server that services depend on, such as a database. */
   server: serverSchema.optional(),
-  /** If true, the `command` is not isolated: it uses the host's network, names and /tmp. */
+  /** If true, the `command` uses the host's network and names, and its trial runs in real time. */
   realNetwork: z.boolean().optional(),
   /** If true, a trial with this `command` runs in real time, and does not replay exactly. */
   realTime: z.boolean().optional(),
-  /** If true, the `command` writes to the host's project, HOME and /tmp, instead of to copies. */
+  /** If true, the `command` sees all of HOME, and its writes change the host's files. */
   hostFiles: z.boolean().optional(),
   /** By path, the file or folder that a `command` finds there. Both can be relative to `cwd`. */
   mounts: z.record(z.string().min(1), fileSchema).optional(),

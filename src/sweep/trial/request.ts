@@ -47,7 +47,6 @@ export interface TrialRequest<F extends Fact = Fact> {
     | 'isExact'
     | 'failedOn'
     | 'guaranteesOnly'
-    | 'today'
   >;
   /** Whether the failure of a service is run again to find its source lines. */
   readonly locates?: boolean;

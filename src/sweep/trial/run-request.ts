@@ -9,7 +9,6 @@ import { realServers } from '../../processes/lock-step/servers.ts';
 import { propertyLabel, symptomOf } from '../../report/text/words.ts';
 import { traceLine } from '../../report/trace.ts';
 import type { TraceSink } from '../../sim/trace.ts';
-import type { Plan } from '../../trial/scenario/plan.ts';
 import { hasServices } from '../../trial/scenario/service-fields.ts';
 import { failureOf } from '../../trial/search/shrink/signature.ts';
 import { apacheKafkaIn } from '../apache-kafka.ts';
@@ -56,7 +55,6 @@ export async function runRequest<F extends Fact = never>(
     ...(files?.trace !== undefined && { purpose: 'the replay' }),
     ...(request.announces && report && { onVerdict: announcer(scenario, report) }),
     coverage,
-    today: savedDateOf(request, scenario),
     ...optionsOf(request, scenario, plan),
     ...shadowRules(scenario, request.shadowBugs, decidingBugs),
     ...(traceEvent !== undefined && { trace: eventSink(scenario, traceEvent, eventLines) }),
@@ -127,17 +125,6 @@ function savedPlanOf({ plan, files }: TrialRequest, scenario: AnyScenario): stri
   return missingServer(scenario) !== null && readResponses([saved]) ? saved : null;
 }
 
-/** A replay of a seed on a later day falls back to the date that the kept run had. */
-function savedDateOf({ seed, files }: TrialRequest, { name }: AnyScenario): string | undefined {
-  if (files?.trace === undefined) return undefined;
-  try {
-    return (loadPlan(join(files.folder, '..', planName), name, seed) as Plan).startDate;
-  } catch (error) {
-    if (error instanceof UsageError) return undefined;
-    throw error;
-  }
-}
-
 function optionsOf(
   { options, explores, candidate, bug, kafka, strict, complete, planFile, files }: TrialRequest,
   scenario: AnyScenario,
@@ -160,7 +147,7 @@ function optionsOf(
     ...(complete !== undefined && { complete }),
     ...injectedRules(bug ?? null),
     ...(recorded && { servers: { ...realServers, recorded } }),
-    ...(explores && { findsPoints: true, isNewPlan: true }),
+    ...(explores && { findsPoints: true }),
     ...(candidate && candidateOptions(scenario, plan!, candidate.signature, candidate.survives)),
     ...(kafka !== undefined && { apache: apacheKafkaIn(kafka) }),
   };

@@ -48,12 +48,8 @@ export async function verify(
   const before = { result: first, digests: digestsIn(path) };
   // A trace switches the checks of the brokers on, and runs only the saved plan of a regression.
   const wasTraced = files!.trace !== undefined;
-  // Midnight may pass between the two runs.
-  const today = first.warnings?.find(
-    ({ rule, subject }) => rule === 'setting-added' && subject === 'startDate',
-  )?.detail;
   const { failedOn } = request.options ?? {};
-  const options = { brokerChecks: wasTraced, isExact: wasTraced, today, failedOn };
+  const options = { brokerChecks: wasTraced, isExact: wasTraced, failedOn };
   const again = { scenario, seed, planFile, bug, kafka, complete, options };
   const { record, realServers } = await runner.run({
     ...again,

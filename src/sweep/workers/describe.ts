@@ -1,5 +1,4 @@
 import { UsageError } from '../exit.ts';
-import { announceFallback } from '../fallback-notice.ts';
 import type { DescribedScenario } from './described.ts';
 import { WorkerLost, WorkerStalled } from './worker-process.ts';
 import type { Workers } from './workers.ts';
@@ -18,7 +17,6 @@ export async function describe(
     const described = await workers.request('describe', asked);
     if (described.missingServer && !isReplay)
       throw new UsageError(`${asked}: ${described.missingServer}`);
-    announceFallback(described.whyFallback);
     if (described.hasImages && workers.isWatching)
       process.stderr.write(
         'An edit reaches an image only by a build. After the build, save a file to run again.\n',

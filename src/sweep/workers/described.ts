@@ -4,11 +4,9 @@ import { createHash } from 'node:crypto';
 import { isFaultKind } from '../../harness/faults/kind.ts';
 import { recordsOfFile } from '../../kafka-services/load/file.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
-import { whyFallback } from '../../processes/virtual/availability.ts';
 import { hasImages, instancesOf, servicesIn } from '../../services/machines/schema.ts';
 import { whySimulatedOnly } from '../../trial/apache/limits.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
-import type { Scenario } from '../../trial/scenario/scenario.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { inFile, loadScenario, summaryOf } from '../scenarios.ts';
 import type { AnyScenario } from '../systems.ts';
@@ -28,11 +26,9 @@ export interface DescribedScenario {
   readonly cluster?: false;
   /** The instances of its services and dependencies. */
   readonly machines: readonly string[];
-  /** Set if it has a `command`. */
+  /** Set if it asks for real time. */
   readonly realTime?: true;
   readonly hasImages?: boolean;
-  /** Why, if the scenario does not ask for real time. */
-  readonly whyFallback?: string | null;
   /** Set if the program of a real server is not installed. */
   readonly missingServer?: string;
   /** Set if it has `swarm`: its subject is the broker itself. */
@@ -92,7 +88,7 @@ export async function describeScenario(
     hasServices: isKafka(scenario) && Object.keys(servicesIn(scenario)).length > 0,
     choosesSnapshots: isKafka(scenario) && scenario.snapshots === true,
     ...(isKafka(scenario) && hasImages(scenario) && { hasImages: true }),
-    ...(isRealTime(scenario) && { realTime: true, whyFallback: whyFallback(scenario as Scenario) }),
+    ...(isRealTime(scenario) && { realTime: true }),
     machines: isKafka(scenario) ? [...instancesOf(scenario).values()].flat() : [],
     bringsCode: bringsCode(scenario),
     code: scenarioDigest(file, scenario),

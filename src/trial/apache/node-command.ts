@@ -153,7 +153,6 @@ export function nodeMachine(
     cwd: '/',
     mounts: Object.assign(storage ? { [formatted]: storage } : {}, ...releases),
     defaultEnv: false,
-    hostFiles: false,
     server: {
       port: roles.broker ? config.brokerPort : config.controllerPort,
       prepare: storage ? ['/bin/cp', '-R', `${formatted}/.`, '{{scratch}}'] : format,

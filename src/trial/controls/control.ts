@@ -100,7 +100,7 @@ export function prefixOf(
   const control = getOrCreate(kept, JSON.stringify(times), () =>
     rerun(trial, {
       scenario: withoutOwnChecks(scenario),
-      options: { ...unwatched(trial), ...times, purpose: 'a control', plan, isNewPlan: false },
+      options: { ...unwatched(trial), ...times, purpose: 'a control', plan },
     }),
   );
   if (kept.size > mostPrefixes) kept.delete([...kept.keys()][0]!);

@@ -66,10 +66,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly commands?: (world: World) => CommandRunner;
   /** Whether those commands run in real time. */
   readonly isRealTime?: boolean;
-  /** The `startDate` to try if real processes do not work on the default date. */
+  /** The `startDate` to propose if a real process needs a later date than the default. */
   readonly today?: string | undefined;
-  /** `plan` was generated for this trial, and is no replay. */
-  readonly isNewPlan?: boolean;
   /** Required to run a scenario that has a real server in lock-step. */
   readonly servers?: ServerRunner;
   /** Runs the nodes as processes of Apache Kafka. It requires `commands`. */

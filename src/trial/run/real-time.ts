@@ -2,7 +2,6 @@
 
 import { addressOfUrl } from '../../dependencies/registry.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
-import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { brokersOf } from '../../kafka-suite/run/clients.ts';
 import { type Warning, Warnings } from '../../services/checks/warnings.ts';
@@ -20,7 +19,6 @@ export function wiringOf(experiment: Experiment, nodes: OwnMachines = {}): Wirin
     brokers: brokersOf(experiment).map(({ address }) => address),
     routes: routesOf(scenario),
     endpoints: [...endpointsOf(scenario).values()].flat().map(({ name }) => addressOfUrl(name)),
-    reads: scenario.expect.flatMap(endsOfExpected).flatMap(({ read }) => read ?? []),
     learnsAddresses: Boolean(experiment.services?.context.router.fallback),
     sharesFiles: scenario.sharedFiles === true,
     usesHostPath: scenario.hostPath === true,

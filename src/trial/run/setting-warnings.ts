@@ -22,11 +22,14 @@ export function settingWarnings(experiment: Experiment, facts: Facts): Warning[]
     if (why)
       warnings.add('no-snapshot', machine, `each start of ${machine} is slow, because ${why}`);
   if (facts.violations?.length) noteStrictDisks(warnings, experiment);
+  const isInReason = (service: string, message: string): boolean =>
+    facts.violations?.some(({ services }) => services.includes(service)) === true &&
+    experiment.services!.context.findings.lacks.get(service)?.includes(message) === true;
   if (facts.violations?.length || facts.unfinished || facts.unchecked)
-    for (const [service, message] of experiment.commands?.hiddenPaths?.found ?? [])
-      warnings.add('host-file-hidden', service, message);
-  for (const { rule, about, message } of experiment.commands?.hiddenPaths?.limits ?? [])
-    warnings.add(rule, about, message);
+    for (const [service, { message }] of experiment.commands?.deniedPaths ?? [])
+      if (!isInReason(service, message)) warnings.add('host-file-hidden', service, message);
+  const counter = experiment.commands?.hostCounter;
+  if (counter) warnings.add('host-counter', counter.about, counter.message);
   return warnings.all;
 }
 

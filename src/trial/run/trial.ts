@@ -14,9 +14,7 @@ import { whySimulatedOnly } from '../apache/limits.ts';
 import { foundIn, notChecked } from '../checks/not-checked.ts';
 import { needsBaseline, withBaseline } from '../controls/baseline.ts';
 import { compared } from '../controls/compare.ts';
-import { withFallback, withFallbackWarnings } from '../controls/fallback.ts';
 import { withRealStarts } from '../controls/real-starts.ts';
-import type { TrialStart } from '../controls/rerun.ts';
 import { isCovered } from '../generate/cover.ts';
 import { drawPlan } from '../generate/draw.ts';
 import type { Plan } from '../scenario/plan.ts';
@@ -24,6 +22,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { outOfMemory, whyOutOfMemory } from '../services/memory.ts';
 import { kafka } from '../system.ts';
 import { ApacheRunning } from './apache-running.ts';
+import { deniedByTrial } from './denied.ts';
 import type { FinishedTrial, KafkaOptions } from './experiment.ts';
 import { gapsOf } from './gaps.ts';
 import { checkFieldsInUse } from './idle-fields.ts';
@@ -62,12 +61,8 @@ export async function finishTrial(
   options: KafkaOptions,
 ): Promise<FinishedTrial> {
   checkFieldsInUse(scenario, options);
-  const done = await withFallback({ scenario, seed, options, run: confirmed });
-  return withFallbackWarnings(scenario, done);
+  return withRealStarts({ scenario, seed, options, run: controlled });
 }
-
-const confirmed: TrialStart['run'] = (scenario, seed, options) =>
-  withRealStarts({ scenario, seed, options, run: controlled });
 
 /** Runs the trial with its baseline and its control, where it needs them. */
 async function controlled(
@@ -126,6 +121,8 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
     return commands?.close();
   });
   if (services?.load.invalid) throw services.load.invalid;
+  for (const [service, why] of deniedByTrial(experiment, trial.options as KafkaOptions))
+    services!.context.findings.lacks.set(service, why);
   const lacks = services &&
     facts.violations?.length && { lacks: lacksOfServices(services.context) };
   const memory = facts.unchecked === outOfMemory && {

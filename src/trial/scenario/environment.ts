@@ -17,7 +17,10 @@ export const environmentFields = {
       'expected a date from 1971 to 2090, such as 2028-02-29 or 2028-02-29T23:59:00Z',
     )
     .optional(),
-  /** Whether all real processes of a trial see one copy of the project, `HOME` and `/tmp`. */
+  /**
+   * Whether all real processes of a trial see one copy of the project, `HOME` and `/tmp`. If it is
+   * not set, a service that fails for lack of another's file makes the trial inconclusive.
+   */
   sharedFiles: z.boolean().optional(),
   /**
    * Whether real processes get the folders of your own `PATH`, instead of links to their programs.

@@ -56,11 +56,6 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
     services.context.findings.standIn(url, 'A stub responded in place of this service.');
   const surroundings = surroundingsOf(experiment, services.context, orders);
   await experiment.commands?.open(wiringOf(experiment));
-  for (const [name, why] of experiment.commands?.shared ?? []) {
-    const lacks = scenario.machines[name]!.mounts ? ' had none of its mounts,' : '';
-    const message = `${name} was not isolated,${lacks} and could reach the real network, because ${why}`;
-    services.context.findings.warnings.add('not-isolated', name, message);
-  }
   await startDependencies(experiment, services, surroundings.commandEnv);
   services.openFlows(experiment.commands);
   await awaitDependencies(experiment, services);

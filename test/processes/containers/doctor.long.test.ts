@@ -65,7 +65,7 @@ describe.runIf(hasSupervisor())('ordeal doctor', () => {
     expect(run('run', 'look.ts', '--verify').stderr).toMatch(new RegExp(`${found}.*${remedy}`));
   });
 
-  it('gives the remedy that other commands give when they fall back to real time', () => {
+  it('gives the remedy that other commands give when they start nothing', () => {
     const top = newFolder();
     const env = { ORDEAL_SUPERVISOR: '/bin/false' };
     const { status, of } = doctor(top, env);
@@ -75,11 +75,14 @@ describe.runIf(hasSupervisor())('ordeal doctor', () => {
 
     const command = ['node', '-e', 'http.createServer((_, it) => it.end()).listen(8080)'];
     writeScenario(top, { one: { command } });
-    const verified = ordeal(top, ['run', 'look.ts', '--verify'], env);
-    expect(verified.stderr).toContain(`${remedy}. Remove that cause, or the option`);
-    // This command prints no result that could name the cause.
-    const { stderr } = ordeal(top, ['explain', 'look.ts', '--seed', '1'], env);
-    const notices = stderr.split('\n').filter((line) => line.includes('run in real time'));
-    expect(notices).toEqual([expect.stringContaining(remedy)]);
+    for (const words of [
+      ['run', 'look.ts'],
+      ['replay', 'look.ts', '--seed', '1'],
+      ['init', '--command', 'sleep 1'],
+    ])
+      expect(ordeal(top, words, env)).toMatchObject({
+        status: 64,
+        stderr: expect.stringContaining(remedy),
+      });
   });
 });

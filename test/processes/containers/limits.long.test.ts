@@ -7,7 +7,6 @@ import { dockerLacks, newFolder, ordeal, resultIn, shell, writeScenario } from '
 
 const overlay = (lower, at) =>
   `mount -t overlay -o lowerdir=${lower},upperdir=upper,workdir=work overlay ${at}`;
-const rulesOf = ({ warnings = [] }) => warnings.map(({ rule }) => rule);
 /** In real time, a server that listens ends the wait for its start. */
 const serving = (script, more) => ({
   command: ['sh', '-c', `${script}; exec node -e 'http.createServer().listen(process.env.PORT)'`],
@@ -26,7 +25,6 @@ describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container',
     const env = { TMPDIR: join(top, 'tmp'), XDG_CACHE_HOME: join(top, 'cache') };
     const result = resultIn(top, { setUp, env });
     expect([result.output, result.realTime]).toEqual([['2026-01-01'], undefined]);
-    expect(rulesOf(result)).not.toContain('temporary-files');
   });
 
   it.each([{}, { realTime: true }])(
@@ -82,18 +80,25 @@ describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container',
     [{}, false],
     [{}, true],
     [{ realTime: true }, false],
-  ])('is warned of a folder without an overlay: %o, sharedFiles %s', (mode, sharedFiles) => {
+  ])('cannot write to a folder without an overlay: %o, sharedFiles %s', (mode, sharedFiles) => {
     const top = newFolder();
-    writeScenario(top, { one: serving(':', mode) }, { sharedFiles });
+    writeScenario(top, { one: serving('touch /srv/new', mode) }, { sharedFiles });
     // The kernel stacks at most two overlays.
     const second = 'mount -t overlay -o lowerdir=tmp,upperdir=u,workdir=w overlay /srv';
     const setUp = `mkdir u w; ${overlay('empty', 'tmp')}; ${second}`;
-    expect(resultIn(top, { setUp }).warnings).toContainEqual(
-      expect.objectContaining({
-        rule: 'host-file-exposed',
-        message: expect.stringContaining('one writes to /srv outlasts the trial'),
-      }),
-    );
+    expect(resultIn(top, { setUp }).output).toEqual([expect.stringContaining('Read-only')]);
+    expect(fs.readdirSync(join(top, 'u'))).toEqual([]);
+  });
+
+  it.each([{}, { realTime: true }])('is told the remedy for such a failed write: %o', (mode) => {
+    const top = newFolder();
+    const one = { command: ['sh', '-c', 'top=/srv; echo a >$top/inner/new'], ...mode };
+    writeScenario(top, { one });
+    const setUp = 'mount -t tmpfs tmpfs /srv; mkdir /srv/inner; mount -t ramfs ramfs /srv/inner';
+    expect(resultIn(top, { setUp })).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringMatching(/could not write \/srv\/inner\/new.*hostFiles: true/),
+    });
   });
 
   it.each([
@@ -101,6 +106,7 @@ describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container',
     [dockerLacks, {}, true],
     [dockerLacks, { realTime: true }, false],
     [dockerLacks, { realTime: true }, true],
+    [dockerLacks, { realNetwork: true }, false],
     ['-sys_ptrace', {}, false],
     ['-net_admin', {}, true],
   ])('runs a process as its user with %s: %o, sharedFiles %s', (lacks, mode, sharedFiles) => {
@@ -108,7 +114,7 @@ describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container',
     const script = 'touch {{scratch}}/own && id -un; grep CapBnd /proc/self/status';
     writeScenario(top, { one: serving(script, { user: 'nobody', ...mode }) }, { sharedFiles });
     const { output, realTime } = resultIn(top, { lacks });
-    expect([output[0], realTime]).toEqual(['nobody', mode.realTime]);
+    expect([output[0], realTime]).toEqual(['nobody', mode.realTime ?? mode.realNetwork]);
     expect(BigInt(`0x${output[1].slice(-16)}`) & ~keptCapabilities).toBe(0n);
   });
 

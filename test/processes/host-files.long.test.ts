@@ -1,0 +1,216 @@
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { flow, trial } from '../../src/index.ts';
+import { bin } from './containers/kit.ts';
+import { hasSupervisor, phases } from './kit.ts';
+
+afterEach(() => void vi.unstubAllEnvs());
+
+function folderWith(files, parent = '/tmp') {
+  const top = fs.mkdtempSync(`${parent}/ordeal-files-`);
+  onTestFinished(() => fs.rmSync(top, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) {
+    fs.mkdirSync(dirname(join(top, name)), { recursive: true });
+    fs.writeFileSync(join(top, name), text, { mode: 0o755 });
+  }
+  return top;
+}
+
+const contentOf = (folder) =>
+  fs
+    .readdirSync(folder, { recursive: true })
+    .filter((name) => !/^(project\/(reports|scenarios|\.git\w+)|home\/\.cache)/.test(name))
+    .sort()
+    .map((name) => join(folder, name))
+    .map((path) => [path, fs.statSync(path).isFile() && fs.readFileSync(path, 'utf8')]);
+
+const http = 'http://api:8080/';
+const serve = `exec node -e 'http.createServer((_, it) => it.end()).listen(process.env.PORT)'`;
+const given = (machines, more = {}) => ({
+  name: 'files',
+  description: 'A service uses files.',
+  cluster: false,
+  phases,
+  faults: {},
+  machines,
+  load: [{ http, count: 4, perSecond: 10, request: (n) => ({ body: `order-${n}` }) }],
+  ...more,
+});
+
+describe.runIf(hasSupervisor())('a process that writes, renames and deletes', () => {
+  const places = 'project project/mounted beside home home/named home/tool/bin variable argument';
+  const files = places.split(' ').flatMap((one) => ['a', 'b', 'c'].map((it) => `${one}/${it}`));
+
+  /** Its service exits with an error unless it has changed each place. */
+  function host() {
+    const all = Object.fromEntries(files.map((name) => [name, 'of the host']));
+    const [top, other] = [folderWith(all, '/var/tmp'), folderWith({ a: '', b: '', c: '' })];
+    const script = `for one in . ../beside $HOME $HOME/named $HOME/tool/bin ${top}/variable "$@"; do
+      (cd $one && echo new >>a && echo new >d && touch b && mv b e && rm -f c && mkdir -p f) || exit 1
+    done; echo changed all`;
+    const project = join(top, 'project');
+    fs.writeFileSync(join(project, 'change.sh'), script);
+    fs.writeFileSync(join(project, 'main.sh'), `sh change.sh "$@" || exit 1; ${serve}`);
+    fs.writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+    const env = { HOME: `${top}/home`, PATH: `${process.env.PATH}:${top}/home/tool/bin` };
+    const args = [`${top}/argument`, other, `${top}/home/named`, '../beside'];
+    const machine = {
+      command: ['sh', 'main.sh', ...args, `${top}/variable/new`, '/mounted'],
+      cwd: project,
+      env: { FOLDER: `${top}/variable` },
+      mounts: { [`${top}/variable/new`]: 'mounted', '/mounted': 'mounted' },
+    };
+    return { project, env, args, machine, content: () => [top, other].map(contentOf) };
+  }
+
+  it.each([
+    [{}, {}],
+    [{}, { sharedFiles: true }],
+    [{ realTime: true }, {}],
+    [{ realNetwork: true }, {}],
+  ])("leaves the host's files as they were: %o %o", async (mode, more) => {
+    const { env, machine, content } = host();
+    for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+    const before = content();
+    const command = machine.command.with(1, 'change.sh');
+    const machines = {
+      first: { ...machine, ...mode, command, setUp: true },
+      store: { ...machine, ...mode, server: { port: 7000, prepare: command } },
+      api: { ...machine, ...mode },
+    };
+    const { result } = await trial(given(machines, more));
+    expect(result.verdict, result.reason).toBe('pass');
+    expect(content()).toEqual(before);
+  });
+
+  it('leaves them as they were in each command that starts it', () => {
+    const { project, env, args, machine, content } = host();
+    // The service exits, so the commands for a failure have one. A hidden file would excuse that.
+    for (const name of ['a', 'b', 'c']) fs.rmSync(join(env.HOME, name));
+    const api = { ...machine, command: ['sh', '-c', 'sh change.sh "$@"; exit 1', 'sh', ...args] };
+    const scenario = JSON.stringify(given({ api }, { load: [{ http, count: 1 }] }));
+    const file = join(folderWith({ 'files.mjs': `export default ${scenario};` }), 'files.mjs');
+    const before = content();
+    const seed = [file, '--seed', '1'];
+    for (const words of [
+      ['run', ...seed, '--no-shrink', '-j', '1'],
+      ['replay', ...seed],
+      ['shrink', ...seed, '-j', '1'],
+      ['explain', ...seed, '-j', '1'],
+      ['explore', file, '--no-shrink', '-j', '1'],
+      ['hunt', file, '--budget', '1t', '--no-shrink', '-j', '1'],
+      ['try', file],
+      ['init', '--command', `sh -c 'sh change.sh ${args.join(' ')} && exit 7'`],
+    ]) {
+      const options = { cwd: project, env: { ...process.env, ...env }, encoding: 'utf8' };
+      const { stdout, stderr } = spawnSync(process.execPath, [bin, ...words], options);
+      expect(stdout + stderr, words[0]).toMatch(/changed all|exit code 7/);
+      expect(content(), words[0]).toEqual(before);
+    }
+  });
+});
+
+describe.runIf(hasSupervisor()).each([{}, { realTime: true }])('HOME, with %o', (mode) => {
+  it('has only the project, the toolchains and what the scenario names', async () => {
+    const shown = [
+      '.local/lib/package',
+      '.m2/repository/library',
+      '.manager/shims/tool',
+      '.manager/versions/1',
+      '.vendor/bin/program',
+      'named/file',
+      'single/file',
+      'work/project/package.json',
+    ];
+    const hidden = [
+      '.aws/credentials',
+      '.cache/ordeal/snapshots/image',
+      '.git/config',
+      '.local/share/keyring',
+      '.m2/settings.xml',
+      '.netrc',
+      '.vendor/token',
+      'single/other',
+      'work/other/.env',
+    ];
+    const home = folderWith(Object.fromEntries([...shown, ...hidden].map((one) => [one, '{}'])));
+    vi.stubEnv('HOME', home);
+    vi.stubEnv('XDG_CACHE_HOME', `${home}/.cache`);
+    vi.stubEnv('PATH', `${process.env.PATH}:${home}/.manager/shims:${home}/.vendor/bin`);
+    const list = (folder) => `(cd ${folder} && find . -type f | cut -c3- | LC_ALL=C sort | xargs)`;
+    const api = {
+      command: ['sh', '-c', `${list('$HOME')}; ${list(home)}; ${serve}`],
+      cwd: `${home}/work/project`,
+      env: { FOLDER: `${home}/named`, FILE: `--file=${home}/single/file` },
+      ...mode,
+    };
+    const { result } = await trial(given({ api }));
+    expect(result.processes[0].output).toEqual([shown.join(' '), shown.join(' ')]);
+  });
+
+  it.skipIf(mode.realTime)('does not show snapshots that are stored elsewhere', async () => {
+    const cache = folderWith({ 'ordeal/snapshots/image': '', other: '' }, '/var/tmp');
+    vi.stubEnv('XDG_CACHE_HOME', cache);
+    const command = ['sh', '-c', `find ${cache} -type f; ${serve}`];
+    const { result } = await trial(given({ api: { command, cwd: folderWith({}), ...mode } }));
+    expect(result.processes[0].output).toEqual([`${cache}/other`]);
+  });
+});
+
+describe.runIf(hasSupervisor())("a flow's read", () => {
+  const lines = (path) => fs.readFileSync(path, 'utf8').split('\n').filter(Boolean);
+  const stale = 'order-0\norder-1\norder-2\norder-3\n';
+
+  async function run(store, readIn, machine = {}, more = {}) {
+    const source = `const fs = require('fs');
+      fs.rmSync('out', { recursive: true, force: true }); fs.mkdirSync('out', { recursive: true });
+      require('http').createServer(async (request, response) => {
+        const order = await require('stream/consumers').text(request);
+        ${store}; response.end();
+      }).listen(8080)`;
+    const cwd = folderWith({ 'main.cjs': source, 'out/old': stale });
+    const to = { read: (machines) => readIn(cwd, machines) };
+    const flows = [flow({ from: { http }, to, id: ({ value }) => value })];
+    const api = { command: ['node', 'main.cjs'], cwd, catchUpWithinMs: 2_000, ...machine };
+    const { result } = await trial(given({ api }, { expect: flows, ...more }));
+    expect(fs.readdirSync(cwd, { recursive: true }).sort()).toEqual(['main.cjs', 'out', 'out/old']);
+    return result;
+  }
+  const appending = (file) => `fs.appendFileSync(${file}, order + '\\n')`;
+  const inFolder = (cwd) =>
+    fs.readdirSync(`${cwd}/out`).flatMap((name) => lines(`${cwd}/out/${name}`));
+
+  it('sees the files of all instances, and none that they have removed', async () => {
+    const store = appending("'out/' + process.env.INSTANCE");
+    expect((await run(store, inFolder, { count: 2 })).verdict).toBe('pass');
+    const losing = await run(`if (order !== 'order-2') ${store}`, inFolder, { count: 2 });
+    expect(losing.violations).toMatchObject([{ about: { id: 'order-2' } }]);
+  });
+
+  it('needs pathOf or sharedFiles for a file of which instances have their own', async () => {
+    const [store, two] = [appending("'orders'"), { count: 2 }];
+    const plain = (cwd) => (fs.existsSync(`${cwd}/orders`) ? lines(`${cwd}/orders`) : []);
+    expect((await run(store, plain, two)).reason).toContain('read each with pathOf()');
+    expect((await run(store, plain, two, { sharedFiles: true })).verdict).toBe('pass');
+    const each = (_, machines) =>
+      Object.values(machines)
+        .map((one) => one.pathOf('orders'))
+        .flatMap((path) => (fs.existsSync(path) ? lines(path) : []));
+    expect((await run(store, each, two)).verdict).toBe('pass');
+  });
+
+  it('is told to use pathOf if it reads with another program', async () => {
+    const cat = (path) =>
+      String(spawnSync('cat', [path]).stdout)
+        .split('\n')
+        .filter(Boolean);
+    const store = appending("'orders'");
+    expect(await run(store, (cwd) => cat(`${cwd}/orders`))).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining("machines['api'].pathOf(path)"),
+    });
+    expect((await run(store, (_, { api }) => cat(api.pathOf('orders')))).verdict).toBe('pass');
+  });
+});
