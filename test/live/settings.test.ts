@@ -225,6 +225,11 @@ describe('broker settings', () => {
     expect(JSON.stringify(layout)).not.toContain('hunter2');
   });
 
+  it('turn on the request versions of Kafka 3', () => {
+    const { node, warnings } = configured(set('serve.kafka3.versions=true'));
+    expect([node.settings.serveKafka3Versions, warnings]).toEqual([true, []]);
+  });
+
   it.each([
     'delete.topic.enable=TRUE',
     'max.connections.per.ip.overrides=',

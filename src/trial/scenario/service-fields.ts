@@ -197,7 +197,7 @@ function loadProblems(scenario: Scenario): string[] {
     return own;
   });
   if (records > mostInputs) {
-    const remedy = 'lower count or perSecond, or shorten phases.chaosMs';
+    const remedy = 'lower perSecond or count, or shorten phases.chaosMs';
     problems.push(`load: up to ${records} records are more than ${mostInputs}: ${remedy}`);
   }
   if (load.length > 0 && loadMachine in machines)
