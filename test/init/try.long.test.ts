@@ -139,7 +139,7 @@ it('names a field of the input that its Avro schema lacks', async () => {
     machines: `registry: schemaRegistry({ schemas: [{ subject: 'carts', schema: ${schema} }] }),`,
     load: carts.replace('record:', "valueSchema: { subject: 'carts' }, record:"),
   });
-  expect((await tried(file)).input.notSent).toEqual(['Cart.id']);
+  expect(await tried(file)).toMatchObject({ code: 64, stderr: expect.stringContaining('Cart.id') });
 });
 
 it('suggests no id that recurs in the load', async () => {
@@ -197,4 +197,15 @@ it.each([
     code: 64,
     stderr: expect.stringContaining(message),
   });
+});
+
+it('prints a refused call that the service caught, although the input was handled', async () => {
+  const each = `await send('orders', message.value);
+    try { (await import('node:child_process')).execSync('true'); } catch {}`;
+  const file = write(client + consumer(each, 'carts'), { checks: ["handled({ from: 'carts' })"] });
+  const { code, stdout } = await capturedIn(folder, 'try', file);
+  expect([code, stdout]).toEqual([
+    2,
+    expect.stringMatching(/inconclusive\n.*refused-call: .*execSync/),
+  ]);
 });

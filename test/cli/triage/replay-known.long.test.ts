@@ -40,6 +40,11 @@ describe('a known failure whose plan runs again', () => {
     ])
       expect(outcomeOf(other, seen)).toBe('no longer reached');
   });
+
+  it('is not fixed if its trial has a gap', () => {
+    const record = { ...again.record, verdict: 'inconclusive', incomplete: true };
+    expect(outcomeOf({ ...again, record }, seen)).toBe('no longer reached');
+  });
 });
 
 it('takes a stored plan whose machine is gone for obsolete, not for a crash', async () => {
