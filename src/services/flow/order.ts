@@ -39,14 +39,12 @@ export function checkOrder(flow: Flow, given: FlowCase, report: Report): string 
   const intact = new Map([...inputs].filter(([, all]) => !all.some((one) => one.spoiled)));
   const { inversions, compared, scattered, inPartitions } = orderingOf(flow, intact, outputs);
   if (compared > 0) atRisk(flowOrder);
-  if (scattered.length > 0) {
-    const message = `the outputs of ${scattered[0]} are in several partitions of ${nameOfEnds(destination)}, so a consumer can read them in any order`;
-    context.findings.warnings.add(
-      'key-in-several-partitions',
-      ends.name,
-      message,
-      scattered.length,
-    );
+  // Every partitioner moves keys when their topic grows.
+  const { afterGrowth } = scatteringOf(inPartitions);
+  const spread = scattered.filter((key) => !afterGrowth.includes(key));
+  if (spread.length > 0) {
+    const message = `the outputs of ${spread[0]} are in several partitions of ${nameOfEnds(destination)}, so a consumer can read them in any order`;
+    context.findings.warnings.add('key-in-several-partitions', ends.name, message, spread.length);
   }
   // One that needs no fault is the simplest.
   const shown =
