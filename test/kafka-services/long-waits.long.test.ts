@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { flow } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
-import { base, billing, id, order, paid, passes, program, run, script } from './kit.ts';
-import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
+import { base, billing, id, order, paid, program, run, script } from './kit.ts';
+import { hasGap, patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 const waiting = script(pause, { ...restart, atMs: 10_000, afterRecovery: true });
 const phases = { ...base.phases, chaosMs: 15_000 };
@@ -36,7 +36,7 @@ it('does not blame a service whose batch the slowed load cannot fill', async () 
     load,
     phases: { ...phases, chaosMs: 35_000 },
   });
-  expect(outcome).toMatchObject(passes);
+  expect(outcome).toMatchObject(hasGap);
   expect(outcome.warned).toContain('faults-left-out');
 });
 
@@ -68,7 +68,7 @@ it('does not blame a service whose last batch stays open after the load has ende
     load: [{ ...small.load[0], perSecond: 10, count: 60 }],
     phases,
   });
-  expect(outcome).toMatchObject(passes);
+  expect(outcome).toMatchObject(hasGap);
   expect(outcome.warned).toContain('faults-left-out');
 });
 

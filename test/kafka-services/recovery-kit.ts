@@ -14,6 +14,7 @@ export const small = {
 };
 /** The kit states a short `catchUpWithinMs`. This gives a service the default long wait. */
 export const patient = { catchUpWithinMs: undefined };
+export const hasGap = { verdict: 'inconclusive', found: [] };
 export const pause = { kind: 'pause', target: 'billing', atMs: 4_000, durationMs: 3_000 };
 export const restart = { kind: 'restart', target: 'billing', atMs: 120_000 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeFailure } from '../../src/report/terminal.ts';
 import { base, billing, order, paid, passes, program, run, script, topics } from './kit.ts';
-import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
+import { hasGap, patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 /** Calls `react` once, at the first record after a pause. */
 const afterPause = (react) =>
@@ -101,7 +101,7 @@ describe('a consumer that fetches ahead of its handler', () => {
     ];
     const service = prefetching((_, __, { offset }) => offset % 200 === 199);
     const outcome = await run(service, { ...given, load, expect: [] });
-    expect(outcome).toMatchObject(passes);
+    expect(outcome).toMatchObject(hasGap);
     expect(outcome.warned).toContain('recovery-not-checked');
   });
 });
@@ -223,7 +223,9 @@ describe('a route', () => {
     ['every second request', 'no gap', (all) => all % 2 === 0],
   ])('that responds with 401 to %s is %s', async (_, gap, isDown) => {
     const { verdict, warned } = await serve(isDown, { error: 401 });
-    expect([verdict, warned.includes('recovery-not-checked')]).toEqual(['pass', gap === 'a gap']);
+    expect([verdict, warned.includes('recovery-not-checked')]).toEqual(
+      gap === 'a gap' ? ['inconclusive', true] : ['pass', false],
+    );
   });
 
   it('is a gap if it fails until its load ends, and is then restarted', async () => {
@@ -247,7 +249,7 @@ describe('a route', () => {
 
   it('is a gap if it also stops without faults', async () => {
     const outcome = await serve((all) => all > 5);
-    expect(outcome).toMatchObject(passes);
+    expect(outcome).toMatchObject(hasGap);
     expect(outcome.warned).toContain('faults-left-out');
   });
 });
@@ -317,12 +319,12 @@ describe('per-key order', () => {
     const record = (n) => ({ ...order(n), value: { id: `o${n}`, customer: customer(n) } });
     const load = [{ ...base.load[0], record }];
     const { verdict, warned } = await routing(({ n }) => ({ key: `c-${customer(n)}` }), { load });
-    expect([verdict, warned.includes('key-changed')]).toEqual(['pass', true]);
+    expect([verdict, warned.includes('key-changed')]).toEqual(['inconclusive', true]);
   });
 
   it('is a gap if the service groups by another key', async () => {
     const outcome = await routing(({ n }) => ({ key: `k${n % 3}`, partition: (n % 3) % 2 }));
-    expect(outcome).toMatchObject(passes);
+    expect(outcome).toMatchObject(hasGap);
     expect(outcome.warned).toContain('key-changed');
   });
 

@@ -153,7 +153,10 @@ it.each([
     ...script(pause, { ...restart, atMs: 20_000, afterRecovery: true }),
     phases: { warmUpMs: 0, chaosMs: 30_000, calmMs: 500 },
   });
-  expect([verdict, warned.includes('recovery-not-checked')]).toEqual(['pass', isGap]);
+  expect([verdict, warned.includes('recovery-not-checked')]).toEqual([
+    isGap ? 'inconclusive' : 'pass',
+    isGap,
+  ]);
   expect(warned.includes('once-per-process')).toBe(!isGap);
 });
 

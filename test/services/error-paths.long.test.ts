@@ -33,6 +33,9 @@ function service(each, before = '', env = {}) {
   return { entry: pathToFileURL(`${folder}/main.mjs`), catchUpWithinMs: 40_000, env };
 }
 
+/** Without a stated limit, a trial waits for timeouts and timers. */
+const patient = (machine) => ({ ...machine, catchUpWithinMs: undefined });
+
 async function run(machines, { seed = 1, ...more } = {}) {
   const given = {
     ...base,
@@ -149,7 +152,7 @@ it('fails each caller of a helper in the same file', async () => {
     else await pay(value);`,
     'const pay = (value) => post(value);',
   );
-  expect(await run({ billing }, { ...mix, seed: 2 })).toMatchObject(lost);
+  expect(await run({ billing: patient(billing) }, { ...mix, seed: 2 })).toMatchObject(lost);
 });
 
 describe('handled', () => {
@@ -195,7 +198,7 @@ it('waits for the second retry after the first has failed', async () => {
     const again = () => setTimeout(post, 150_000, value);
     setTimeout(() => fetch('http://bank/busy', { method: 'POST' }).then(again), 150_000);`;
   const stubs = { 'http://bank/busy': { status: 503 }, 'http://bank': {} };
-  expect((await run({ billing: service(each) }, { stubs })).verdict).toBe('pass');
+  expect((await run({ billing: patient(service(each)) }, { stubs })).verdict).toBe('pass');
 });
 
 it('names a commit that moves the offset back', async () => {

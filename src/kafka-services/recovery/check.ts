@@ -107,7 +107,8 @@ export class RecoveryCheck {
     const late = [...this.#late.values()].filter((one) => control.#worked(one));
     this.#late.clear();
     for (const [service, [first]] of Map.groupBy(late, (one) => one.service)) {
-      const { name: what, unserved, waitedMs, tell } = first!;
+      const { kind, name, unserved, waitedMs, tell } = first!;
+      const what = kind === 'partition' ? `the consumer of ${name}` : name;
       const limitMs = this.#context.machines[service]!.catchUpWithinMs!;
       const about = { service, cause: 'too-slow', what, unserved, waitedMs, limitMs };
       this.#context.findings.violation(serviceRecovers, about, tell);
