@@ -17,7 +17,16 @@ import { cachePath, type Workspace } from '../workspace.ts';
 import { shownInHome } from './home.ts';
 import { isSocket, protectFiles, protectKernel } from './host-protection.ts';
 import { layersOf } from './layers.ts';
-import { isFolder, isReadable, isWithin, Root, resolved, upFrom } from './root.ts';
+import {
+  isBelowForeign,
+  isFolder,
+  isPlainFile,
+  isReadable,
+  isWithin,
+  Root,
+  resolved,
+  upFrom,
+} from './root.ts';
 import type { SharedFiles } from './shared-files.ts';
 import { namesPath, pathsIn, writableFolders } from './writable-folders.ts';
 
@@ -82,9 +91,14 @@ export class InstanceFiles {
     this.root = new Root(() => workspace.numberedFolder(), own, parts.shared, usesHostFiles);
     if (isRoot() && !usesHostFiles) protectFiles(this.root, parts.below);
     const covered = [this.#home, this.#project].filter((one) => one !== undefined);
-    for (const folder of usesHostFiles ? [] : writableFolders(this.root, parts.allSettings ?? ''))
-      if (this.root.isOfHost(folder) && !covered.some((one) => isWithin(folder, one)))
-        this.root.cover(folder, parts.below);
+    const covers: string[] = [];
+    for (const folder of usesHostFiles ? [] : writableFolders(this.root, parts.allSettings ?? '')) {
+      const outer = covers.findLast((one) => isWithin(folder, one));
+      const needsOwn = this.root.isOfHost(folder) || (outer && isBelowForeign(folder, outer));
+      if (!needsOwn || covered.some((one) => isWithin(folder, one))) continue;
+      this.root.cover(folder, parts.below);
+      covers.push(folder);
+    }
     if (parts.isSupervised) this.root.mount('proc', '/proc', '');
     if (isRoot()) protectKernel(this.root, parts.isSupervised);
     this.#addTemporary();
@@ -218,7 +232,8 @@ export class InstanceFiles {
         } else if (isNamed(path) && existsSync(path)) {
           if (usesHostFiles) root.bind(path);
           else if (isFolder(path)) root.cover(path, this.#parts.below);
-          else if (!isSocket(path)) root.overlay(path, this.#parts.below);
+          else if (isPlainFile(path)) root.overlay(path, this.#parts.below);
+          else root.bindReadOnly(path);
         }
       }
   }

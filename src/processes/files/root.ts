@@ -6,6 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { isRoot } from '../user.ts';
 import { usesUserNamespace } from '../user-namespace.ts';
 import { canCopy, copyFile, TopLevel, takeOwner } from './top-level.ts';
 
@@ -323,6 +324,14 @@ export class Root {
     }
   }
 }
+
+/** An ordinary user's overlay of `top` cannot change `path` if a folder on the way is not theirs. */
+export const isBelowForeign = (path: string, top: string): boolean =>
+  !isRoot() &&
+  upFrom(path)
+    .filter((one) => one !== top && isWithin(one, top) && isFolder(one))
+    .map((one) => fs.statSync(one))
+    .some(({ uid, gid }) => uid !== process.getuid!() || gid !== process.getgid!());
 
 export const isReadable = (path: string): boolean => permits(path, fs.constants.R_OK);
 export const isWritable = (path: string): boolean => permits(path, fs.constants.W_OK);

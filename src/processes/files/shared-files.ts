@@ -12,7 +12,14 @@ import { remedyFor } from '../doctor/remedy.ts';
 import { findTool } from '../launch.ts';
 import { canKeepUsers, keepUsersIn } from '../user-namespace.ts';
 import type { Workspace } from '../workspace.ts';
-import { isWithin, type Layers, overlayOptions, type SharedViews, type Stack } from './root.ts';
+import {
+  isBelowForeign,
+  isWithin,
+  type Layers,
+  overlayOptions,
+  type SharedViews,
+  type Stack,
+} from './root.ts';
 
 const tool = (name: string): string => findTool(name) ?? name;
 
@@ -96,7 +103,8 @@ export class SharedFiles implements SharedViews {
       const isHidden =
         (this.#shallow.has(source) && path !== source) ||
         hostMounts.some((one) => isWithin(path, one) && !isWithin(source, one));
-      if (isWithin(path, source) && !isHidden) return join(view, path.slice(source.length));
+      if (isWithin(path, source) && !isHidden && !isBelowForeign(path, source))
+        return join(view, path.slice(source.length));
     }
     return undefined;
   }

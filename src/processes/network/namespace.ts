@@ -171,7 +171,7 @@ export class Namespace {
     const mounts = root.mounts.flatMap((one) => {
       const { source, target, isFile, mayFail } = one;
       const create = isFile
-        ? `${line([...mkdir, dirname(target)])}; : >${line([target])}`
+        ? `${line([...mkdir, dirname(target)])}; (set -C; : >${line([target])})`
         : line([...mkdir, target]);
       const bind = line([...mount, '--rbind', source, target]);
       const [type, options] = root.argumentsOf(one);
