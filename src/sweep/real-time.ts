@@ -8,7 +8,7 @@ import { requireIsolation } from '../processes/network/availability.ts';
 import { RealProcesses } from '../processes/real-processes.ts';
 import { requireSupervisor, whyRealTime } from '../processes/virtual/availability.ts';
 import { VirtualProcesses } from '../processes/virtual/virtual-processes.ts';
-import { type HasMachines, isReal } from '../services/machines/schema.ts';
+import { type HasMachines, hasImages, isReal } from '../services/machines/schema.ts';
 import { installGuard, sealProcess } from '../sim/guard.ts';
 import { latestPumped } from '../sim/pump.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
@@ -65,10 +65,11 @@ export async function runWithProcesses<T>(
   if (own.isRealTime) return run(own);
   // The end of the day in UTC: whatever was issued today is valid then.
   const today = new Date(Date.now() + dayMs).toISOString().slice(0, 10);
+  const orRealTime = hasImages(scenario) ? '' : ', or set realTime: true on a machine';
   let ambient: InvalidInputError | undefined;
   const removeGuard = installGuard((call, site) => {
     ambient ??= new InvalidInputError(
-      `the scenario's own code calls ${call} at ${site}, so no seed would replay. Compute the value from the callback's parameters, or set realTime: true on a machine`,
+      `the scenario's own code calls ${call} at ${site}, so no seed would replay. Compute the value from the callback's parameters${orRealTime}`,
     );
     latestPumped()?.fail(ambient);
   });

@@ -20,6 +20,7 @@ function family({ script = [], file = 'family.ts', ...machine } = {}) {
     name: 'family',
     description: 'A server responds.',
     cluster: false,
+    complete: false,
     phases,
     machines: { api },
     load: [{ http: 'http://api:3000', perSecond: 2 }],

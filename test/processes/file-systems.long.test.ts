@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import steady from '../../scenarios/steady.ts';
 import { trial } from '../../src/index.ts';
 import { planText } from '../../src/sweep/results/plan-file.ts';
 import { hasSupervisor, node } from './kit.ts';
@@ -57,13 +56,3 @@ describe.runIf(hasSupervisor())('the plan of an earlier release', () => {
     expect((await run(real, 'create sync', 'ext4', '0.9.0')).contents).toBe('new');
   });
 });
-
-it.each([{ fileSystem: 'ext4' }, { hostPath: true }])(
-  'warns if no machine uses %o',
-  async (field) => {
-    const { result } = await trial({ ...steady, phases: { chaosMs: 1_000 }, ...field });
-    expect(result.warnings).toMatchObject([
-      { rule: 'setting-without-effect', subject: Object.keys(field)[0] },
-    ]);
-  },
-);

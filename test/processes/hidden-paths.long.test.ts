@@ -31,6 +31,7 @@ async function run(source, machine = {}, more = {}) {
     name: 'hidden-paths',
     description: 'A service needs a file of the host.',
     cluster: false,
+    complete: false,
     sharedFiles: false,
     machines: { api: { command: ['node', 'main.cjs'], cwd, catchUpWithinMs: 1_000, ...machine } },
     load: [{ http, count: 1, request: () => ({ body: 'order' }) }],

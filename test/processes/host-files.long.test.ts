@@ -32,6 +32,7 @@ const given = (machines, more = {}) => ({
   name: 'files',
   description: 'A service uses files.',
   cluster: false,
+  complete: false,
   phases,
   faults: {},
   machines,

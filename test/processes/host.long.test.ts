@@ -27,7 +27,7 @@ const idle = (machine, more = {}) => ({
   cluster: false,
   phases,
   faults: {},
-  sharedFiles: false,
+  complete: false,
   machines: { one: { mayIdle: true, ...machine } },
   ...more,
 });

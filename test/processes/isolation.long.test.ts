@@ -19,6 +19,7 @@ const served = (machines, more = {}) => ({
   name: 'served',
   description: 'A server responds.',
   cluster: false,
+  complete: false,
   phases,
   faults: {},
   machines,

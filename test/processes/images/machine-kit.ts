@@ -72,7 +72,7 @@ export async function run(machines, script = [], more = {}) {
     cluster: false,
     phases: { ...phases, chaosMs: 8_000 },
     faults: { script },
-    sharedFiles: false,
+    complete: false,
     machines: Object.fromEntries(
       Object.entries(machines).map(([name, one]) => [
         name,

@@ -201,7 +201,7 @@ describe.runIf(canRunImages())('a machine from an image', () => {
     const machines = { app: { image: busybox({ Cmd: serving() }) } };
     const load = [{ http: 'http://app/', request: () => ({ body: String(Date.now()) }) }];
     await expect(run(machines, [], { load })).rejects.toThrow(
-      /app.image: it needs the virtual clock, but the scenario's own code calls Date.now/,
+      /the scenario's own code calls Date.now at .* parameters$/,
     );
     vi.stubEnv('ORDEAL_REAL_TIME', '1');
     await expect(run(machines)).rejects.toThrow(/virtual clock, but ORDEAL_REAL_TIME is set/);

@@ -37,7 +37,7 @@ export function probeScenario(cwd, { features = '', settings = () => 'a', check,
     name: 'probe',
     description: 'What a restored process sees.',
     cluster: false,
-    sharedFiles: false,
+    acceptGaps: ['loss-not-checked'],
     machines: {
       driver: { program },
       probe: { command, cwd, env, mayIdle: true },

@@ -248,11 +248,11 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(await warnedWith(undefined)).toBeUndefined();
   });
 
-  it('passes if only snapshots make it fail, as with an id from the time of its start', async () => {
+  it('is inconclusive if only snapshots make it fail, as with an id from the time of its start', async () => {
     const check = (seen) => new Set(seen.map(({ startedMs }) => startedMs)).size === seen.length;
-    const { result, plan, warned } = await run({ check });
-    expect([result.verdict, plan.snapshots]).toEqual(['pass', false]);
-    expect(warned('snapshots-differed')).toContain('This result is from real starts');
+    const { result, plan } = await run({ check });
+    expect([result.verdict, plan.snapshots]).toEqual(['inconclusive', false]);
+    expect(result.reason).toContain('snapshots-differed');
   });
 
   it('names the failure with snapshots if real starts violate another property', async () => {
@@ -262,7 +262,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     };
     const { result, plan, warned } = await run({ check });
     expect([result.verdict, plan.snapshots]).toEqual(['fail', false]);
-    expect(warned('snapshots-differed')).toContain('with snapshots, the verdict was fail');
+    expect(warned('snapshots-differed')).toContain('with snapshots, the trial violated');
   });
 
   it('fails with snapshots if real starts confirm the failure', async () => {

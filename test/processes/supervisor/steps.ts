@@ -20,7 +20,7 @@ export const run = async (machines, script, fields = {}) => {
     name: 'disk',
     description: 'What a disk keeps.',
     cluster: false,
-    sharedFiles: false,
+    complete: false,
     machines,
     phases,
   };
