@@ -56,9 +56,8 @@ export default scenario({
   addresses: {
     cluster: ['kafka:9092', 'localhost:29092', 'kafka:29092'],
   },
-  // A trial is inconclusive if it leaves something unchecked (ordeal docs warnings).
   // Ordeal may not read the protocol of a server. Only a flow with `read` checks what that stores.
-  acceptGaps: ['protocol-not-read'],
+  acceptGaps: ['protocol-not-read:cache'],
   workload: { producers: 0, consumers: 0 },
   faults: { service: {} },
   topics: [{ name: 'orders', partitions: 3 }],

@@ -29,5 +29,5 @@ export default scenario({
   },
   expect: [flow({ from: 'orders', to: { name: 'payments', read }, id, delivery: 'exactly-once' })],
   // It shows how to test a server whose protocol Ordeal does not know.
-  acceptGaps: ['protocol-not-read'],
+  acceptGaps: ['protocol-not-read:mongo'],
 });

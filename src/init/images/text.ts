@@ -1,9 +1,10 @@
 /** The source of the scenario that `init --images` has drafted. */
 
+import { acceptLine } from '../../harness/run/accepted-gaps.ts';
 import { printable } from '../../report/printable.ts';
 import { type Fields, fields as fieldsIn, unique } from '../read/repository.ts';
 import { keyOf, written } from '../template.ts';
-import { block, commented, completeLines, fields, todo } from '../write/scenario-text.ts';
+import { block, commented, fields, todo } from '../write/scenario-text.ts';
 import { addressesOf } from './addresses.ts';
 import { clusterOf } from './cluster.ts';
 import type { Drafting } from './drafting.ts';
@@ -51,8 +52,7 @@ export function draftText(name: string, drafting: Drafting): string {
     ...block('machines: {', machineLines, '},'),
     ...block('addresses: {', fields(Object.fromEntries(addresses)), '},'),
     ...block('leftOut: {', fields(Object.fromEntries(unchecked)), '},'),
-    ...completeLines,
-    ...(servers.some((one) => databaseOf(one) === undefined) ? gapLines : []),
+    ...gapLines(servers.flatMap((one) => (databaseOf(one) ? [] : names.get(one)!))),
     ...fields({ workload: { producers: 0, consumers: 0 }, faults: { service: {} } }),
     ...lastBlock(cluster),
   ];
@@ -121,7 +121,10 @@ function unusedLines({ notes }: Drafting, owner: string, title = 'Not used:'): s
   return listLines(title, unique(brief));
 }
 
-const gapLines = [
-  '// Ordeal may not read the protocol of a server. Only a flow with `read` checks what that stores.',
-  "acceptGaps: ['protocol-not-read'],",
-];
+const gapLines = (servers: readonly string[]): string[] =>
+  servers.length === 0
+    ? []
+    : [
+        '// Ordeal may not read the protocol of a server. Only a flow with `read` checks what that stores.',
+        `${acceptLine(servers.map((name) => `protocol-not-read:${name}`))},`,
+      ];

@@ -32,6 +32,8 @@ export async function runWithoutFaults(
       scenario: file,
       seed: '1',
       facts: ['handled'],
+      // The draft still has the checks that this trial decides on.
+      complete: false,
     });
     const { verdict, reason, violations } = record;
     // That reason comes last, and ends with the check that has it.

@@ -111,7 +111,6 @@ export function scenarioText(name: string, draft: Draft, calmMs?: number): strin
       ? [todo('No input caused a write, so loss is not checked.')]
       : block('expect: [', expected, '],')),
     ...block('leftOut: {', fields(Object.fromEntries(leftOutOf(draft))), '},'),
-    ...(calmMs === undefined ? completeLines : []),
   ];
   const lines = [
     `import { ${imports.join(', ')} } from 'ordeal';`,
@@ -205,11 +204,6 @@ function probeLines({ livenessProbe, ports, isSetup }: DraftService): string[] {
   // The port may come from a compose file, or be a guess.
   return [leftOut(`the service listened on ${ports.join(', ') || 'no port'}`), ...commented(lines)];
 }
-
-export const completeLines = [
-  '// A trial is inconclusive if it leaves something unchecked (ordeal docs warnings).',
-  'complete: true,',
-];
 
 const withoutLoad = [
   todo('No input was found. Add a `load`, unless a service creates the input itself.'),

@@ -165,7 +165,7 @@ it('tells servers, set-up jobs and services apart, and keeps their order', async
   expect(machines.api.dependsOn).toEqual(['objects', 'schema']);
   expect(machines.login.dependsOn).toEqual(['schema']);
   expect([machines.api.server, machines.login.server]).toEqual([undefined, undefined]);
-  expect(acceptGaps).toEqual(['protocol-not-read']);
+  expect(acceptGaps).toEqual(['protocol-not-read:objects']);
 });
 
 it('reports an order that it cannot keep', async () => {

@@ -24,7 +24,7 @@ it('lists every route, and each verdict repeats the count', async () => {
   expect(stdout).toMatch(/not checked +POST \S+rooms: it responded 500/);
   expect(stdout).toMatch(/not checked +DELETE /);
   expect(stdout).toContain('Without faults: pass\n');
-  expect(written).toContain('\n  complete: true,\n');
+  expect(written).not.toContain('complete:');
   expect(written).toMatch(/handled\(\{ from: \{ http: '\S+loans'/);
   expect(readdirSync(project).filter((name) => /^(test|\.ordeal-.*)$/.test(name))).toEqual([]);
   expect((await run()).output).toMatch(/pass \(.*3 of 4 routes, topics and programs not checked/);
