@@ -84,10 +84,10 @@ export function acceptedNote(runs: readonly TrialResult[]): string | null {
   return names.size === 0 ? null : printable(`accepted gaps: ${firstFew([...names], 3)}`);
 }
 
-/** One line that accepts the gaps of all seeds, for each scenario whose seeds differ in them. */
+/** One line that accepts the gaps of all seeds, for each scenario with gaps in several. */
 export const acceptLines = (runs: readonly TrialResult[]): string =>
   [...groupByScenario(runs.filter(({ acceptGaps }) => acceptGaps))]
-    .filter(([, own]) => new Set(own.map(({ acceptGaps }) => `${acceptGaps}`)).size > 1)
+    .filter(([, own]) => own.length > 1)
     .map(([name, own]) => {
       const line = acceptLine(own.flatMap(({ acceptGaps }) => acceptGaps!));
       return `${printable(`To accept the gaps of all seeds, give ${name} ${line}`)}\n`;

@@ -92,7 +92,7 @@ export function terminalReporter(options: TerminalOptions): Reporter {
     const again = options.reproduce(record);
     if (like === null || options.verbose) return describeFailure(record, again);
     return (
-      `${mark(record)} ${record.scenario}  seed ${record.seed}  same failure as seed ` +
+      `${mark(record)} ${record.scenario}  seed ${record.seed}  same ${record.verdict === 'fail' ? 'failure' : 'reason'} as seed ` +
       `${like}: ${again}\n`
     );
   };

@@ -23,10 +23,10 @@ it('prints entries as source text, whatever their subjects contain', () => {
   expect(new Function(`return { ${acceptLine(entries)} }`)().acceptGaps).toEqual(entries);
 });
 
-it('prints one line for all seeds only if their gaps differ', () => {
+it('prints one line for all seeds if several have gaps', () => {
   const runs = (...lists) => lists.map((acceptGaps) => ({ scenario: 'shop', acceptGaps }));
   expect(acceptLines(runs(['a', 'b'], undefined, ['a', 'c']))).toBe(
     "To accept the gaps of all seeds, give shop acceptGaps: ['a', 'b', 'c']\n",
   );
-  expect(acceptLines(runs(['a'], ['a']))).toBe('');
+  expect(acceptLines(runs(['a'], undefined))).toBe('');
 });
