@@ -103,13 +103,11 @@ function addTrials(ordeal: Command, done: Done): void {
     )
     .option(
       '--seed <seed>',
-      'run this seed; can be repeated (default: 1; if no scenario is named, those in scenarios/ run seeds 1 to 10, each unless its first three trials are inconclusive)',
+      'run this seed; can be repeated (default: seeds 1 to 10 for a scenario with services, or in scenarios/ if none is named; otherwise seed 1)',
       collect,
     )
     .addOption(single('--seeds <first..last>', 'run a range of seeds, such as 1..100'))
-    .addOption(
-      single('--runs <count>', 'run seeds 1 to <count> (default: 10 with services, otherwise 1)'),
-    )
+    .addOption(single('--runs <count>', 'run seeds 1 to <count>'))
     .addOption(
       single('--budget <amount>', 'stop after a time (10m, 90s) or a number of trials (500t)'),
     )

@@ -7,14 +7,15 @@ export const exitDuringFault: Excuse = {
   reason:
     'A service may exit with an error when a fault affects it, or a machine that it depends on, or while `late-start` holds another one down.',
   scope:
-    "Processes that started within a broker's session and an election after the fault ended (at least 15 s), and exited within their group's session and rebalance timeouts (at least 90 s).",
+    "Processes that started within a broker's session and an election after the fault ended (at least 15 s), and exited within their group's session and rebalance timeouts (at least 90 s), or that the fault reached while they ran. Not if the service also exits in a control without faults.",
 };
 
 export const stillStarting: Excuse = {
   name: 'still-starting',
-  reason: 'A fault restarted or delayed an instance, and the trial ended before it had started up.',
+  reason:
+    'A fault restarted or delayed an instance, and the trial ended before it had started up. Or a process lost a race at start-up.',
   scope:
-    'An instance that did nothing, if a fault hit it before its last start, and none of its processes failed or ran twice as long as another instance took to start. `startUpMs` is always allowed, and 30 s under another fault.',
+    'An instance that did nothing, if a fault hit it before its last start, and none of its processes failed or ran twice as long as another instance took to start. `startUpMs` is always allowed, and 30 s under another fault. Also an exit in the first 30 s of a process that had no input yet.',
 };
 
 export const sessionNotExpired: Excuse = {

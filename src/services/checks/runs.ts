@@ -38,8 +38,13 @@ export function explainingFault(
   // Nothing shows yet who depends on a service that has never run.
   const isAbsent = ({ kind, machines }: Disturbance): boolean =>
     kind === 'late-start' && !machines.includes(machine);
+  const reaching = faultsReaching(context, [machine], fromUs, exitUs);
+  // The crash of its predecessor is the least likely cause.
+  const endedPredecessor = (one: Disturbance): boolean =>
+    one.fromUs < startedUs && one.machines.every((name) => name === machine);
   return (
-    faultsReaching(context, [machine], fromUs, exitUs).at(-1) ??
+    reaching.findLast((one) => !endedPredecessor(one)) ??
+    reaching.at(-1) ??
     context.disturbances(exitUs, exitUs).find(isAbsent)
   );
 }

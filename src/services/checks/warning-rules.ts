@@ -55,7 +55,7 @@ export const gapRules = {
     ),
     'calls-not-recorded': gap(null, 'Keep the traffic of the services under 32 MiB'),
     'loss-not-read': gap('subject', "Check the server's own data with a flow"),
-    'timer-pending': gap('subject', "Shorten the timer for the trial, through the machine's env"),
+    'timer-pending': gap('subject', 'State catchUpWithinMs on each service'),
     'snapshots-differed': gap(
       null,
       'If a repeated id or time of the start-up caused that, set snapshots: false',
@@ -71,7 +71,6 @@ export const gapRules = {
       'subject',
       'Declare a flow, and send valid inputs for the whole trial',
     ),
-    'not-recovered': gap('subject', 'Find out with replay --logs why the service stays down'),
     'load-exhausted': gap('subject', 'Send inputs for the whole trial'),
     'load-not-sent': gap('subject', 'Make the load fit into the trial'),
   },
@@ -151,7 +150,6 @@ export const adviceRules = {
     'slow-recovery',
     'late-error',
     'setting-without-effect',
-    'unexplained-exit',
   ],
   /** Printed with the story or the reason of a trial that did not pass. */
   explanation: [

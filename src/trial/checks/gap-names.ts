@@ -10,4 +10,5 @@ export const gapNames: readonly string[] = [
     ),
   ),
   ...generalGapNames,
-];
+  // To accept it would pass a missing output.
+].filter((name) => name !== 'timer-pending');
