@@ -92,7 +92,7 @@ jobs:
       - name: Replay the Go example, and find the line of its bug
         run: |
           scenario=examples/real-processes/go/go-billing.ts
-          node bin/ordeal.js run "$scenario" --seed 1 --verify --complete | tee output.txt
+          node bin/ordeal.js run "$scenario" --seed 1 --verify | tee output.txt
           grep 'each seed ran twice: 0 differences' output.txt
           code=0
           BUG=1 node bin/ordeal.js run "$scenario" --seed 1 --no-shrink >output.txt || code=$?

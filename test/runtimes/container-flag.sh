@@ -46,7 +46,7 @@ sed "s/go-billing/from-image/; s#command: .*#image: 'localhost/go-billing',#" \
   go/go-billing.ts >go/from-image.ts
 
 ordeal=(node "$checkout/bin/ordeal.js")
-once=(--seed 1 --workers 1 --no-shrink --complete)
+once=(--seed 1 --workers 1 --no-shrink)
 # expect CODE TEXT ARGUMENT...
 expect() {
   local code=0

@@ -33,7 +33,7 @@ echo "import { probeScenario } from './probe/probe.ts'; export default probeScen
 test -f node_modules/ordeal/templates/container/Dockerfile
 
 ordeal=(node node_modules/ordeal/bin/ordeal.js)
-example=(run go/go-billing.ts --seed 1 --workers 1 --no-shrink --complete)
+example=(run go/go-billing.ts --seed 1 --workers 1 --no-shrink)
 in_container() { bash "$source/test/runtimes/in-container.sh" "$@"; }
 # The flags in the manual's row with that title.
 documented() { sed -n "s/^| $1 | \`\([^\`]*\)\`.*/\1/p" "$source/docs/guides/containers.md" | grep .; }
@@ -81,7 +81,7 @@ for id in 0 4321; do
 done
 
 # An image has one digest for all users.
-example=(run go/from-image.ts --seed 1 --workers 1 --no-shrink --complete)
+example=(run go/from-image.ts --seed 1 --workers 1 --no-shrink)
 expected=$(digest "${as_user[@]}")
 same_digest 'an image, as a user' --user 4321:4321 $flags
 chown -R 0:0 .

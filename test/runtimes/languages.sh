@@ -22,7 +22,7 @@ for line in go/main.go:42 java/src/main/java/billing/Billing.java:24; do
     grep -q 'committed the offset before its output was stored' <<<"$output"
     # Only a line from a stack stands alone, above its excerpt.
     grep -qx " *examples/real-processes/$line" <<<"$output"
-    output=$(node bin/ordeal.js run "$file" --seed 1 --verify --complete \
+    output=$(node bin/ordeal.js run "$file" --seed 1 --verify \
       --output-dir "$reports-correct" 2>&1) || { echo "$output" && false; }
     grep 'each seed ran twice: 0 differences' <<<"$output"
     if grep no-snapshot "$reports-correct/latest/results.json"; then false; fi
@@ -30,4 +30,4 @@ for line in go/main.go:42 java/src/main/java/billing/Billing.java:24; do
 done
 bash test/runtimes/maven.sh
 bash test/runtimes/hosts.sh python 1..1
-bash test/runtimes/share-consumers/run.sh --seed 1 --complete
+bash test/runtimes/share-consumers/run.sh --seed 1

@@ -11,7 +11,7 @@ cd "$root/examples/real-processes/kafka-streams"
 report=target/failsafe-reports/TEST-ordeal.xml
 
 rm -rf $report target/ordeal
-mvn --batch-mode --quiet verify -Dordeal.args='--seed 1 --complete'
+mvn --batch-mode --quiet verify -Dordeal.args='--seed 1'
 grep 'tests="1" failures="0" errors="0" skipped="0"' $report
 # The verdict must come from snapshots, and not from the real starts that replace a failed one.
 [ -z "$(grep -E 'snapshots-differed|no-snapshot' target/ordeal/latest/results.json)" ]

@@ -17,7 +17,7 @@ boot() { bash $here/boot.sh "$machine" "$1" "$added" | tee "$work/output"; }
 printed() { grep -q -- "$1" "$work/output" || { echo "$part: no line has: $1" >&2 && false; }; }
 # Arguments: a scenario file, a seed and a command to run afterwards.
 runs_twice() {
-  boot "$ordeal run $1 --seed $2 $once --verify --complete; ${3:-}"
+  boot "$ordeal run $1 --seed $2 $once --verify; ${3:-}"
   printed 'each seed ran twice: 0 differences'
 }
 
