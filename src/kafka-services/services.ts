@@ -302,7 +302,11 @@ export class KafkaServices extends Services<KafkaContext> {
     isolated(serviceChecks.skips, () => this.#checkSkips());
     isolated(serviceChecks.schemas, () => checkSchemas(context));
     for (const [index, unsent] of this.load.unsent) {
-      const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
+      // A faster load would end before the default faults, which is a gap too.
+      const remedy = this.recovery.isPlanned
+        ? 'remove its count, or accept this gap if any part of its file will do'
+        : 'raise perSecond or phases.chaosMs';
+      const message = `the trial ended before all of load.${index} was sent: ${remedy}`;
       if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);
     }
   }
