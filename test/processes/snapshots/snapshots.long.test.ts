@@ -31,7 +31,7 @@ async function run({ seed = '1', ...given } = {}) {
 function digestsOfCommand(workers, prefix = []) {
   const [file, results] = [join(folder, 'probe.ts'), join(folder, 'results.json')];
   const source = `import { probeScenario } from '${join(import.meta.dirname, 'probe.ts')}';
-    export default probeScenario('${cwd}').scenario;`;
+    export default probeScenario('${cwd}', { snapshots: true }).scenario;`;
   fs.writeFileSync(file, source);
   const ordeal = [process.execPath, join(import.meta.dirname, '../../../bin/ordeal.js')];
   const words = ['run', file, '--runs', '2', '-j', workers, '--reporter', `json=${results}`];

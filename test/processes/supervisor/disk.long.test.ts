@@ -180,7 +180,7 @@ say(files())`;
   });
 
   it.each([
-    [{}, 'shares with the host'],
+    [{ hostFiles: true }, 'shares with the host'],
     [{ realTime: true }, 'in real time'],
   ])('says when a power loss cannot lose a file: %j', async (more, why) => {
     const folder = mkdtempSync(join(tmpdir(), 'shared-'));
