@@ -30,7 +30,7 @@ const scenario = {
   name: 'window',
   description: 'A service does not survive a late restart.',
   cluster: false,
-  sharedFiles: false,
+  acceptGaps: ['loss-not-checked'],
   phases: { warmUpMs: 0, chaosMs: 1_000, calmMs: 0 },
   faults: { script: [pause(100), pause(200), pause(300), restart] },
   machines: { one: { command: ['node', 'service.cjs'], catchUpWithinMs: 5_000 } },

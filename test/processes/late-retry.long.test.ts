@@ -25,6 +25,7 @@ it.runIf(hasSupervisor()).each([
     name: 'api',
     description: 'It forwards one order late.',
     cluster: false,
+    acceptGaps: ['load-exhausted:load.0'],
     phases,
     machines: {
       api: { command: ['python3', '-S', '-c', program, seconds] },
@@ -32,5 +33,5 @@ it.runIf(hasSupervisor()).each([
     load: [{ ...from, perSecond: 9, count: 3, request: (n) => ({ body: { id: `o${n}` } }) }],
     expect: [flow({ from, to, id: (one) => JSON.parse(one.value).id })],
   });
-  expect(result.verdict).toBe(verdict);
+  expect(result.verdict, result.reason).toBe(verdict);
 });

@@ -16,7 +16,7 @@ const store = (name, machines, to, targets = ['db']) => ({
   name,
   description: 'Every accepted note survives a power loss.',
   cluster: false,
-  sharedFiles: false,
+  complete: false,
   machines,
   load: [{ http, perSecond: 20, request: (n) => ({ body: `note-${n}` }) }],
   expect: [flow({ from: { http }, to, id: ({ value }) => /note-\w+/.exec(value)[0] })],
