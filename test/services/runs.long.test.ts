@@ -24,6 +24,17 @@ describe('service-runs', () => {
     expect(outcome.result.virtualMs).toBeLessThan(10_000);
   });
 
+  it('fails a consumer that exits with 0 by itself, unless its machine states restart', async () => {
+    const quits = billing(async (record, { send, commit, host }) => {
+      await send('payments', record);
+      await commit();
+      if (record.n === 20) host.exit(0, 'done');
+      return true;
+    });
+    expect((await run(quits)).found).toEqual(['service-runs at-work exit code 0']);
+    expect(await run(quits, { machine: { restart: 'always' } })).toMatchObject(passes);
+  });
+
   it('fails a service that exits at one record, and shows that record', async () => {
     const outcome = await run(billing(({ n }) => n === 7 && Promise.reject(new Error('bad'))));
     expect(outcome.found).toEqual(['service-runs crash-loop exit code 1']);

@@ -58,6 +58,14 @@ function faultInLife(context: ServiceContext, one: ServiceProcess): Disturbance 
   );
 }
 
+/** A consumer that exits with 0 by itself, as from a handler of uncaught errors, has failed too. */
+const hasQuit = ({ machines }: ServiceContext, one: ServiceProcess): boolean =>
+  one.end?.code === 0 &&
+  one.sigtermUs === null &&
+  one.deliveredUs >= 0 &&
+  machines[one.service]!.restart === undefined &&
+  !machines[one.service]!.setUp;
+
 const nameOf = ({ kind, machines }: Disturbance): string => `${kind} of ${machines.join(', ')}`;
 const kindOfExit = ({ crash, end }: ServiceProcess): string =>
   crash?.name ?? `exit code ${end!.code}`;
@@ -95,7 +103,7 @@ export class RunsCheck {
     const { service, machine, error, crash, sigtermUs } = exited;
     atRisk(serviceRuns);
     if (sigtermUs !== null && crash !== null) this.#threwAtShutdown(exited);
-    if (!exited.hasFailed) return false;
+    if (!exited.hasFailed && !hasQuit(this.#context, exited)) return false;
     const fault = explainingFault(this.#context, exited);
     if (fault !== undefined) {
       this.#excuseExit(exited, fault);
@@ -304,6 +312,8 @@ export class RunsCheck {
   /** The usual mistakes of a first scenario. */
   #hint(last: ServiceProcess | undefined): string {
     if (last === undefined) return '';
+    if (last.end?.code === 0)
+      return ` (if it is meant to exit, set machines.${last.service}.restart)`;
     if (isUnconnected(last) && /broker|connect/i.test(last.error)) return ` (${unconnectedHint})`;
     const { machines, sourceRoot } = this.#context;
     const refused = realProcessHint(last.error, machines[last.service]!, sourceRoot);
