@@ -1,6 +1,7 @@
 /** Runs the plans of known failures again, before anything else. */
 
 import { join } from 'node:path';
+import { entryOf } from '../../harness/run/accepted-gaps.ts';
 import { verdictWithoutGaps } from '../../harness/run/result.ts';
 import type { Replayed, SweepProblem } from '../../report/reporter.ts';
 import { otherToolchain } from '../../services/commands/toolchain.ts';
@@ -44,7 +45,7 @@ export async function replayKnown(
       // The plan holds the configuration of its time: where that was changed, its seed runs.
       const isOther = ![null, configuration].includes(smallest.configuration);
       const plan = isOther ? null : parsePlan(readLimited(path, mostPlanMiB), path);
-      const subject = { scenario: scenarioFile, seed, plan, locates: true };
+      const subject = { scenario: scenarioFile, seed, plan, locates: true, complete: true };
       const replay = await examine(workers, subject, { isRegression: true });
       const { toolchain } = replay.record;
       const equal = toolchains.find((one) => otherToolchain(one, toolchain) === null);
@@ -107,7 +108,8 @@ export async function replayKnown(
 /**
  * Fixed means that what led to the failure happened, and the failure did not. Of the marks on the
  * way half are enough: who mends a cause may well mend what followed from it. A trial with a gap
- * shows no fix. Nor does one with another load or toolchain, for which `isOtherTrial` is set.
+ * shows no fix, unless the failure had that gap and the scenario accepts it. Nor does a trial with
+ * another load or toolchain, for which `isOtherTrial` is set.
  */
 export function outcomeOf(
   { record, atRisk, marks }: Replay,
@@ -121,7 +123,8 @@ export function outcomeOf(
   const effective = record.faults.filter(({ tookEffect }) => tookEffect).length;
   const passed = seen.marks.filter((mark) => marks.includes(mark)).length;
   const isReached =
-    record.verdict !== 'inconclusive' &&
+    verdictWithoutGaps(record) !== 'inconclusive' &&
+    (record.gaps ?? []).every((one) => one.accepted && seen.gaps?.includes(entryOf(one))) &&
     effective >= seen.effective &&
     (!seen.atRisk || atRisk.includes(seen.property)) &&
     passed * 2 >= seen.marks.length;

@@ -5,6 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { entryOf } from '../../harness/run/accepted-gaps.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { combined } from '../../report/merge.ts';
 import { type DistinctFailure, runKey } from '../../report/reporter.ts';
@@ -163,6 +164,7 @@ async function settleOne(
     configuration: settling.scenarios.get(scenario)!.configuration,
     faultsDigest: settling.scenarios.get(scenario)!.faults,
     loadDigest: settling.scenarios.get(scenario)!.load,
+    gaps: last.gaps?.map(entryOf),
     ...(last.toolchain && { toolchain: last.toolchain }),
   };
   keep(settling, id, seen);

@@ -20,7 +20,7 @@ import { responsesFile } from '../results/responses-file.ts';
 /**
  * Version 1 added `violated`. In version 2, the shape of a flow's failure has only proven causes.
  * Version 3 added `faultsDigest`, and version 4 `toolchain`. Version 5 added `subjects`, and
- * version 6 `loadDigest`.
+ * version 6 `loadDigest` and `gaps`.
  */
 const noteVersion = 6;
 const mostNoteMiB = 1;
@@ -61,6 +61,8 @@ const noteSchema = z.discriminatedUnion('is', [
     faultsDigest: text.optional(),
     /** Of what the scenario sent then, and for how long. */
     loadDigest: text.optional(),
+    /** The gaps of the failing trial, as entries of `acceptGaps`. */
+    gaps: z.array(text).optional(),
     /** That of the real processes with which the plan failed. */
     toolchain: toolchainSchema.optional(),
     /** Every property that those trials violated. Notes without a version do not have it. */

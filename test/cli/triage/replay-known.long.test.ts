@@ -41,9 +41,13 @@ describe('a known failure whose plan runs again', () => {
       expect(outcomeOf(other, seen)).toBe('no longer reached');
   });
 
-  it('is not fixed if its trial has a gap', () => {
-    const record = { ...again.record, verdict: 'inconclusive', incomplete: true };
-    expect(outcomeOf({ ...again, record }, seen)).toBe('no longer reached');
+  it.each([
+    ['an open gap', false, ['load-exhausted'], 'no longer reached'],
+    ['an accepted gap that the failure lacked', true, [], 'no longer reached'],
+    ['an accepted gap that the failure had too', true, ['load-exhausted'], 'fixed'],
+  ])('judges a replay with %s', (_, accepted, gaps, outcome) => {
+    const record = { ...again.record, gaps: [{ name: 'load-exhausted', accepted }] };
+    expect(outcomeOf({ ...again, record }, { ...seen, gaps })).toBe(outcome);
   });
 });
 
