@@ -5,6 +5,7 @@ import type { Blob } from '../../report/blob.ts';
 import { merged } from '../../report/merge.ts';
 import { outcomeOf } from '../../report/outcome.ts';
 import { type DistinctFailure, type Reproduce, runKey } from '../../report/reporter.ts';
+import { missingRealStarts } from '../../report/snapshots.ts';
 import { exitCodeOf, UsageError } from '../../sweep/exit.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
 import { checkCompleteness } from '../../sweep/merge/completeness.ts';
@@ -47,6 +48,7 @@ export async function merge(
   const problems = [
     ...[...gaps, ...unreadable].map((message) => ({ kind: 'incomplete', message }) as const),
     ...(whole.problems ?? []),
+    ...missingRealStarts(whole.records),
     ...troubles.errors,
   ];
   const end = { ...whole, failures, problems, outputDirectory: directory };

@@ -21,7 +21,7 @@ const wrongPath = new Set(['EEXIST', 'ENOTDIR', 'ENAMETOOLONG', 'EINVAL', 'ELOOP
 export function claimFolder(folder: string): FolderClaim {
   try {
     makeFolder(folder);
-    // A lock does not cross the virtual machine of an engine, so the host holds it.
+    // The host cannot see a lock in Docker's virtual machine, so the outer command holds it.
     return { problem: null, release: containerHost ? () => {} : lockDirectory(folder).release };
   } catch (error) {
     if (error instanceof LockedError)

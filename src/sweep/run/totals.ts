@@ -12,7 +12,7 @@ import type {
   SweepProblem,
 } from '../../report/reporter.ts';
 import { runKey } from '../../report/reporter.ts';
-import { lacksRealStarts } from '../../report/snapshots.ts';
+import { missingRealStarts } from '../../report/snapshots.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 import { planName, runFolder } from '../results/output.ts';
@@ -100,16 +100,11 @@ export class Totals {
       }));
   }
 
-  /** A sweep must test real starts, unless it is one named seed or the scenario wants snapshots. */
+  /** A part of a sweep, or one named seed, need not have real starts. */
   withoutRealStarts(): SweepProblem[] {
     const { shard, seeds, namesSeeds, isLastFailed } = this.#settings;
-    if (shard !== null || isLastFailed || (namesSeeds && seeds!.length === 1)) return [];
-    return this.#selections.flatMap(({ scenario: { name, choosesSnapshots } }) => {
-      const own = this.records.filter((one) => one.scenario === name);
-      const isGap = own.length > 0 && own.every((one) => one.gaps && lacksRealStarts(one));
-      const message = `each seed of ${name} ran with snapshots, which do not test the ids and timestamps of a start-up. Run ten seeds, or set snapshots: false. To accept that instead, set snapshots: true`;
-      return isGap && !choosesSnapshots ? { kind: 'incomplete', message } : [];
-    });
+    const isPart = shard !== null || isLastFailed || (namesSeeds && seeds!.length === 1);
+    return isPart ? [] : missingRealStarts(this.records);
   }
 
   readonly reproduce: Reproduce = (record, anywhere = false) => {

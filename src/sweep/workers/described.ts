@@ -41,9 +41,7 @@ export interface DescribedScenario {
   readonly configuration: string;
   /** A digest of what it sends, and for how long. */
   readonly load: string;
-  /** Whether it has a service, and whether the scenario itself chooses snapshots for it. */
   readonly hasServices: boolean;
-  readonly choosesSnapshots: boolean;
   /** A digest of its field `faults`. */
   readonly faults: string;
   /** A digest of the scenario, its imports and its services, as this worker has loaded them. */
@@ -86,7 +84,6 @@ export async function describeScenario(
     faults: digestOf(scenario.faults),
     load: loadOf(scenario),
     hasServices: isKafka(scenario) && Object.keys(servicesIn(scenario)).length > 0,
-    choosesSnapshots: isKafka(scenario) && scenario.snapshots === true,
     ...(isKafka(scenario) && hasImages(scenario) && { hasImages: true }),
     ...(isRealTime(scenario) && { realTime: true }),
     machines: isKafka(scenario) ? [...instancesOf(scenario).values()].flat() : [],

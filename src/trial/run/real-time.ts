@@ -4,12 +4,11 @@ import { addressOfUrl } from '../../dependencies/registry.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { brokersOf } from '../../kafka-suite/run/clients.ts';
-import { type Warning, Warnings } from '../../services/checks/warnings.ts';
 import { Wiring } from '../../services/commands/wiring.ts';
 import type { OwnMachines } from '../../services/machines/schema.ts';
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 import { endpointsOf, routesOf } from '../scenario/addresses.ts';
-import type { Experiment, FinishedTrial } from './experiment.ts';
+import type { Experiment } from './experiment.ts';
 
 /** `nodes` are the machines of a real cluster. */
 export function wiringOf(experiment: Experiment, nodes: OwnMachines = {}): Wiring {
@@ -40,17 +39,6 @@ export const withHostDevices = (rules: FaultRules, { commands }: Experiment): Fa
     return { counted: [], injected: [], affected: [], reason };
   },
 });
-
-/** The warnings of a trial in real time, if it has a `startDate`. */
-export function startDateIgnored({ experiment, measured }: FinishedTrial): {
-  warnings?: Warning[];
-} {
-  if (experiment.scenario.startDate === undefined) return {};
-  const ignored = new Warnings();
-  const message = `startDate has no effect: the trial ran in real time on the host's date, because ${measured.inexact}`;
-  ignored.add('setting-without-effect', 'startDate', message);
-  return { warnings: [...ignored.all, ...(measured.warnings ?? [])] };
-}
 
 const mostEntries = 500_000;
 

@@ -51,6 +51,8 @@ export interface TrialResult extends BaseResult {
   readonly inexact?: string;
   /** Set if a JVM started from a snapshot. */
   readonly snapshots?: true;
+  /** Set if the scenario itself has `snapshots: true`. */
+  readonly asksForSnapshots?: true;
   /** Set if it ran real processes on the virtual clock. */
   readonly toolchain?: Toolchain;
   /** Set if its nodes were processes of Apache Kafka. */

@@ -26,7 +26,7 @@ import { deniedByTrial } from './denied.ts';
 import type { FinishedTrial, KafkaOptions } from './experiment.ts';
 import { gapsOf } from './gaps.ts';
 import { checkFieldsInUse } from './idle-fields.ts';
-import { KeptTrace, startDateIgnored } from './real-time.ts';
+import { KeptTrace } from './real-time.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
 import { settingWarnings } from './setting-warnings.ts';
@@ -109,7 +109,7 @@ async function inRealTime(
   return {
     ...done,
     facts: { ...done.facts, strain },
-    measured: { ...done.measured, ...startDateIgnored(done), realTime: true },
+    measured: { ...done.measured, realTime: true },
   };
 }
 
@@ -137,6 +137,7 @@ async function finished(trial: Trial): Promise<FinishedTrial> {
     }),
     ...(commands?.whyInexact && { inexact: commands.whyInexact }),
     ...(commands?.snapshots?.size && { snapshots: true as const }),
+    ...((trial.given as Scenario).snapshots && { asksForSnapshots: true as const }),
     ...(commands?.toolchain && { toolchain: commands.toolchain }),
   };
   return {
