@@ -127,6 +127,7 @@ describe('an audit', () => {
     ['f', 'KAFKA_LINGER_MS=1\nJAVA_OPTS=-Xmx1g -Dacks=1', 'f:2: acks is not read inside'],
     ['f', 'KAFKA_LINGER_MS=1\nKAFKA_CONF={"retries":0}', 'f:2: retries is not read inside'],
     ['f', 'KAFKA_LINGER_MS=1\nAPP_ENABLEIDEMPOTENCE=false', 'f:2: enable.idempotence is not'],
+    ['f', 'KAFKA_LINGER_MS=1\nKAFKA_REQUIREDACKS=1', 'f:2: acks is not read'],
     ['f', 'linger.ms=1\napp.acks.level=1', 'f:2: acks is not read'],
     ['f', 'linger.ms=1\ntransaction.outbox.acks=1', 'f:2: acks is not read'],
     ['f', 'bootstrap.servers=kafka://a:hunter2@b?acks=1', 'f:1: acks is not read inside'],

@@ -59,12 +59,15 @@ describe('a folder of results', () => {
     claimFolder(folder).release();
   });
 
-  it.each(['', `${process.pid}\n`])('is not kept by the claim %j of an older release', (claim) => {
-    writeFileSync(join(folder, '.running'), claim);
-    const { problem, release } = claimFolder(folder);
-    release();
-    expect(problem).toBeNull();
-  });
+  it.each(['', `${process.pid}\n`])(
+    'ignores a lock file %j that an older release left',
+    (claim) => {
+      writeFileSync(join(folder, '.running'), claim);
+      const { problem, release } = claimFolder(folder);
+      release();
+      expect(problem).toBeNull();
+    },
+  );
 
   it.each(['file/below', 'file'])('cannot be %s', (name) => {
     writeFileSync(join(folder, 'file'), '');

@@ -84,7 +84,7 @@ describe('service-makes-progress', () => {
     expect(outcome.found).toEqual(found);
   });
 
-  it('takes neither a threshold nor a timer for commits that have stopped', () => {
+  it('does not mistake commits at a threshold or on a timer for stopped commits', () => {
     const habit = (commits, open) => ({
       startUs: 0,
       commits: commits.map(([atUs, offset]) => ({ atUs, offset })),

@@ -121,7 +121,7 @@ it('shrinks a failure with a gap, and passes its regression after the fix', asyn
   });
 });
 
-it('counts gaps in run and hunt, unless the option turns that off', async () => {
+it('makes run and hunt inconclusive on a gap, except with complete: false', async () => {
   expect(await run(unchecked, { seeds: 1 })).toMatchObject([{ incomplete: true }]);
   expect(await run(unchecked, { seeds: 1, complete: false })).toMatchObject([{ verdict: 'pass' }]);
   await expect(hunt(unchecked, { trials: 1 })).rejects.toThrow(/^seed .*loss-not-checked/);

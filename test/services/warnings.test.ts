@@ -14,7 +14,7 @@ it('gives every built-in excuse of services an outcome', () => {
 });
 
 it.each([
-  ['depends-on-order', 'write-unexplained', 'not-checked'],
+  ['secondary-write', 'write-unexplained', 'not-checked'],
   ['key-in-several-partitions', 'service-not-checked', 'not-checked'],
   ['timer-pending', 'not-observed', 'not-checked'],
   ['snapshots-differed', 'not-observed', 'not-checked'],

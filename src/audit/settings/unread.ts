@@ -100,6 +100,8 @@ const namesInText = ({ key = '', value }: Entry): string[] =>
   );
 
 const bySpelling = new Map(modelledNames.map((name) => [name.replaceAll('.', ''), name]));
+// Sarama's field, which a variable often spells as one word.
+bySpelling.set('requiredacks', 'acks');
 const mostWords = 10;
 
 /**

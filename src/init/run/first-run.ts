@@ -32,7 +32,7 @@ export async function runWithoutFaults(
       scenario: file,
       seed: '1',
       facts: ['handled'],
-      // The draft still has the checks that this trial decides on.
+      // Gaps are expected here, because this trial decides which checks the draft keeps.
       complete: false,
     });
     const { verdict, reason, violations } = record;

@@ -2,7 +2,7 @@
  * Verifies that the lag of a group does not grow while no fault is in effect and nothing
  * rebalances. Lag is the age of a record when its offset is committed, or 0 if no later record
  * waits. It does not verify how large a steady lag is, and it sees nothing of a group that does
- * not commit. Only records of a paced load count: not a preload, a burst or the backlog of an outage.
+ * not commit. Only records of a paced load count: not a preload, a burst or an outage's backlog.
  */
 
 import type { Micros } from '../../base/ids.ts';

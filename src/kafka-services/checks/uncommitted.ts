@@ -1,7 +1,8 @@
 /**
- * Finds a group that has stopped committing the records that it fetches. A group may commit on a
- * timer, at a threshold or at close. So its open records count only if they are more, and span a
- * longer time, than any commit has ever covered, and if its shutdown does not commit them.
+ * Verifies that a group has not stopped committing the records that it fetches. It does not verify
+ * how often it commits: that may be on a timer, at a threshold or at close. So open records count
+ * only if they are more, and span a longer time, than any commit has ever covered, and if the
+ * shutdown does not commit them.
  */
 
 import type { Micros, Offset } from '../../base/ids.ts';

@@ -135,7 +135,7 @@ function sizeOf(order: Burst, { state, index, perSecond, total, isQueued }: Pace
   if (order.inputs === undefined) return (perSecond * order.durationMs) / 1000;
   if (!isQueued || total !== Infinity) return 0;
   const fitting = (mostBacklogBytes * state.sent(index)) / Math.max(1, state.bytes(index));
-  // The mix asks for no more than the planned inputs, so as not to use up a list.
+  // A generated burst stays within the planned inputs, so that a finite load does not end early.
   const available = order.isGenerated ? state.planned(index) : Infinity;
   return Math.min(order.inputs, perSecond * mostBacklogSeconds, fitting, available);
 }

@@ -23,7 +23,7 @@ export function noteLoadEnd(
   const areFaultsOver =
     world.now >= times.healingUs || (each.length > 0 && each.every(({ isOver }) => isOver));
   const own = scenario.load[index]!;
-  // A preload beside any other load is the state from which the services start.
+  // A preload may end early beside a paced load, because it only sets the initial state.
   const goesOn = scenario.load.some(
     (one, at) =>
       !one.preload && (own.preload || (targetOf(one) === targetOf(own) && !state.ended.has(at))),
