@@ -177,8 +177,8 @@ export class RealProcesses implements CommandRunner {
     return this.#view!.during(call);
   }
 
-  get wereFilesRead(): boolean {
-    return this.#view?.wasUsed === true;
+  get filesRead(): ReadonlyMap<string, string> | null {
+    return this.#view?.wasUsed ? this.#view.earlierTexts : null;
   }
 
   strain(chaosUs: number): Strain | null {

@@ -7,6 +7,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isInstalled } from '../../base/paths.ts';
 import { syncNamedImports } from '../../sim/ambient.ts';
 import type { Workspace } from '../workspace.ts';
 import { isOpaque, layersOf } from './layers.ts';
@@ -23,6 +24,8 @@ const redirecting = new WeakSet<Call>();
 export class ReadView {
   /** Whether a `read` has asked for a file in a way that shows it the trial's. */
   wasUsed = false;
+  /** By path, what a file that `read` has seen already held on the host before the trial. */
+  readonly earlierTexts = new Map<string, string>();
   readonly #workspace: Workspace;
   readonly #instances: ReadonlyMap<string, { readonly root: Root }>;
   #reads = 0;
@@ -52,8 +55,7 @@ export class ReadView {
   #ofAll(given: string): string {
     this.wasUsed = true;
     // The scratch folders and the modules of `read` are the host's.
-    if (isWithin(given, this.#workspace.directory) || given.includes('/node_modules/'))
-      return given;
+    if (isWithin(given, this.#workspace.directory) || isInstalled(given)) return given;
     const roots = [...this.#instances.values()].map(({ root }) => root);
     return roots.length === 0 ? given : this.#merged(roots, resolved(given));
   }
@@ -76,6 +78,14 @@ export class ReadView {
       throw new Error(
         `several instances have their own ${path}: read each with pathOf(), or set sharedFiles: true in the scenario`,
       );
+    const earlier = isPlainFile(path) && isPlainFile(first) ? fs.readFileSync(path, 'utf8') : '';
+    if (
+      earlier &&
+      !isWithin(path, this.#workspace.directory) &&
+      fs.readFileSync(first, 'utf8').startsWith(earlier)
+    )
+      this.earlierTexts.set(path, earlier);
+    else this.earlierTexts.delete(path);
     return [first];
   }
 

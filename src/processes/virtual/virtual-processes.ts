@@ -135,8 +135,8 @@ export class VirtualProcesses implements CommandRunner {
     return this.outside(() => this.#view!.during(call));
   }
 
-  get wereFilesRead(): boolean {
-    return this.#view?.wasUsed === true;
+  get filesRead(): ReadonlyMap<string, string> | null {
+    return this.#view?.wasUsed ? this.#view.earlierTexts : null;
   }
 
   get outsideOverheadUs(): number {

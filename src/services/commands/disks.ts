@@ -36,7 +36,7 @@ export function noteDiskLimits({ commands, world }: ServiceTrial, services: Serv
 /** Only `node:fs` and `pathOf` show a flow's `read` the trial's files. It may have used neither. */
 export function noteUnseenFiles({ commands }: ServiceTrial, { readEnds, context }: Services): void {
   const hasServer = [...context.declared.values()].some(({ isCommand }) => isCommand);
-  if (commands!.wereFilesRead || hasServer || !readEnds.some(({ isEmpty }) => isEmpty)) return;
+  if (commands!.filesRead || hasServer || !readEnds.some(({ isEmpty }) => isEmpty)) return;
   for (const [name, { unseenByHost }] of commands!.files) {
     const service = context.processes.on(name)[0]?.service;
     if (unseenByHost === undefined || service === undefined) continue;

@@ -122,6 +122,9 @@ export class ReadEnd implements EndSource {
     const mentioning = byMention(requests, ({ sent }) => sent);
     const origins = new Map<Entry, Request | undefined>();
     for (const [id, copies] of Map.groupBy(this.#entries, (one) => itemOf(one).ids[0] ?? '')) {
+      const [stale] =
+        [...(this.#commands.filesRead ?? [])].find(([, text]) => id && hasWord(text, id)) ?? [];
+      if (stale) this.problem ??= `${stale} had ${id} before the trial: delete or empty that file`;
       const found = mentioning(id);
       if (copies.length > 1 && copies.length !== found.length) continue;
       for (const [at, copy] of copies.entries()) origins.set(copy, found[at]?.origin);

@@ -76,8 +76,8 @@ export interface CommandRunner {
   readonly deniedPaths: ReadonlyMap<string, DeniedPath>;
   /** After `close`: set if a process could read the processor's real time. */
   readonly hostCounter?: { readonly about: string; readonly message: string } | undefined;
-  /** Whether a `read` has looked at the files of the trial. */
-  readonly wereFilesRead: boolean;
+  /** By path, what the files that a `read` saw held before the trial. Null if it saw no file. */
+  readonly filesRead: ReadonlyMap<string, string> | null;
   /** By instance, a file that a power loss has spared, because others share it. */
   readonly sparedFiles?: ReadonlyMap<string, string>;
   /** The instances that began with snapshots, each with the reason if it went on without them. */
