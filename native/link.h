@@ -71,7 +71,7 @@ typedef enum {
   M_CHECK, /* texts: a health check. From the supervisor, value: its exit code; bytes: its output */
 } MessageType;
 
-/* If an overlay with MAY_BIND fails, its source is bound read-only. Such a bind may fail. */
+/* With MAY_BIND, a refused overlay becomes a read-only bind, and a failed bind is skipped. */
 typedef enum { IS_FILE = 1, IS_READ_ONLY = 2, MAY_BIND = 4 } MountFlags;
 
 /* `length` bytes follow. */

@@ -18,7 +18,7 @@ static void add_to_list(const char *name, const char *path) {
 /* Programs search these folders all the time, and a trial hides nothing there that they need. */
 static const char *const searched[] = {"/usr/", "/lib", "/etc/", "/proc/", "/sys/"};
 
-/* `result` is that of a call on `path`. Without a thread, a relative path is left out. */
+/* Records `path` if its call has failed. `t` resolves a relative path, and may be null. */
 void record_failure(const Thread *t, const Path *path, long result) {
   char entry[PATH_MAX];
   const char *text = path->text;

@@ -16,9 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getOrCreate } from '../base/collections.ts';
-import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import { userCacheFolder } from '../node-runtime/loader/disk-cache.ts';
-import { remedyFor } from './doctor/remedy.ts';
 import { resolved, upFrom } from './files/root.ts';
 import { cachePath } from './package-paths.ts';
 import { isRoot } from './user.ts';
@@ -43,15 +41,6 @@ const known = new Map<string, LayerFolder>();
 
 /** The first folder without a flaw, or else the first that holds layers, or else the first. */
 export const layerFolder = (): LayerFolder => getOrCreate(known, tmpdir(), choose);
-
-/** Throws InvalidInputError if processes would meet other files than on a disk of their own. */
-export function requireLayerFolder(): void {
-  const { path, flaw } = layerFolder();
-  if (flaw !== null && flaw !== untried)
-    throw new InvalidInputError(
-      `no real process was started, because ${path} ${flaw}: ${remedyFor(`${path} ${flaw}`)}`,
-    );
-}
 
 function choose(): LayerFolder {
   const tried: LayerFolder[] = [];

@@ -18,7 +18,7 @@ const inUrl = anyOf(
 /** A name and its value: quoted, right after `=`, or after `: ` if it has a digit. */
 const named =
   /(?<![\w.-])([\w.-]{1,60})(?:(\\?["']?\s{0,40}(?:=>|[:=])\s{0,40}|(?<=password) )(\\?["'`])(.{1,2000}?)\3|(=|: (?=[^\s,;]*\d))([^\s&;,"'`\\]+))/gi;
-/** Each matches a name with its separator, and then a value without quotes. Code has no such value. */
+/** Patterns for a name and an unquoted value in a settings file. None may match source code. */
 const inSettings = [
   // A line of an INI, properties or YAML file.
   /^([ \t]*([\w.-]{1,60})(?:[ \t]+=[ \t]*|=[ \t]+))(?!await |new )([^\s"'`(][^\n(]{0,500}?)(?<![,;{])$/gm,

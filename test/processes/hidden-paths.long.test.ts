@@ -46,16 +46,22 @@ const passes = { verdict: 'pass', reason: null };
 const needs = (text) => ({ verdict: 'inconclusive', reason: expect.stringContaining(text) });
 
 describe.runIf(hasSupervisor())('a process that needs a path of the host', () => {
-  it.each([{}, { realTime: true }])('is told to name a socket: %o', async (mode) => {
-    const path = await socketAt(`${folderIn('/var/tmp')}/socket`);
-    expect(await run(connecting(path), mode)).toEqual(needs(`NEEDS: '${path}'`));
-    expect(await run(connecting(path), { ...mode, env: { NEEDS: path } })).toEqual(passes);
-  });
+  it.each([{}, { realTime: true }])(
+    'reaches a named socket only with hostFiles: %o',
+    async (mode) => {
+      const path = await socketAt(`${folderIn('/var/tmp')}/socket`);
+      const named = { ...mode, env: { NEEDS: path } };
+      expect(await run(connecting(path), named)).toEqual(needs('set hostFiles: true'));
+      expect(await run(connecting(path), { ...named, hostFiles: true })).toEqual(passes);
+    },
+  );
 
   it('is told to name a socket that hostFiles does not show', async () => {
     const path = await socketAt(`${folderIn('/tmp')}.socket`);
     expect(await run(connecting(path), { hostFiles: true })).toEqual(needs("machine's env"));
-    expect(await run(connecting(path), { env: { SOCKET: path } })).toEqual(passes);
+    const named = { env: { SOCKET: path } };
+    expect(await run(connecting(path), named)).toEqual(needs('set hostFiles: true'));
+    expect(await run(connecting(path), { ...named, hostFiles: true })).toEqual(passes);
   });
 
   it('is told to name a file only if the host has it and the trial fails', async () => {

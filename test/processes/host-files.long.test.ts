@@ -49,7 +49,7 @@ describe.runIf(hasSupervisor())('a process that writes, renames and deletes', ()
     const all = Object.fromEntries(files.map((name) => [name, 'of the host']));
     const [top, other] = [folderWith(all, '/var/tmp'), folderWith({ a: '', b: '', c: '' })];
     const script = `for one in . ../beside $HOME $HOME/named $HOME/tool/bin ${top}/variable "$@"; do
-      (cd $one && echo new >>a && echo new >d && touch b && mv b e && rm -f c && mkdir -p f) || exit 1
+      (cd $one && echo x >>a && echo x >d && touch b && mv b e && rm -f c && mkdir -p f) || exit 1
     done; echo changed all`;
     const project = join(top, 'project');
     fs.writeFileSync(join(project, 'change.sh'), script);
@@ -88,7 +88,8 @@ describe.runIf(hasSupervisor())('a process that writes, renames and deletes', ()
 
   it('leaves them as they were in each command that starts it', () => {
     const { project, env, args, machine, content } = host();
-    // The service exits, so the commands for a failure have one. A hidden file would excuse that.
+    // The service exits on purpose, because some commands need a failure. A file that HOME hides
+    // would make it inconclusive.
     for (const name of ['a', 'b', 'c']) fs.rmSync(join(env.HOME, name));
     const api = { ...machine, command: ['sh', '-c', 'sh change.sh "$@"; exit 1', 'sh', ...args] };
     const scenario = JSON.stringify(given({ api }, { load: [{ http, count: 1 }] }));
@@ -123,32 +124,46 @@ describe.runIf(hasSupervisor()).each([{}, { realTime: true }])('HOME, with %o', 
       '.vendor/bin/program',
       'named/file',
       'single/file',
+      'tools/linked',
+      'work/linked/index.js',
       'work/project/package.json',
     ];
     const hidden = [
       '.aws/credentials',
       '.cache/ordeal/snapshots/image',
+      '.config/other/token',
       '.git/config',
       '.local/share/keyring',
       '.m2/settings.xml',
       '.netrc',
       '.vendor/token',
       'single/other',
+      'tools/secret',
       'work/other/.env',
     ];
     const home = folderWith(Object.fromEntries([...shown, ...hidden].map((one) => [one, '{}'])));
+    fs.symlinkSync('../../tools/linked', `${home}/.vendor/bin/linked`);
+    fs.mkdirSync(`${home}/work/project/node_modules/@own`, { recursive: true });
+    fs.symlinkSync('../../../linked', `${home}/work/project/node_modules/@own/linked`);
     vi.stubEnv('HOME', home);
     vi.stubEnv('XDG_CACHE_HOME', `${home}/.cache`);
     vi.stubEnv('PATH', `${process.env.PATH}:${home}/.manager/shims:${home}/.vendor/bin`);
     const list = (folder) => `(cd ${folder} && find . -type f | cut -c3- | LC_ALL=C sort | xargs)`;
     const api = {
-      command: ['sh', '-c', `${list('$HOME')}; ${list(home)}; ${serve}`],
+      command: ['sh', '-c', `${list('$HOME')}; ${list(home)}; mkdir $NEW && ${serve}`],
       cwd: `${home}/work/project`,
-      env: { FOLDER: `${home}/named`, FILE: `--file=${home}/single/file` },
+      env: {
+        FOLDER: `${home}/named`,
+        FILE: `--file=${home}/single/file`,
+        NEW: `${home}/.config/new`,
+      },
       ...mode,
     };
     const { result } = await trial(given({ api }));
-    expect(result.processes[0].output).toEqual([shown.join(' '), shown.join(' ')]);
+    expect(result.processes[0].output).toEqual([
+      shown.toSorted().join(' '),
+      shown.toSorted().join(' '),
+    ]);
   });
 
   it.skipIf(mode.realTime)('does not show snapshots that are stored elsewhere', async () => {
@@ -171,12 +186,17 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
         const order = await require('stream/consumers').text(request);
         ${store}; response.end();
       }).listen(8080)`;
-    const cwd = folderWith({ 'main.cjs': source, 'out/old': stale });
+    const cwd = folderWith({ 'main.cjs': source, 'out/old': stale, kept: stale });
     const to = { read: (machines) => readIn(cwd, machines) };
     const flows = [flow({ from: { http }, to, id: ({ value }) => value })];
     const api = { command: ['node', 'main.cjs'], cwd, catchUpWithinMs: 2_000, ...machine };
     const { result } = await trial(given({ api }, { expect: flows, ...more }));
-    expect(fs.readdirSync(cwd, { recursive: true }).sort()).toEqual(['main.cjs', 'out', 'out/old']);
+    expect(fs.readdirSync(cwd, { recursive: true }).sort()).toEqual([
+      'kept',
+      'main.cjs',
+      'out',
+      'out/old',
+    ]);
     return result;
   }
   const appending = (file) => `fs.appendFileSync(${file}, order + '\\n')`;
@@ -189,6 +209,17 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
     const losing = await run(`if (order !== 'order-2') ${store}`, inFolder, { count: 2 });
     expect(losing.violations).toMatchObject([{ about: { id: 'order-2' } }]);
   });
+
+  it.each(['', appending("'kept'")])(
+    'counts no record from before the trial: %j',
+    async (store) => {
+      const { verdict, reason } = await run(store, (cwd) => lines(`${cwd}/kept`));
+      expect([verdict, reason]).toEqual([
+        'inconclusive',
+        expect.stringContaining('kept had order-0'),
+      ]);
+    },
+  );
 
   it('needs pathOf or sharedFiles for a file of which instances have their own', async () => {
     const [store, two] = [appending("'orders'"), { count: 2 }];

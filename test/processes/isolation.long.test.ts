@@ -54,8 +54,7 @@ describe.runIf('privilege' in (await isolation())).each(['0', '1'])(
       const path = `/tmp/ordeal-test-${process.pid}.sock`;
       const local = await listener({ path });
       const { port } = outside.address();
-      // The path is in two parts, because a file that the command names stays visible.
-      const first = `for (const to of [[${port}], [5432, 'orders.example'], [25, '192.0.2.1'], ['/tmp' + '${path.slice(4)}']])
+      const first = `for (const to of [[${port}], [5432, 'orders.example'], [25, '192.0.2.1'], ['${path}']])
       net.connect(...to).on('error', () => {})`;
       const given = served({ api: { command: serving(8080, first) } });
       const { result } = await trial({ ...given, phases: { ...phases, chaosMs: 4_000 } });

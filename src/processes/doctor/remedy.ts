@@ -1,7 +1,9 @@
 /** The remedy for a failed probe. `ordeal doctor` and the messages of runs all take it from here. */
 
 import { relative } from 'node:path';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { useContainer } from '../container/host.ts';
+import { layerFolder, untried } from '../layer-folder.ts';
 import { packageFile } from '../package-paths.ts';
 import { isRoot } from '../user.ts';
 import { lacking } from '../user-namespace.ts';
@@ -106,3 +108,12 @@ function remedyForDenial(failure: string, host: HostLimits): string {
 
 const withFlags = (engine: 'docker' | 'podman'): string =>
   `start the container with \`${containerFlags(engine)}\` (ordeal docs containers)`;
+
+/** Throws InvalidInputError if processes would meet other files than on a disk of their own. */
+export function requireLayerFolder(): void {
+  const { path, flaw } = layerFolder();
+  if (flaw !== null && flaw !== untried)
+    throw new InvalidInputError(
+      `no real process was started, because ${path} ${flaw}: ${remedyFor(`${path} ${flaw}`)}`,
+    );
+}

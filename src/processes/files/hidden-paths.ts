@@ -87,7 +87,7 @@ function whyHidden(given: string, files: InstanceFiles): string | null {
       : null;
   }
   const own = files.onHost(given);
-  // A new file needs only its folder. In HOME, programs create their folders.
+  // A missing file counts if the host has its folder, except in HOME, where programs create theirs.
   const needed = [own, ...(own === given ? [dirname(own)] : [])].find(existsSync);
   if (needed === undefined) return null;
   const path = resolved(needed);
@@ -96,5 +96,6 @@ function whyHidden(given: string, files: InstanceFiles): string | null {
   // The process may have removed it itself.
   const wasShown = existsSync(folders.at(-1) + rest) || files.has(path);
   if (wasShown && !isSocket(path)) return null;
-  return `but the trial hides the host's ${path}: if it needs that, name it in the machine's env, as in NEEDS: '${path}'`;
+  const first = isSocket(path) ? 'set hostFiles: true, and ' : '';
+  return `but the trial hides the host's ${path}: if it needs that, ${first}name it in the machine's env, as in NEEDS: '${path}'`;
 }

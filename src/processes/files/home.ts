@@ -4,7 +4,7 @@
  */
 
 import { existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { findProgram, inheritedEnv } from '../launch.ts';
 import { isFolder, isPlainFile, isReadable, isWithin, resolved, upFrom } from './root.ts';
@@ -22,20 +22,21 @@ const ofToolchains = [
 const ofInstallation = ['lib', 'libexec', 'versions', 'installs', 'tools'];
 /** The folders that these variables name have logins or other programs' data too. */
 const notShown = /^(PATH|HOME|XDG_CACHE_HOME|CARGO_HOME|PYENV_DIR)$/;
-/** Such a file loads others from its folder. */
+/** Scripts and jars, which load other files from their folder. */
 const code = /\.(jar|py|rb|php|sh|dll|[cm]?[jt]s)$/;
 const mostLinks = 40;
 
 /**
- * The outermost files and folders in `home` that an instance sees, without the project. `settings`
- * has the arguments and variables of all machines.
+ * `shown` are the outermost files and folders in `home` that an instance sees, without the project.
+ * `empty` are the folders in which it may create a file that it names. `settings` has the arguments
+ * and variables of all machines.
  */
 export function shownInHome(
   home: string,
   cwd: string,
   launches: readonly Launch[],
   settings: string,
-): string[] {
+): { shown: string[]; empty: string[] } {
   const given = process.env.HOME || home;
   /** HOME itself may be reached through a link. */
   const inHome = (path: string): string =>
@@ -52,6 +53,8 @@ export function shownInHome(
     .flatMap((path) => path?.split(':') ?? [])
     .map((folder) => inHome(resolve(cwd, folder)))
     .filter(isInside);
+  const links = searched.flatMap(linksIn);
+  const commandWords = launches.flatMap(({ words }) => words.join(' ').split(/[^\w.+-]+/));
   const programs = [
     ...launches.flatMap(({ words, env }) =>
       [words[0]!, 'python3', 'java', 'node'].flatMap(
@@ -61,7 +64,7 @@ export function shownInHome(
     ...[shell.VIRTUAL_ENV ?? '.venv', '.venv', 'venv'].map((one) =>
       resolve(cwd, one, 'bin/python'),
     ),
-    ...searched.flatMap(linksIn),
+    ...links.filter((path) => commandWords.includes(basename(path))),
   ];
   const toolchains = programs
     .flatMap((path) => hopsOf(path))
@@ -77,25 +80,44 @@ export function shownInHome(
     ...pathsIn(texts.replace(/(?<![\w/])(~|\$HOME|\/ordeal\/home)(?=\/)/g, () => home)),
     ...(texts.match(/(?<![\w/.])\.\.\/[^\s:;,'"]+/g) ?? []),
     ...own.filter((text) => text.startsWith('/') && existsSync(text)),
-  ]
-    .map((path) => inHome(resolve(cwd, path)))
-    .map((path) => (existsSync(path) && !code.test(path) ? path : (folderOf(path, home) ?? path)));
+  ].map((path) => inHome(resolve(cwd, path)));
+  const isCode = (path: string): boolean => code.test(path) && existsSync(path);
 
   const all = [
     ...ofToolchains.map((path) => join(home, path)),
     ...searched.map(installationOf),
     ...toolchains,
-    ...upFrom(cwd).map((folder) => join(folder, 'node_modules')),
-    ...named,
+    ...links.flatMap((path) => hopsOf(path)).map(inHome),
+    ...modulesOf(cwd),
+    ...named.map((path) => (isCode(path) && isInside(dirname(path)) ? dirname(path) : path)),
   ]
     .filter((path) => isFolder(path) || isPlainFile(path))
     .flatMap((path) => [path, resolved(path)])
     .filter((path) => isInside(path) && resolved(path) !== home);
-  return [...new Set(all)].filter((path) => !upFrom(dirname(path)).some((it) => all.includes(it)));
+  return {
+    shown: [...new Set(all)].filter(
+      (path) => !upFrom(dirname(path)).some((it) => all.includes(it)),
+    ),
+    empty: named
+      .filter((path) => !existsSync(path))
+      .map(dirname)
+      .filter((one) => isInside(one) && isFolder(one)),
+  };
 }
 
-const folderOf = (path: string, home: string): string | undefined =>
-  dirname(path) === home ? undefined : dirname(path);
+/** The folders from which Node loads packages, and the packages that are linked there. */
+function modulesOf(start: string): string[] {
+  const found = new Set([start]);
+  for (const one of found)
+    for (const folder of upFrom(one).map((parent) => join(parent, 'node_modules'))) {
+      if (found.has(folder) || !isFolder(folder) || !isReadable(folder)) continue;
+      found.add(folder);
+      const scopes = readdirSync(folder).filter((name) => name.startsWith('@'));
+      for (const link of ['', ...scopes].flatMap((scope) => linksIn(join(folder, scope))))
+        if (!isWithin(resolved(link), folder)) found.add(resolved(link));
+    }
+  return [...found].slice(1);
+}
 
 const linksIn = (folder: string): string[] =>
   (isFolder(folder) && isReadable(folder) ? readdirSync(folder, { withFileTypes: true }) : [])

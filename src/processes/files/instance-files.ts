@@ -3,7 +3,15 @@
  * paths and at their own. What it writes anywhere lasts until the end of the trial.
  */
 
-import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+} from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
@@ -233,17 +241,19 @@ export class InstanceFiles {
           if (usesHostFiles) root.bind(path);
           else if (isFolder(path)) root.cover(path, this.#parts.below);
           else if (isPlainFile(path)) root.overlay(path, this.#parts.below);
-          else root.bindReadOnly(path);
+          else if (!isSocket(path)) root.bindReadOnly(path);
         }
       }
   }
 
-  /** A socket in an overlay refuses connections. */
+  /** A socket leads to a server of the host, unless it lies in an overlay. */
   #addSockets(): void {
-    const { launches, usesHostFiles } = this.#parts;
+    const { launches, usesHostFiles, nameServer } = this.#parts;
     const texts = launches.flatMap(({ words, env }) => [...words, ...Object.values(env)]);
     for (const path of usesHostFiles ? [] : new Set(pathsIn(texts.join('\n')).filter(isSocket)))
-      this.root.bindReadOnly(resolved(path));
+      if (nameServer === null) this.root.bindReadOnly(resolved(path));
+      else if (this.root.isOfHost(resolved(path)))
+        this.root.bindReadOnly('/dev/null', resolved(path));
   }
 
   #addNames(): void {
@@ -274,7 +284,11 @@ export class InstanceFiles {
     const { launches, allSettings = '', below } = this.#parts;
     const [home, project] = [this.#home, this.#project];
     const isEmptied = home !== undefined && home !== project;
-    const shown = isEmptied ? shownInHome(home, this.hostCwd, launches, allSettings) : [];
+    const { shown = [], empty = [] } = isEmptied
+      ? shownInHome(home, this.hostCwd, launches, allSettings)
+      : {};
+    for (const folder of empty)
+      mkdirSync(join(emptyHome, relative(home!, folder)), { recursive: true });
     const isInProject = (path: string): boolean =>
       project !== undefined && isWithin(path, project) && !isWithin(home!, project);
     if (isEmptied) chmodSync(emptyHome, statSync(home).mode | 0o700);

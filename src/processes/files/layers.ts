@@ -31,7 +31,7 @@ function entryIn(folders: readonly string[], name: string, hides?: typeof isOpaq
   return found;
 }
 
-/** A folder that was removed and made again. No runtime can read that extended attribute. */
+/** Whether a folder was removed and made again, and so hides lower layers. Only C can read that. */
 export const isOpaque = (folder: string): boolean =>
   spawnSync(supervisorPath(), ['--opaque', folder]).status === 0;
 

@@ -3,9 +3,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import { remedyFor, withCause } from '../doctor/remedy.ts';
+import { remedyFor, requireLayerFolder, withCause } from '../doctor/remedy.ts';
 import { Root } from '../files/root.ts';
-import { requireLayerFolder } from '../layer-folder.ts';
 import { Workspace } from '../workspace.ts';
 import { Namespace, type Privilege } from './namespace.ts';
 import { tool } from './shell.ts';

@@ -3,10 +3,9 @@
 import { getOrCreate } from '../../base/collections.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { HasMachines } from '../../services/machines/schema.ts';
-import { remedyFor, withCause } from '../doctor/remedy.ts';
+import { remedyFor, requireLayerFolder, withCause } from '../doctor/remedy.ts';
 import { isFolder } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';
-import { requireLayerFolder } from '../layer-folder.ts';
 import { otherUserOf, type User, userProblem } from '../user.ts';
 import { Workspace } from '../workspace.ts';
 import { canExecute, supervisorPath } from './executable.ts';

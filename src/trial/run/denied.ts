@@ -5,7 +5,7 @@ import type { Experiment, KafkaOptions } from './experiment.ts';
 
 /** How TLS and JWT libraries report that their input was issued after the present date. */
 const notYetValid =
-  /not.?yet.?valid|not valid (yet|before|until)|used before issued|ImmatureSignature|jwt not active/i;
+  /not.?yet.?valid|not valid (yet|before|until)|before issued|ImmatureSignature|jwt not active/i;
 
 /**
  * By service. Programs probe for many files that they do not need, so a path that was merely looked
