@@ -55,9 +55,9 @@ it('keeps both runs of a passing seed that differs under --verify', async () => 
 it('does not call a trial with a gap nondeterministic', async () => {
   const file = folder.write(
     'gap.ts',
-    `export default { ...${folder.fieldsOf('calm').replace('calm', 'gap')}, apache: { upgrade: 'roll-back' } };`,
+    `export default { ...${folder.fieldsOf('calm').replace('calm', 'gap')}, faults: { script: [{ kind: 'crash', target: 'previous target', durationMs: 100 }] } };`,
   );
-  const { code, stdout } = await folder.ordeal('run', file, '--seed=2', '--verify', '--complete');
+  const { code, stdout } = await folder.ordeal('run', file, '--seed=2', '--verify');
   expect([code, stdout]).toEqual([2, expect.stringContaining('0 differences')]);
 });
 

@@ -56,7 +56,7 @@ describe('a missed deadline', () => {
   });
 });
 
-it('a diagnostic that throws is a suspicion, and a guarantee that throws is not', async () => {
+it('a diagnostic that throws is only a gap, and a guarantee that throws is not', async () => {
   const withTier = (tier) => ({
     ...named,
     ...scenarios.calm,
@@ -67,9 +67,10 @@ it('a diagnostic that throws is a suspicion, and a guarantee that throws is not'
     },
   });
   const result = await resultOf(withTier('diagnostic'));
-  expect(result).toMatchObject({ verdict: 'pass', failedChecks: [{ isDiagnostic: true }] });
-  expect((await resultOf(withTier('diagnostic'), { strict: true })).verdict).toBe('inconclusive');
-  expect((await resultOf(withTier('guarantee'))).verdict).toBe('inconclusive');
+  expect(result).toMatchObject({ incomplete: true, failedChecks: [{ isDiagnostic: true }] });
+  const lax = (tier, strict) => resultOf(withTier(tier), { strict, complete: false });
+  expect((await lax('diagnostic', true)).verdict).toBe('inconclusive');
+  expect((await lax('guarantee', false)).verdict).toBe('inconclusive');
 });
 
 describe('ordeal run', () => {

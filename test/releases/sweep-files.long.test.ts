@@ -77,7 +77,7 @@ describe('a store', () => {
     expect(parsePlan(plan, 'plan').faults).toHaveLength(1);
     addNote(folder, id, { is: 'unmuted', at: '2099-01-01T00:00:00.000Z', commit: 'abc' });
     const name = readdirSync(join(folder, id)).find((one) => one.startsWith('2099'))!;
-    expect(JSON.parse(readFileSync(join(folder, id, name), 'utf8')).version).toBe(3);
+    expect(JSON.parse(readFileSync(join(folder, id, name), 'utf8')).version).toBe(6);
     expect(readStore(folder, expect.fail)[0]!.muted).toBeNull();
   });
 
