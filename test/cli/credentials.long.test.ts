@@ -57,7 +57,13 @@ function textsOf(path: string): string[] {
 
 it('redacts headers, URLs, variables, arguments, files, logs and SASL passwords', async () => {
   const reporters = ['default', 'html', 'blob', 'junit=reports/junit.xml'];
-  const flags = ['-j', '1', '--no-shrink', ...reporters.flatMap((one) => ['--reporter', one])];
+  const flags = [
+    '--seed=1',
+    '-j',
+    '1',
+    '--no-shrink',
+    ...reporters.flatMap((one) => ['--reporter', one]),
+  ];
   const run = await folder.ordeal('run', 'leaky.ts', ...flags);
   const replay = await folder.ordeal('replay', 'leaky.ts', '--seed', '1', '--logs', '--verify');
   expect([run.code, replay.stdout], run.stdout).toEqual([

@@ -28,7 +28,7 @@ it.skipIf('Bun' in globalThis)('names the service that leaks, not one that alloc
     'leak.ts',
     `export default { name: 'leak', description: 'Cache leaks.', machines: { ${machines} } };`,
   );
-  const ended = await folder.ordeal('run', 'leak.ts', '-j', '1');
+  const ended = await folder.ordeal('run', 'leak.ts', '--seed=1', '-j', '1');
   expect(ended, ended.stderr).toMatchObject({
     code: 2,
     stdout: expect.stringMatching(/ran out of memory: cache held \d+ MiB/),
@@ -50,6 +50,7 @@ it('frees the memory of a killed process whose timer is not due yet', async () =
       description: 'A large service is killed 20 times.',
       machines: { large: { entry: new URL('./large.mjs', import.meta.url), mayIdle: true } },
       phases: { chaosMs: 40_000 },
+      acceptGaps: ['loss-not-checked'],
       faults: {
         script: Array.from({ length: 20 }, (_, n) => (
           { kind: 'crash', target: 'large', atMs: n * 2_000, durationMs: 1_000 }
@@ -57,6 +58,6 @@ it('frees the memory of a killed process whose timer is not due yet', async () =
       },
     };`,
   );
-  const ended = await folder.ordeal('run', 'restarts.ts', '-j', '1');
+  const ended = await folder.ordeal('run', 'restarts.ts', '--seed=1', '-j', '1');
   expect(ended.code, ended.stdout + ended.stderr).toBe(0);
 });

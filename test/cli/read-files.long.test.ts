@@ -23,6 +23,7 @@ folder.write(
     description: 'A service reads a folder.',
     machines: { app: { entry: new URL('./service.js', import.meta.url) } },
     workload: { producers: 0, consumers: 0 },
+    acceptGaps: ['loss-not-checked'],
     phases: { warmUpMs: 0, chaosMs: 500, calmMs: 0 },
   };`,
 );

@@ -44,8 +44,8 @@ it('fails a service on a diagnostic only if the brokers are under test', async (
       `${duplicate.name}.ts`,
       `export default { ...${JSON.stringify(duplicate)}, ${fields} };\n`,
     );
-  write(`machines: ${machines}`);
-  const run = (flags: string) => ordeal(`run ${duplicate.name}.ts -j 1 --bug ${flags}`);
+  write(`machines: ${machines}, acceptGaps: ['loss-not-checked']`);
+  const run = (flags: string) => ordeal(`run ${duplicate.name}.ts --seed 1 -j 1 --bug ${flags}`);
   const { code, stdout } = await run('current-kafka');
   expect([code, stdout]).toEqual([0, expect.stringContaining('--bug current-kafka is on')]);
   const strict = await run('current-kafka --strict');

@@ -17,10 +17,11 @@ it('reruns after each edit, on a warm worker where it can, with the results of a
     console.error('scenario loaded');
     const request = (n) => (n === 0 && console.error('trial began'), {});
     export default { name: 'api', description: 'A server responds.', cluster: false, faults: {},
+      acceptGaps: ['loss-not-checked'],
       machines: { api: { entry: new URL('./main.ts', import.meta.url) } },
       load: [{ http: 'http://api:3000/', perSecond, request }], phases: { chaosMs: 1000, calmMs: 0 } };`,
   );
-  const words = ['run', 'api.ts', '-j', '1', '--no-shrink'];
+  const words = ['run', 'api.ts', '--seed=1', '-j', '1', '--no-shrink'];
   const watch = folder.start(...words, '--watch');
   let printed = '';
   watch.process.stderr.on('data', (text) => (printed += text));

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { generalGapNames } from '../../src/harness/run/gaps.ts';
 import { propertyLabel, renamedProperties } from '../../src/kafka-suite/checks/names.ts';
 import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
+import { builtInWarnings } from '../../src/services/checks/warning-rules.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
-import { generalGapNames } from '../../src/harness/run/gaps.ts';
-import { builtInWarnings } from '../../src/services/checks/warning-rules.ts';
 import { anchorsOf, fencesOf, filesIn, guides, pages, read, root, withoutFences } from './pages.ts';
 
 const written = pages.filter(

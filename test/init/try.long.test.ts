@@ -67,7 +67,15 @@ it('suggests flows that then cover each write, and that pass a run', async () =>
   const second = await tried(file);
   expect(second).toMatchObject({ code: 0, suggestions: [] });
   expect(second.effects.map(({ checks }) => checks.length)).toEqual([1, 2, 1, 1, 1]);
-  const { code, stdout } = await capturedIn(folder, 'run', file, '-j', '1', '--no-shrink');
+  const { code, stdout } = await capturedIn(
+    folder,
+    'run',
+    file,
+    '--seed=1',
+    '-j',
+    '1',
+    '--no-shrink',
+  );
   expect(code, stdout).toBe(0);
 });
 

@@ -146,7 +146,7 @@ it('logs in, and follows an id that the server generates', async () => {
   expect(written).not.toContain('sharedOutput');
   const edited = written.replace(/\}\);\n$/, 'faults: {}, phases: { chaosMs: 0, calmMs: 0 } });\n');
   writeFileSync(file, edited);
-  const run = await captured('run', file, '--output-dir', join(project, 'reports'));
+  const run = await captured('run', file, '--seed=1', '--output-dir', join(project, 'reports'));
   expect(run.code, run.stdout + run.stderr).toBe(0);
   await captured('init', project);
   expect(readFileSync(file, 'utf8')).toBe(edited);
