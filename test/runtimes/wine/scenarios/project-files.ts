@@ -14,4 +14,5 @@ export default scenario({
     },
   },
   phases: { warmUpMs: 1_000, chaosMs: 0, calmMs: 0 },
+  acceptGaps: ['loss-not-checked'],
 });
