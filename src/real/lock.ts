@@ -6,7 +6,7 @@
  */
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync } from 'node:sqlite';
 
 export interface DirectoryLock {
   release(): void;
@@ -30,7 +30,8 @@ export function lockDirectory(directory: string): DirectoryLock {
   const file = join(directory, '.lock');
   let database: DatabaseSync | undefined;
   try {
-    database = new DatabaseSync(file);
+    // An import would fail on an older Node, before the message that names the upgrade.
+    database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(file);
     database.exec('PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE');
   } catch (error) {
     database?.close();
