@@ -32,9 +32,12 @@ function warnedGaps({ measured, trial }: FinishedTrial): Gap[] {
   });
 }
 
-/** The kinds of `faults.random` that the plan has, and that Apache Kafka's nodes cannot get. */
-const kindsLeftOut = ({ measured, experiment }: FinishedTrial): Gap[] =>
-  (experiment.scenario.faults.random?.kinds ?? [])
+/**
+ * The kinds of `faults.random` that the plan has, and that Apache Kafka's nodes cannot get. A swarm
+ * plans none of them there.
+ */
+const kindsLeftOut = ({ measured, experiment: { scenario } }: FinishedTrial): Gap[] =>
+  (scenario.swarm ? [] : (scenario.faults.random?.kinds ?? []))
     .map((kind) => currentName(kind))
     .filter((kind) => measured.apacheKafka?.notInjected.includes(kind))
     .map((kind) => ({
