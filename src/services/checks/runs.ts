@@ -312,7 +312,7 @@ export class RunsCheck {
   /** The usual mistakes of a first scenario. */
   #hint(last: ServiceProcess | undefined): string {
     if (last === undefined) return '';
-    if (last.end?.code === 0)
+    if (hasQuit(this.#context, last))
       return ` (if it is meant to exit, set machines.${last.service}.restart)`;
     if (isUnconnected(last) && /broker|connect/i.test(last.error)) return ` (${unconnectedHint})`;
     const { machines, sourceRoot } = this.#context;
