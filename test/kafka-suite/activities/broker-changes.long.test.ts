@@ -52,7 +52,8 @@ describe('a change of brokers', () => {
     const crash = (target: string, atMs: number) =>
       ({ kind: 'crash', target, atMs, durationMs: 100 }) as const;
     const faults = { script: [crash('b4', 0), crash('b4', 6_000), crash('all brokers', 6_500)] };
-    const { result } = await run([add(4, 500), remove(4, 600)], { faults });
+    const acceptGaps = ['fault-without-effect:crash'];
+    const { result } = await run([add(4, 500), remove(4, 600)], { faults, acceptGaps });
     const skipped = 'b4 is not in the cluster at that time';
     expect(result.verdict).toBe('pass');
     expect(result.faults.map(({ withheld }) => withheld)).toEqual([skipped, skipped, null]);

@@ -102,7 +102,10 @@ it.each<[string, string, (scenario) => void]>([
   [
     'full-disk-recovery',
     'the disk has space again before the restart',
-    ({ faults }) => (faults.script[1].durationMs = 400),
+    (scenario) => {
+      scenario.faults.script[1].durationMs = 400;
+      scenario.acceptGaps = ['fault-without-effect:full-disk'];
+    },
   ],
   [
     'full-disk-recovery',
