@@ -260,7 +260,10 @@ describe.runIf(hasSupervisor())('the host of a process', () => {
     install(tool, 'exit 1');
     install(folder.file('service'), `$1 || exit 1; ${serve}`);
     const load = "[{ http: 'http://one:8080/', request: () => ({}) }]";
-    const given = idle({ command: ['./service', tool], mayIdle: false });
+    const given = idle(
+      { command: ['./service', tool], mayIdle: false },
+      { complete: true, acceptGaps: ['loss-not-checked'] },
+    );
     const file = folder.write(
       'idle.ts',
       `export default { ...${JSON.stringify(given)}, load: ${load} };`,

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -94,27 +94,26 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(fs.readdirSync(cache).filter((name) => name.endsWith('.draft'))).toEqual([]);
   });
 
-  it('leaves the notice about real starts to the merge, and stores no field for it', () => {
+  it('is inconclusive without real starts only in the merge of its shards', () => {
     const [file, blobs] = [join(folder, 'probe.ts'), join(folder, 'blobs')];
     const source = `import { probeScenario } from '${join(import.meta.dirname, 'probe.ts')}';
       export default probeScenario('${cwd}', { phases: { chaosMs: 1000, calmMs: 0 }, faults: {} }).scenario;`;
     fs.writeFileSync(file, source);
     const bin = join(import.meta.dirname, '../../../bin/ordeal.js');
-    const ctrfOf = (...words) => {
+    const ctrfOf = (code, ...words) => {
       const report = join(folder, 'ctrf.json');
       fs.rmSync(report, { force: true });
-      execFileSync(process.execPath, [bin, ...words, '--reporter', `ctrf=${report}`], {
-        cwd: folder,
-      });
+      const args = [bin, ...words, '--reporter', `ctrf=${report}`];
+      expect(spawnSync(process.execPath, args, { cwd: folder }).status).toBe(code);
       return fs.readFileSync(report, 'utf8');
     };
     for (const index of [1, 2]) {
       const blob = join(blobs, `${index}.json`);
       const shard = ['--runs', '2', '--shard', `${index}/2`, '--reporter', `blob=${blob}`];
-      expect(ctrfOf('run', file, ...shard)).not.toContain('--runs 10');
+      expect(ctrfOf(0, 'run', file, ...shard)).not.toContain('--runs 10');
       expect(JSON.parse(fs.readFileSync(blob, 'utf8')).end).not.toHaveProperty('isShard');
     }
-    expect(ctrfOf('report', '--merge', blobs)).toContain('--runs 10');
+    expect(ctrfOf(2, 'report', '--merge', blobs)).toContain('--runs 10');
   });
 
   it('has the same digests if the disk of the cache becomes full', () => {
