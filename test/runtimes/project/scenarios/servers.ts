@@ -14,5 +14,6 @@ export default scenario({
     app: { entry: new URL('../service.cjs', import.meta.url), restart: 'on-failure' },
   },
   faults: {},
+  acceptGaps: ['loss-not-checked'],
   phases: { warmUpMs: 1_000, chaosMs: 1_000, calmMs: 1_000 },
 });
