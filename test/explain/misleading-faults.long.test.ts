@@ -63,9 +63,12 @@ it('does not say that a service that is always too slow needs a fault to fail', 
   expect(text).not.toMatch(/needs (a|this) fault/);
 });
 
-it('calls a record redelivered if the service itself exits with code 0 each time', async () => {
-  const billing = { ...stage('orders payOrExit'), catchUpWithinMs: 100_000 };
-  expect((await storyOf({ billing }, [])).about.cause).toBe('redelivered');
+it.each([
+  [undefined, 'crash-loop exit code 0'],
+  ['always', 'redelivered'],
+])('with restart %s, gives repeated exits with code 0 the cause %s', async (restart, cause) => {
+  const billing = { ...stage('orders payOrExit'), catchUpWithinMs: 100_000, restart };
+  expect((await storyOf({ billing }, [])).about.cause).toBe(cause);
 });
 
 it.each([
