@@ -88,8 +88,8 @@ describe.runIf(hasSupervisor())('a process that writes, renames and deletes', ()
 
   it('leaves them as they were in each command that starts it', () => {
     const { project, env, args, machine, content } = host();
-    // The service exits on purpose, because some commands need a failure. A file that HOME hides
-    // would make it inconclusive.
+    // The service exits on purpose, because some of Ordeal's commands need a failed trial. A file
+    // that the empty HOME hides would make that trial inconclusive.
     for (const name of ['a', 'b', 'c']) fs.rmSync(join(env.HOME, name));
     const api = { ...machine, command: ['sh', '-c', 'sh change.sh "$@"; exit 1', 'sh', ...args] };
     const scenario = JSON.stringify(given({ api }, { load: [{ http, count: 1 }] }));
@@ -195,7 +195,7 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
       'kept',
       'main.cjs',
       'out',
-      'out/old',
+      ...(machine?.hostFiles ? [] : ['out/old']),
     ]);
     return result;
   }
@@ -210,7 +210,7 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
     expect(losing.violations).toMatchObject([{ about: { id: 'order-2' } }]);
   });
 
-  it.each(['', appending("'kept'")])(
+  it.each(['', appending("'kept'"), `fs.writeFileSync('kept', '\\n' + fs.readFileSync('kept'))`])(
     'counts no record from before the trial: %j',
     async (store) => {
       const { verdict, reason } = await run(store, (cwd) => lines(`${cwd}/kept`));
@@ -220,6 +220,13 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
       ]);
     },
   );
+
+  it("takes a file that is written with hostFiles for the trial's output", async () => {
+    const file = `${folderWith({})}/orders`;
+    const read = () => (fs.existsSync(file) ? lines(file) : []);
+    const { verdict } = await run(appending(JSON.stringify(file)), read, { hostFiles: true });
+    expect(verdict).toBe('pass');
+  });
 
   it('needs pathOf or sharedFiles for a file of which instances have their own', async () => {
     const [store, two] = [appending("'orders'"), { count: 2 }];

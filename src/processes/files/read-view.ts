@@ -78,14 +78,10 @@ export class ReadView {
       throw new Error(
         `several instances have their own ${path}: read each with pathOf(), or set sharedFiles: true in the scenario`,
       );
-    const earlier = isPlainFile(path) && isPlainFile(first) ? fs.readFileSync(path, 'utf8') : '';
-    if (
-      earlier &&
-      !isWithin(path, this.#workspace.directory) &&
-      fs.readFileSync(first, 'utf8').startsWith(earlier)
-    )
-      this.earlierTexts.set(path, earlier);
-    else this.earlierTexts.delete(path);
+    // With hostFiles, the host's file may be this trial's own output.
+    const isEarlier =
+      !isWithin(path, this.#workspace.directory) && !roots.some((one) => one.usesHostFiles);
+    if (isEarlier && isPlainFile(path)) this.earlierTexts.set(path, fs.readFileSync(path, 'utf8'));
     return [first];
   }
 

@@ -81,6 +81,7 @@ export const isPlainFile = (path: string): boolean =>
   fs.existsSync(path) && fs.statSync(path).isFile();
 
 export class Root {
+  readonly usesHostFiles: boolean;
   readonly path: string;
   readonly mounts: Mount[] = [];
   readonly shared: SharedViews | undefined;
@@ -111,6 +112,7 @@ export class Root {
     shared?: SharedViews,
     usesHostFiles = false,
   ) {
+    this.usesHostFiles = usesHostFiles;
     this.shared = shared;
     this.#newFolder = newFolder;
     this.path = newFolder();
