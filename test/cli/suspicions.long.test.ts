@@ -56,7 +56,7 @@ describe('a missed deadline', () => {
   });
 });
 
-it('a diagnostic that throws is only a gap, and a guarantee that throws is not', async () => {
+it('a diagnostic that throws is a gap, and a guarantee that throws is never a pass', async () => {
   const withTier = (tier) => ({
     ...named,
     ...scenarios.calm,

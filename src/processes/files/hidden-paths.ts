@@ -87,7 +87,8 @@ function whyHidden(given: string, files: InstanceFiles): string | null {
       : null;
   }
   const own = files.onHost(given);
-  // A missing file counts if the host has its folder, except in HOME, where programs create theirs.
+  // A missing file is blamed on hiding if the host has its folder. That does not hold in HOME,
+  // where programs create their own folders.
   const needed = [own, ...(own === given ? [dirname(own)] : [])].find(existsSync);
   if (needed === undefined) return null;
   const path = resolved(needed);

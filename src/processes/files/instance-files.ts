@@ -246,7 +246,7 @@ export class InstanceFiles {
       }
   }
 
-  /** A socket leads to a server of the host, unless it lies in an overlay. */
+  /** Without hostFiles, a named socket of the host is reachable only with realNetwork. */
   #addSockets(): void {
     const { launches, usesHostFiles, nameServer } = this.#parts;
     const texts = launches.flatMap(({ words, env }) => [...words, ...Object.values(env)]);

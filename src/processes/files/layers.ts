@@ -31,7 +31,10 @@ function entryIn(folders: readonly string[], name: string, hides?: typeof isOpaq
   return found;
 }
 
-/** Whether a folder was removed and made again, and so hides lower layers. Only C can read that. */
+/**
+ * Whether a folder was removed and made again, and so hides lower layers. Node cannot read that
+ * extended attribute, so the supervisor does.
+ */
 export const isOpaque = (folder: string): boolean =>
   spawnSync(supervisorPath(), ['--opaque', folder]).status === 0;
 
