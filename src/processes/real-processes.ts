@@ -7,7 +7,12 @@ import type { Strain } from '../harness/run/verdict.ts';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { Address } from '../host/network.ts';
 import { placeholder, type RealMachine } from '../services/commands/fields.ts';
-import type { CommandMachine, CommandRunner, RunningCommand } from '../services/commands/runner.ts';
+import type {
+  CommandMachine,
+  CommandRunner,
+  FilesUsed,
+  RunningCommand,
+} from '../services/commands/runner.ts';
 import type { Launch, Wiring } from '../services/commands/wiring.ts';
 import { addressName } from '../services/machines/router.ts';
 import { type OwnMachine, servicesIn } from '../services/machines/schema.ts';
@@ -106,7 +111,7 @@ export class RealProcesses implements CommandRunner {
       : [];
     const cwd = cwdOf(settings);
     const pathOf = (path: string): string =>
-      files ? this.#view!.pathIn(files.root, resolve(files.cwd, path)) : resolve(cwd, path);
+      files ? this.#view!.pathIn(files, path) : this.#view!.pathOnHost(resolve(cwd, path));
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch, pathOf };
     this.machines[machine.name] = real;
     const served = this.#wiring.portsOf(given.name);
@@ -173,12 +178,8 @@ export class RealProcesses implements CommandRunner {
     return call();
   }
 
-  read<T>(call: () => T | Promise<T>): Promise<T> {
-    return this.#view!.during(call);
-  }
-
-  get filesRead(): ReadonlyMap<string, string> | null {
-    return this.#view?.wasUsed ? this.#view.earlierTexts : null;
+  read<T>(call: () => T | Promise<T>, used: FilesUsed): Promise<T> {
+    return this.#view!.during(call, used);
   }
 
   strain(chaosUs: number): Strain | null {

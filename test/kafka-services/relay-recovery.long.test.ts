@@ -38,6 +38,8 @@ const handles = () => ({ expect: [handled({ from: 'orders' })] });
 const reading = (ends) => ({
   machines: { idle: { command: ['sleep', '100000'], mayIdle: true } },
   expect: paid(ends),
+  // These tests return the outputs from a variable.
+  acceptGaps: ['old-records'],
 });
 
 const stops = (api) => api.never();

@@ -1,8 +1,12 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { on, once } from 'node:events';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { isDeepStrictEqual } from 'node:util';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { flow, trial } from '../../src/index.ts';
+import { freePorts } from '../cli/served-cluster.ts';
 import { bin } from './containers/kit.ts';
 import { hasSupervisor, phases } from './kit.ts';
 
@@ -86,14 +90,53 @@ describe.runIf(hasSupervisor())('a process that writes, renames and deletes', ()
     expect(content()).toEqual(before);
   });
 
-  it('leaves them as they were in each command that starts it', () => {
+  /** The service exits on purpose, because some of Ordeal's commands need a failed trial. */
+  function exitingService(more = {}) {
     const { project, env, args, machine, content } = host();
-    // The service exits on purpose, because some of Ordeal's commands need a failed trial. A file
-    // that the empty HOME hides would make that trial inconclusive.
+    // A file that the empty HOME hides would make that trial inconclusive.
     for (const name of ['a', 'b', 'c']) fs.rmSync(join(env.HOME, name));
     const api = { ...machine, command: ['sh', '-c', 'sh change.sh "$@"; exit 1', 'sh', ...args] };
-    const scenario = JSON.stringify(given({ api }, { load: [{ http, count: 1 }] }));
+    const scenario = JSON.stringify(given({ api }, { load: [{ http, count: 1 }], ...more }));
     const file = join(folderWith({ 'files.mjs': `export default ${scenario};` }), 'files.mjs');
+    const options = { cwd: project, env: { ...process.env, ...env }, encoding: 'utf8' };
+    return { file, args, options, content };
+  }
+
+  /** Returns the first output that matches, and ends the program with the test. */
+  async function startUntil(pattern, program, words, options) {
+    const child = spawn(program, words, options);
+    const closed = once(child, 'close');
+    onTestFinished(async () => void (child.kill('SIGINT') && (await closed)));
+    for await (const [text] of on(child.stdout, 'data', { close: ['end'] }))
+      if (pattern.test(text)) return pattern.exec(text)[0];
+    throw new Error(`${words.join(' ')} ended`);
+  }
+
+  it("leaves the host's files as they were in play", async () => {
+    const { file, options, content } = exitingService({ cluster: {} });
+    const before = content();
+    const words = [bin, 'play', file, '--port', '0'];
+    const url = await startUntil(/http:\S+/, process.execPath, words, options);
+    expect((await (await fetch(url)).text()).includes('changed all')).toBe(true);
+    expect(content()).toEqual(before);
+  });
+
+  const hasRedis = process.env.CI !== undefined || !spawnSync('redis-server', ['-v']).error;
+  it.runIf(hasRedis)("leaves the host's files as they were in a worker", async () => {
+    const { file, options, content } = exitingService();
+    const before = content();
+    const port = String(await freePorts(1));
+    const flags = ['--port', port, '--bind', '127.0.0.1', '--save', ''];
+    await startUntil(/Ready to accept/, 'redis-server', flags, { cwd: dirname(file) });
+    const queue = ['--queue', `redis://127.0.0.1:${port}`, '-j', '1'];
+    await startUntil(/ready/, process.execPath, [bin, 'worker', ...queue], options);
+    const words = [bin, 'run', file, '--seed', '1', '--no-shrink', ...queue];
+    expect(spawnSync(process.execPath, words, options).stdout).toContain('changed all');
+    expect(content()).toEqual(before);
+  });
+
+  it("leaves the host's files as they were in every other command that starts it", () => {
+    const { file, args, options, content } = exitingService();
     const before = content();
     const seed = [file, '--seed', '1'];
     for (const words of [
@@ -106,7 +149,6 @@ describe.runIf(hasSupervisor())('a process that writes, renames and deletes', ()
       ['try', file],
       ['init', '--command', `sh -c 'sh change.sh ${args.join(' ')} && exit 7'`],
     ]) {
-      const options = { cwd: project, env: { ...process.env, ...env }, encoding: 'utf8' };
       const { stdout, stderr } = spawnSync(process.execPath, [bin, ...words], options);
       expect(stdout + stderr, words[0]).toMatch(/changed all|exit code 7/);
       expect(content(), words[0]).toEqual(before);
@@ -216,16 +258,22 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
       const { verdict, reason } = await run(store, (cwd) => lines(`${cwd}/kept`));
       expect([verdict, reason]).toEqual([
         'inconclusive',
-        expect.stringContaining('kept had order-0'),
+        expect.stringContaining('it reads kept, which was on the host'),
       ]);
     },
   );
 
-  it("takes a file that is written with hostFiles for the trial's output", async () => {
+  it('counts the records in a file of the host only if the scenario accepts that file', async () => {
     const file = `${folderWith({})}/orders`;
     const read = () => (fs.existsSync(file) ? lines(file) : []);
-    const { verdict } = await run(appending(JSON.stringify(file)), read, { hostFiles: true });
-    expect(verdict).toBe('pass');
+    const writing = (more) => run(appending(JSON.stringify(file)), read, { hostFiles: true }, more);
+    expect((await writing({ acceptGaps: ['old-records:orders'] })).verdict).toBe('pass');
+    expect((await writing()).reason).toContain("acceptGaps: ['old-records:orders']");
+  });
+
+  it('counts no name that a folder had before the trial', async () => {
+    const { reason } = await run('', (cwd) => fs.readdirSync(cwd));
+    expect(reason).toMatch(/it reads ordeal-files-\w+, which was on the host/);
   });
 
   it('needs pathOf or sharedFiles for a file of which instances have their own', async () => {
@@ -248,8 +296,79 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
     const store = appending("'orders'");
     expect(await run(store, (cwd) => cat(`${cwd}/orders`))).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining("machines['api'].pathOf(path)"),
+      reason: expect.stringContaining("machines['NAME'].pathOf(path)"),
     });
     expect((await run(store, (_, { api }) => cat(api.pathOf('orders')))).verdict).toBe('pass');
+  });
+});
+
+describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
+  const orders = [0, 1, 2, 3].map((n) => `order-${n}`);
+  const idsIn = (path) => {
+    using database = new DatabaseSync(path);
+    const rows = database.prepare('select id from orders').all();
+    return rows.map(({ id }) => id);
+  };
+  const byPathOf = (_, { api }) => idsIn(api.pathOf('data/orders.db'));
+  const accepting = { acceptGaps: ['old-records:orders.db'] };
+
+  /** `old` are the rows that the project has, in a journal that SQLite merges when it opens it. */
+  async function run(old, readIn, stores, more = {}) {
+    const source = `require('http').createServer(async (request, response) => {
+        const order = await require('stream/consumers').text(request);
+        if (${stores}) {
+          using db = new (require('node:sqlite').DatabaseSync)('data/orders.db');
+          db.exec('create table if not exists orders (id text)');
+          db.prepare('insert into orders values (?)').run(order);
+        }
+        response.end();
+      }).listen(8080)`;
+    const cwd = folderWith({ 'main.cjs': source, 'data/.gitkeep': '' });
+    if (old !== null) {
+      const made = folderWith({});
+      using database = new DatabaseSync(`${made}/orders.db`);
+      database.exec('pragma journal_mode = wal; create table orders (id text)');
+      for (const id of old) database.prepare('insert into orders values (?)').run(id);
+      fs.cpSync(made, `${cwd}/data`, { recursive: true });
+    }
+    const before = contentOf(cwd);
+    const to = { read: (machines) => readIn(cwd, machines) };
+    const id = ({ value }) => (value === 'fixture' ? null : value);
+    const api = { command: ['node', 'main.cjs'], cwd, catchUpWithinMs: 2_000 };
+    const flows = [flow({ from: { http }, to, id })];
+    const { result } = await trial(given({ api }, { expect: flows, complete: true, ...more }));
+    return { ...result, isHostUnchanged: isDeepStrictEqual(contentOf(cwd), before) };
+  }
+
+  it.each([
+    ['the file', byPathOf, 'orders.db'],
+    ['its folder', (_, { api }) => idsIn(`${api.pathOf('data')}/orders.db`), 'data'],
+  ])('counts no old row that it finds through pathOf of %s', async (_, readIn, name) => {
+    expect(await run(orders, readIn, false)).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining(`acceptGaps: ['old-records:${name}']`),
+      isHostUnchanged: true,
+    });
+  });
+
+  it.each([
+    ['old rows', orders, false],
+    ['only a fixture', ['fixture'], true],
+  ])("is told to use pathOf if it finds %s at the host's path", async (_, old, stores) => {
+    expect(await run(old, (cwd) => idsIn(`${cwd}/data/orders.db`), stores)).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('pathOf(path)'),
+      violations: [],
+    });
+  });
+
+  it.each([
+    ['a new file', null, {}],
+    ['an accepted fixture', ['fixture'], accepting],
+  ])('passes a correct service and fails a losing one, with %s', async (_, old, more) => {
+    const correct = await run(old, byPathOf, true, more);
+    expect(correct, correct.reason).toMatchObject({ verdict: 'pass', isHostUnchanged: true });
+    const losing = await run(old, byPathOf, "order !== 'order-2'", more);
+    expect(losing.violations).toMatchObject([{ about: { id: 'order-2' } }]);
   });
 });

@@ -194,19 +194,6 @@ export class InstanceFiles {
     return upper && firstFileIn(upper);
   }
 
-  /** A file that it has written, and that the host does not see. */
-  get unseenByHost(): string | undefined {
-    const { mounts, shared, path } = this.root;
-    const copies = new Map(
-      mounts.flatMap(({ source, layers }) => (layers ? [[layers.upper, source]] : [])),
-    );
-    for (const [copy, folder] of copies.set(shared?.temporary ?? join(path, 'tmp'), '/tmp')) {
-      const name = firstFileIn(copy);
-      if (name !== undefined) return join(folder, name);
-    }
-    return undefined;
-  }
-
   /** Whether a path inside exists. */
   has(path: string): boolean {
     return layersOf(this.root.stackAt(path)).length > 0;

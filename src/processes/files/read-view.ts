@@ -5,9 +5,10 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import fs from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isInstalled } from '../../base/paths.ts';
+import type { FilesUsed } from '../../services/commands/runner.ts';
 import { syncNamedImports } from '../../sim/ambient.ts';
 import type { Workspace } from '../workspace.ts';
 import { isOpaque, layersOf } from './layers.ts';
@@ -18,14 +19,34 @@ type Call = (path: unknown, ...rest: unknown[]) => unknown;
 const reading = 'access createReadStream exists lstat open opendir readFile readdir stat'.split(
   ' ',
 );
-const current = new AsyncLocalStorage<(path: string) => string>();
+/** Libraries read the host's settings there, and no service keeps its outputs there. */
+const systemFolders = ['/etc', '/proc', '/sys', '/usr/lib', '/usr/share'];
+const current = new AsyncLocalStorage<{
+  readonly used: FilesUsed;
+  /** `lists`: the call returns the names in a folder. */
+  pathOf(path: string, lists: boolean): string;
+}>();
 const redirecting = new WeakSet<Call>();
 
+interface Instance {
+  readonly root: Root;
+  readonly cwd: string;
+  /** Missing for an image. */
+  readonly hostCwd?: string;
+}
+
+/**
+ * Whether the file or folder that `read` gets may have records from before the trial: one of its
+ * `originals` has content, or an entry that is still there. Names such as `.gitkeep` do not count.
+ */
+function holdsOld(shown: string, originals: readonly string[]): boolean {
+  if (isPlainFile(shown))
+    return originals.some((one) => isPlainFile(one) && fs.statSync(one).size > 0);
+  const names = isFolder(shown) ? fs.readdirSync(shown).filter((one) => one[0] !== '.') : [];
+  return names.some((name) => originals.some((one) => fs.existsSync(join(one, name))));
+}
+
 export class ReadView {
-  /** Whether a `read` has asked for a file in a way that shows it the trial's. */
-  wasUsed = false;
-  /** By path, what a file that `read` has seen already held on the host before the trial. */
-  readonly earlierTexts = new Map<string, string>();
   readonly #workspace: Workspace;
   readonly #instances: ReadonlyMap<string, { readonly root: Root }>;
   #reads = 0;
@@ -36,52 +57,105 @@ export class ReadView {
   }
 
   /** Within `read`, the functions of `node:fs` that read see what the instances see. */
-  async during<T>(read: () => T | Promise<T>): Promise<T> {
+  async during<T>(read: () => T | Promise<T>, used: FilesUsed): Promise<T> {
     redirectReads();
     this.#reads++;
     try {
-      return await current.run((path) => this.#ofAll(path), read);
+      const pathOf = (path: string, lists: boolean): string => this.#ofAll(path, lists, used);
+      return await current.run({ used, pathOf }, read);
     } finally {
       const copies = join(this.#workspace.directory, '.read');
       if (--this.#reads === 0) fs.rmSync(copies, { recursive: true, force: true });
     }
   }
 
-  /** The host's path of what one instance has at an absolute path. It may not exist. */
-  pathIn(root: Root, path: string): string {
-    return current.exit(() => this.#merged([root], path));
+  /** The host's path of what one instance has at `given`. It may not exist. */
+  pathIn({ root, cwd, hostCwd }: Instance, given: string): string {
+    const used = current.getStore()?.used;
+    return current.exit(() => {
+      const path = resolve(cwd, given);
+      const shown = this.#merged([root], path);
+      const originals = [
+        ...this.#originals([root], path),
+        ...(hostCwd ? [resolve(hostCwd, given)] : []),
+      ];
+      if (used && holdsOld(shown, originals)) used.oldFiles.add(basename(originals.at(-1)!));
+      return root.usesHostFiles ? shown : this.#openable(root, path, shown);
+    });
   }
 
-  #ofAll(given: string): string {
-    this.wasUsed = true;
-    // The scratch folders and the modules of `read` are the host's.
-    if (isWithin(given, this.#workspace.directory) || isInstalled(given)) return given;
+  /** The same for a process that runs directly on the host. */
+  pathOnHost(path: string): string {
+    if (current.exit(() => holdsOld(path, [path])))
+      current.getStore()?.used.oldFiles.add(basename(path));
+    return path;
+  }
+
+  #isOwn(path: string): boolean {
+    return isWithin(path, this.#workspace.directory);
+  }
+
+  #ofAll(given: string, lists: boolean, used: FilesUsed): string {
+    if (isInstalled(given)) return given;
     const roots = [...this.#instances.values()].map(({ root }) => root);
-    return roots.length === 0 ? given : this.#merged(roots, resolved(given));
+    // The scratch folders and the copies of `pathIn` need no look-up.
+    const shown =
+      this.#isOwn(given) || roots.length === 0 ? given : this.#merged(roots, resolved(given));
+    if (systemFolders.some((folder) => isWithin(given, folder))) return shown;
+    used.hasLooked = true;
+    if (this.#isOwn(given) || (!lists && isFolder(shown))) return shown;
+    if (holdsOld(shown, [given, ...this.#originals(roots, resolved(given))]))
+      used.oldFiles.add(basename(given));
+    return shown;
+  }
+
+  /** Where the host or an image has a path, whatever the trial has written over it. */
+  #originals(roots: readonly Root[], path: string): string[] {
+    return roots
+      .map((root) => root.stackAt(path))
+      .flatMap(({ folders, rest }) => folders.map((folder) => join(folder, rest)))
+      .filter((one) => !this.#isOwn(one));
+  }
+
+  #newPath(name = 'copy'): string {
+    return join(fs.mkdtempSync(`${this.#workspace.folder('.read')}/`), name);
   }
 
   #merged(roots: readonly Root[], path: string): string {
-    this.wasUsed = true;
-    const copy = (): string => join(fs.mkdtempSync(`${this.#workspace.folder('.read')}/`), 'copy');
     const layers = this.#layersOf(roots, path);
-    if (layers.length === 0) return copy();
-    return layers.length === 1 ? layers[0]! : this.#copy(roots, path, layers, copy());
+    if (layers.length === 0) return this.#newPath();
+    return layers.length === 1 ? layers[0]! : this.#copy(roots, path, layers, this.#newPath());
+  }
+
+  /**
+   * A library may write what it opens, as SQLite does when it finds a journal, so it gets a copy. A
+   * file is copied with those whose names begin with its own, such as `orders.db-wal`.
+   */
+  #openable(root: Root, path: string, shown: string): string {
+    if (isFolder(shown) && !this.#isOwn(shown))
+      return this.#copy([root], path, [shown], this.#newPath());
+    if (!isPlainFile(shown)) return shown;
+    const [folder, copy] = [dirname(path), this.#newPath(basename(path))];
+    const names = this.#layersOf([root], folder).flatMap((layer) => fs.readdirSync(layer));
+    for (const name of new Set([basename(path), ...names])) {
+      const [file] = name.startsWith(basename(path))
+        ? this.#layersOf([root], join(folder, name))
+        : [];
+      if (file && isPlainFile(file)) fs.copyFileSync(file, join(dirname(copy), name));
+    }
+    return copy;
   }
 
   /** One file, or the folders to merge. A file that an instance has written comes first. */
   #layersOf(roots: readonly Root[], path: string): string[] {
     const all = [...new Set(roots.flatMap((root) => layersOf(root.stackAt(path), isOpaque)))];
     if (all.every(isFolder)) return all;
-    const written = all.filter((one) => isWithin(one, this.#workspace.directory));
+    const written = all.filter((one) => this.#isOwn(one));
     const [first = all[0]!, ...others] = written.filter(isPlainFile);
     if (others.some((one) => !fs.readFileSync(one).equals(fs.readFileSync(first))))
       throw new Error(
         `several instances have their own ${path}: read each with pathOf(), or set sharedFiles: true in the scenario`,
       );
-    // With hostFiles, the host's file may be this trial's own output.
-    const isEarlier =
-      !isWithin(path, this.#workspace.directory) && !roots.some((one) => one.usesHostFiles);
-    if (isEarlier && isPlainFile(path)) this.earlierTexts.set(path, fs.readFileSync(path, 'utf8'));
     return [first];
   }
 
@@ -106,13 +180,13 @@ function redirectReads(): void {
       if (original === undefined || redirecting.has(original)) continue;
       module[name] = new Proxy(original, {
         apply(call, self, [path, ...rest]) {
-          const pathOf = current.getStore();
+          const pathOf = current.getStore()?.pathOf;
           const text = path instanceof URL ? fileURLToPath(path) : path;
           const writes = /^open(Sync)?$/.test(name) && /^[aw]/.test(String(rest[0]));
           if (!pathOf || typeof text !== 'string' || writes) return call.call(self, path, ...rest);
           return call.call(
             self,
-            current.exit(() => pathOf(resolve(text))),
+            current.exit(() => pathOf(resolve(text), name.includes('dir'))),
             ...rest,
           );
         },

@@ -1,7 +1,7 @@
 /** Runs the `command` machines of one trial on the virtual clock. */
 
 import { writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { RealMachine } from '../../services/commands/fields.ts';
@@ -9,6 +9,7 @@ import { scratchPath, signalNumberOf } from '../../services/commands/fields.ts';
 import type {
   CommandMachine,
   CommandRunner,
+  FilesUsed,
   RunningCommand,
 } from '../../services/commands/runner.ts';
 import type { StackRequest } from '../../services/commands/stacks.ts';
@@ -131,12 +132,8 @@ export class VirtualProcesses implements CommandRunner {
     return this.#outside.call(call);
   }
 
-  read<T>(call: () => T | Promise<T>): Promise<T> {
-    return this.outside(() => this.#view!.during(call));
-  }
-
-  get filesRead(): ReadonlyMap<string, string> | null {
-    return this.#view?.wasUsed ? this.#view.earlierTexts : null;
+  read<T>(call: () => T | Promise<T>, used: FilesUsed): Promise<T> {
+    return this.outside(() => this.#view!.during(call, used));
   }
 
   get outsideOverheadUs(): number {
@@ -205,7 +202,8 @@ export class VirtualProcesses implements CommandRunner {
     const port = await this.#serve(given);
     const scratch = giveTo(user, workspace.folder(name));
     root.bind(scratch, scratchPath);
-    const pathOf = (path: string): string => this.#view!.pathIn(root, resolve(files.cwd, path));
+    const instance = isImage ? { root, cwd: files.cwd } : files;
+    const pathOf = (path: string): string => this.#view!.pathIn(instance, path);
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch, pathOf };
     this.machines[name] = real;
     const { addresses, all, first, health } = await startStepsOf(

@@ -32,15 +32,3 @@ export function noteDiskLimits({ commands, world }: ServiceTrial, services: Serv
     findings.warnings.add('loss-not-read', name, message);
   }
 }
-
-/** Only `node:fs` and `pathOf` show a flow's `read` the trial's files. It may have used neither. */
-export function noteUnseenFiles({ commands }: ServiceTrial, { readEnds, context }: Services): void {
-  const hasServer = [...context.declared.values()].some(({ isCommand }) => isCommand);
-  if (commands!.filesRead || hasServer || !readEnds.some(({ isEmpty }) => isEmpty)) return;
-  for (const [name, { unseenByHost }] of commands!.files) {
-    const service = context.processes.on(name)[0]?.service;
-    if (unseenByHost === undefined || service === undefined) continue;
-    const message = `read found no record, and did not look at the files that ${name} wrote, such as ${unseenByHost}: open such a file at machines['${name}'].pathOf(path), where machines is the parameter of read`;
-    context.findings.lacks.set(service, message);
-  }
-}

@@ -4,6 +4,7 @@
  */
 
 import { secondsToMicros } from '../../base/time.ts';
+import { acceptLine } from '../../harness/run/accepted-gaps.ts';
 import type { ServiceContext } from '../context.ts';
 import type { EventOrigin } from '../effects/effects.ts';
 import { byMention, hasWord } from '../effects/table/words.ts';
@@ -20,7 +21,7 @@ import { pollWhile } from '../machines/poll.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
 import type { StoryStep } from '../story/steps.ts';
 import type { Story } from '../story/story.ts';
-import type { CommandRunner } from './runner.ts';
+import type { CommandRunner, FilesUsed } from './runner.ts';
 import { timeLimit } from './time-limit.ts';
 
 type Request = EventOrigin & { readonly server?: string };
@@ -34,6 +35,8 @@ export class ReadEnd implements EndSource {
   readonly #context: ServiceContext;
   readonly #end: DeclaredEnd;
   readonly #commands: CommandRunner;
+  readonly #files: FilesUsed = { hasLooked: false, oldFiles: new Set() };
+  #hasUsedMachines = false;
   #entries: readonly Entry[] = [];
   #failures = 0;
   #state: 'idle' | 'reading' | 'final' | 'located' = 'idle';
@@ -42,10 +45,6 @@ export class ReadEnd implements EndSource {
     this.#context = context;
     this.#end = end;
     this.#commands = commands;
-  }
-
-  get isEmpty(): boolean {
-    return this.#entries.length === 0;
   }
 
   /** Until `finish`, it returns what the previous call has caused to be read. */
@@ -74,6 +73,31 @@ export class ReadEnd implements EndSource {
     const hasTime = timeLimit(trial, readsWithinUs);
     await pollWhile(trial, () => results.length === 0 && hasTime());
     this.#take(results[0] ?? tooSlow, true);
+    this.#checkAge(trial.scenario.acceptGaps ?? []);
+  }
+
+  /** A record from before the trial looks like an output, and so could hide a loss. */
+  #checkAge(accepted: readonly string[]): void {
+    const doubts = new Map<string, string>();
+    for (const name of this.#files.oldFiles)
+      doubts.set(
+        name,
+        `it reads ${name}, which was on the host before the trial, and an old record could hide a loss. Delete ${name}`,
+      );
+    if (!this.#files.hasLooked && !this.#hasUsedMachines)
+      doubts.set(
+        this.#end.name,
+        "it uses neither node:fs nor its parameter, so it may see only the host's old files, which could hide a loss. Open a file at machines['NAME'].pathOf(path)",
+      );
+    for (const subject of doubts.keys()) {
+      const message = `${subject} may have records from before the trial`;
+      this.#context.findings.warnings.add('old-records', subject, message);
+    }
+    const entryOf = (subject: string): string => `old-records:${subject}`;
+    const open = [...doubts.keys()].filter((one) => !accepted.includes(entryOf(one)));
+    if (open[0] === undefined || accepted.includes('old-records')) return;
+    const line = acceptLine([...accepted, ...open.map(entryOf)]);
+    this.problem ??= `${doubts.get(open[0])}. Or, if it returns no old output, give the scenario ${line}`;
   }
 
   /** A problem ends the wait for outputs, so it stands even if a later read succeeds. */
@@ -100,7 +124,13 @@ export class ReadEnd implements EndSource {
   }
 
   async #read(): Promise<Entry[]> {
-    const rows = await this.#commands.read(() => this.#end.read!(this.#commands.machines));
+    const machines = new Proxy(this.#commands.machines, {
+      get: (all, name: string) => {
+        this.#hasUsedMachines = true;
+        return all[name];
+      },
+    });
+    const rows = await this.#commands.read(() => this.#end.read!(machines), this.#files);
     if (!Array.isArray(rows)) throw new Error('read must return an array of records');
     const origin = { machine: this.#end.name, incarnation: 0, atUs: this.#context.now() };
     const exact = (_: string, one: unknown): unknown => (typeof one === 'bigint' ? `${one}` : one);
@@ -122,9 +152,6 @@ export class ReadEnd implements EndSource {
     const mentioning = byMention(requests, ({ sent }) => sent);
     const origins = new Map<Entry, Request | undefined>();
     for (const [id, copies] of Map.groupBy(this.#entries, (one) => itemOf(one).ids[0] ?? '')) {
-      const [stale] =
-        [...(this.#commands.filesRead ?? [])].find(([, text]) => id && hasWord(text, id)) ?? [];
-      if (stale) this.problem ??= `${stale} had ${id} before the trial: delete or empty that file`;
       const found = mentioning(id);
       if (copies.length > 1 && copies.length !== found.length) continue;
       for (const [at, copy] of copies.entries()) origins.set(copy, found[at]?.origin);

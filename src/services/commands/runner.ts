@@ -55,16 +55,21 @@ export interface RunningCommand {
   whyUnhealthy?(): string | null;
 }
 
+/** What the calls of a flow's `read` have done with files. */
+export interface FilesUsed {
+  /** Whether it has asked `node:fs` for a file that could be an output. */
+  hasLooked: boolean;
+  /** The names of the files and folders that it got, and that had content before the trial. */
+  readonly oldFiles: Set<string>;
+}
+
 export interface CommandRunner {
   /** By instance. */
   readonly machines: Readonly<Record<string, RealMachine>>;
   /** The entries of `machines` that set `realNetwork`. */
   readonly shared: ReadonlySet<string>;
   /** By isolated instance that is no set-up program. */
-  readonly files: ReadonlyMap<
-    string,
-    { readonly written: string | undefined; readonly unseenByHost?: string | undefined }
-  >;
+  readonly files: ReadonlyMap<string, { readonly written: string | undefined }>;
   readonly isRealTime: boolean;
   /** Why the seed does not determine the trial so far; null if it does. */
   readonly whyInexact: string | null;
@@ -76,8 +81,6 @@ export interface CommandRunner {
   readonly deniedPaths: ReadonlyMap<string, DeniedPath>;
   /** After `close`: set if a process could read the processor's real time. */
   readonly hostCounter?: { readonly about: string; readonly message: string } | undefined;
-  /** By path, what the files that a `read` saw held before the trial. Null if it saw no file. */
-  readonly filesRead: ReadonlyMap<string, string> | null;
   /** By instance, a file that a power loss has spared, because others share it. */
   readonly sparedFiles?: ReadonlyMap<string, string>;
   /** The instances that began with snapshots, each with the reason if it went on without them. */
@@ -94,8 +97,8 @@ export interface CommandRunner {
   add(machine: CommandMachine): Promise<RunningCommand>;
   /** Runs a function of the scenario that uses real files or sockets. */
   outside<T>(call: () => T | Promise<T>): Promise<T>;
-  /** The same for a flow's `read`, which sees the files of the trial. */
-  read<T>(call: () => T | Promise<T>): Promise<T>;
+  /** The same for a flow's `read`, which sees the files of the trial. It adds to `used`. */
+  read<T>(call: () => T | Promise<T>, used: FilesUsed): Promise<T>;
   /** The virtual time that Ordeal has added to the round trips of those functions so far. */
   readonly outsideOverheadUs?: number;
   /** Stalls before `chaosUs`, when code is loaded, weigh less. */

@@ -119,8 +119,6 @@ export class FlowCheck {
     this.#problem ??= this.#unreadable;
     this.error = this.#problem;
     this.#unlessBroken(() => this.#conclude(isBlocked));
-    // A `read` end finds stale records only when it has their ids.
-    this.#problem = this.#unreadable ?? this.#problem;
     if (this.#problem !== null)
       this.#context.findings.inconclusive.push(`${this.name}: ${this.#problem}`);
   }

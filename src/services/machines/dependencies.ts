@@ -2,7 +2,7 @@
 
 import { microsToMs, msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
-import { noteDiskLimits, noteUnseenFiles } from '../commands/disks.ts';
+import { noteDiskLimits } from '../commands/disks.ts';
 import { beatUs } from '../commands/snapshots.ts';
 import { timeLimit } from '../commands/time-limit.ts';
 import type { DependencyTrial } from '../dependency.ts';
@@ -98,7 +98,6 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
   if (trial.commands === null) return;
   for (const end of services.readEnds) await end.finish(trial);
   noteDiskLimits(trial, services);
-  noteUnseenFiles(trial, services);
   const { files } = trial.commands;
   for (const [name, { written }] of files.size > 1 && !trial.scenario.sharedFiles ? files : [])
     if (written !== undefined)

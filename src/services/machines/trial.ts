@@ -22,6 +22,7 @@ export interface ServiceTrial
   extends Pick<TrialContext, 'world' | 'plan' | 'times' | 'runUntil' | 'runWhile'> {
   readonly scenario: HasMachines &
     Record<'load' | 'expect', readonly unknown[]> & {
+      readonly acceptGaps?: readonly string[] | undefined;
       readonly sharedFiles?: boolean | undefined;
       readonly snapshots?: boolean | undefined;
       readonly fileSystem?: FileSystem | undefined;
