@@ -258,22 +258,27 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
       const { verdict, reason } = await run(store, (cwd) => lines(`${cwd}/kept`));
       expect([verdict, reason]).toEqual([
         'inconclusive',
-        expect.stringContaining('it reads kept, which was on the host'),
+        expect.stringContaining('kept was not empty before the trial'),
       ]);
     },
   );
 
-  it('counts the records in a file of the host only if the scenario accepts that file', async () => {
+  it('counts the records that are written with hostFiles only if the scenario accepts that', async () => {
     const file = `${folderWith({})}/orders`;
     const read = () => (fs.existsSync(file) ? lines(file) : []);
     const writing = (more) => run(appending(JSON.stringify(file)), read, { hostFiles: true }, more);
-    expect((await writing({ acceptGaps: ['old-records:orders'] })).verdict).toBe('pass');
-    expect((await writing()).reason).toContain("acceptGaps: ['old-records:orders']");
+    expect((await writing({ acceptGaps: ['old-records:hostFiles'] })).verdict).toBe('pass');
+    expect((await writing()).reason).toContain("acceptGaps: ['old-records:hostFiles']");
   });
 
-  it('counts no name that a folder had before the trial', async () => {
+  it('is inconclusive if it lists a folder that had files before the trial', async () => {
     const { reason } = await run('', (cwd) => fs.readdirSync(cwd));
-    expect(reason).toMatch(/it reads ordeal-files-\w+, which was on the host/);
+    expect(reason).toContain("acceptGaps: ['old-records:.']");
+  });
+
+  it('shows a loss if the service never creates its file', async () => {
+    const read = (cwd) => (fs.existsSync(`${cwd}/orders`) ? lines(`${cwd}/orders`) : []);
+    expect((await run('', read)).violations).toMatchObject([{ about: { id: 'order-0' } }]);
   });
 
   it('needs pathOf or sharedFiles for a file of which instances have their own', async () => {
@@ -296,7 +301,7 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
     const store = appending("'orders'");
     expect(await run(store, (cwd) => cat(`${cwd}/orders`))).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining("machines['NAME'].pathOf(path)"),
+      reason: expect.stringContaining('api.pathOf('),
     });
     expect((await run(store, (_, { api }) => cat(api.pathOf('orders')))).verdict).toBe('pass');
   });
@@ -310,7 +315,7 @@ describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
     return rows.map(({ id }) => id);
   };
   const byPathOf = (_, { api }) => idsIn(api.pathOf('data/orders.db'));
-  const accepting = { acceptGaps: ['old-records:orders.db'] };
+  const accepting = { acceptGaps: ['old-records:data/orders.db'] };
 
   /** `old` are the rows that the project has, in a journal that SQLite merges when it opens it. */
   async function run(old, readIn, stores, more = {}) {
@@ -341,8 +346,9 @@ describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
   }
 
   it.each([
-    ['the file', byPathOf, 'orders.db'],
+    ['the file', byPathOf, 'data/orders.db'],
     ['its folder', (_, { api }) => idsIn(`${api.pathOf('data')}/orders.db`), 'data'],
+    ['the project', (_, { api }) => idsIn(`${api.pathOf('.')}/data/orders.db`), '.'],
   ])('counts no old row that it finds through pathOf of %s', async (_, readIn, name) => {
     expect(await run(orders, readIn, false)).toMatchObject({
       verdict: 'inconclusive',
@@ -355,9 +361,11 @@ describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
     ['old rows', orders, false],
     ['only a fixture', ['fixture'], true],
   ])("is told to use pathOf if it finds %s at the host's path", async (_, old, stores) => {
-    expect(await run(old, (cwd) => idsIn(`${cwd}/data/orders.db`), stores)).toMatchObject({
+    // A look-up of a machine or of a folder does not show it the trial's database.
+    const read = (cwd, { api }) => api && fs.existsSync(cwd) && idsIn(`${cwd}/data/orders.db`);
+    expect(await run(old, read, stores)).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('pathOf(path)'),
+      reason: expect.stringContaining('api.pathOf('),
       violations: [],
     });
   });

@@ -5,13 +5,14 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import fs from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isInstalled } from '../../base/paths.ts';
 import type { FilesUsed } from '../../services/commands/runner.ts';
 import { syncNamedImports } from '../../sim/ambient.ts';
 import type { Workspace } from '../workspace.ts';
 import { isOpaque, layersOf } from './layers.ts';
+import { hadContent, hadNames } from './old-content.ts';
 import { isFolder, isPlainFile, isWithin, type Root, resolved } from './root.ts';
 
 type Call = (path: unknown, ...rest: unknown[]) => unknown;
@@ -19,12 +20,12 @@ type Call = (path: unknown, ...rest: unknown[]) => unknown;
 const reading = 'access createReadStream exists lstat open opendir readFile readdir stat'.split(
   ' ',
 );
-/** Libraries read the host's settings there, and no service keeps its outputs there. */
+/** A driver may read these settings of the host. They hold no outputs. */
 const systemFolders = ['/etc', '/proc', '/sys', '/usr/lib', '/usr/share'];
 const current = new AsyncLocalStorage<{
   readonly used: FilesUsed;
-  /** `lists`: the call returns the names in a folder. */
-  pathOf(path: string, lists: boolean): string;
+  /** `call` names the function of `node:fs`. */
+  pathOf(path: string, call: string): string;
 }>();
 const redirecting = new WeakSet<Call>();
 
@@ -33,25 +34,15 @@ interface Instance {
   readonly cwd: string;
   /** Missing for an image. */
   readonly hostCwd?: string;
-}
-
-/**
- * Whether the file or folder that `read` gets may have records from before the trial: one of its
- * `originals` has content, or an entry that is still there. Names such as `.gitkeep` do not count.
- */
-function holdsOld(shown: string, originals: readonly string[]): boolean {
-  if (isPlainFile(shown))
-    return originals.some((one) => isPlainFile(one) && fs.statSync(one).size > 0);
-  const names = isFolder(shown) ? fs.readdirSync(shown).filter((one) => one[0] !== '.') : [];
-  return names.some((name) => originals.some((one) => fs.existsSync(join(one, name))));
+  readonly project?: string;
 }
 
 export class ReadView {
   readonly #workspace: Workspace;
-  readonly #instances: ReadonlyMap<string, { readonly root: Root }>;
+  readonly #instances: ReadonlyMap<string, Instance>;
   #reads = 0;
 
-  constructor(workspace: Workspace, instances: ReadonlyMap<string, { readonly root: Root }>) {
+  constructor(workspace: Workspace, instances: ReadonlyMap<string, Instance>) {
     this.#workspace = workspace;
     this.#instances = instances;
   }
@@ -61,7 +52,7 @@ export class ReadView {
     redirectReads();
     this.#reads++;
     try {
-      const pathOf = (path: string, lists: boolean): string => this.#ofAll(path, lists, used);
+      const pathOf = (path: string, call: string): string => this.#ofAll(path, call, used);
       return await current.run({ used, pathOf }, read);
     } finally {
       const copies = join(this.#workspace.directory, '.read');
@@ -79,15 +70,15 @@ export class ReadView {
         ...this.#originals([root], path),
         ...(hostCwd ? [resolve(hostCwd, given)] : []),
       ];
-      if (used && holdsOld(shown, originals)) used.oldFiles.add(basename(originals.at(-1)!));
+      if (used && hadContent(shown, originals))
+        used.oldFiles.add(hostCwd ? this.#nameOf(resolve(hostCwd, given)) : path);
       return root.usesHostFiles ? shown : this.#openable(root, path, shown);
     });
   }
 
-  /** The same for a process that runs directly on the host. */
+  /** Replaces `pathIn` for a process that runs directly on the host. */
   pathOnHost(path: string): string {
-    if (current.exit(() => holdsOld(path, [path])))
-      current.getStore()?.used.oldFiles.add(basename(path));
+    if (current.exit(() => hadContent(path, [path]))) current.getStore()?.used.oldFiles.add(path);
     return path;
   }
 
@@ -95,18 +86,31 @@ export class ReadView {
     return isWithin(path, this.#workspace.directory);
   }
 
-  #ofAll(given: string, lists: boolean, used: FilesUsed): string {
+  #ofAll(given: string, call: string, used: FilesUsed): string {
+    // The modules of `read` are the host's.
     if (isInstalled(given)) return given;
     const roots = [...this.#instances.values()].map(({ root }) => root);
-    // The scratch folders and the copies of `pathIn` need no look-up.
-    const shown =
-      this.#isOwn(given) || roots.length === 0 ? given : this.#merged(roots, resolved(given));
-    if (systemFolders.some((folder) => isWithin(given, folder))) return shown;
-    used.hasLooked = true;
-    if (this.#isOwn(given) || (!lists && isFolder(shown))) return shown;
-    if (holdsOld(shown, [given, ...this.#originals(roots, resolved(given))]))
-      used.oldFiles.add(basename(given));
+    // So are the scratch folders and the copies.
+    if (this.#isOwn(given)) return given;
+    const shown = roots.length === 0 ? given : this.#merged(roots, resolved(given));
+    const isCode = /\.[cm]?[jt]s$|\/package\.json$/.test(given);
+    if (isCode || systemFolders.some((folder) => isWithin(given, folder))) return shown;
+    // A native library may test a path with `exists`, and then open the host's file.
+    if (fs.existsSync(shown)) used.hasRead ||= /^(read|open|create)/.test(call);
+    else used.hasMissed = true;
+    const originals = [given, ...this.#originals(roots, resolved(given))];
+    const isOld = call.includes('dir')
+      ? hadNames(shown, originals)
+      : isPlainFile(shown) && hadContent(shown, originals);
+    if (isOld) used.oldFiles.add(this.#nameOf(resolved(given)));
     return shown;
+  }
+
+  /** A path in a project is relative to the service's folder, so it is the same in each clone. */
+  #nameOf(path: string): string {
+    for (const { project, hostCwd } of this.#instances.values())
+      if (project && hostCwd && isWithin(path, project)) return relative(hostCwd, path) || '.';
+    return path;
   }
 
   /** Where the host or an image has a path, whatever the trial has written over it. */
@@ -132,8 +136,7 @@ export class ReadView {
    * file is copied with those whose names begin with its own, such as `orders.db-wal`.
    */
   #openable(root: Root, path: string, shown: string): string {
-    if (isFolder(shown) && !this.#isOwn(shown))
-      return this.#copy([root], path, [shown], this.#newPath());
+    if (isFolder(shown)) return this.#folderCopy(shown);
     if (!isPlainFile(shown)) return shown;
     const [folder, copy] = [dirname(path), this.#newPath(basename(path))];
     const names = this.#layersOf([root], folder).flatMap((layer) => fs.readdirSync(layer));
@@ -143,6 +146,15 @@ export class ReadView {
         : [];
       if (file && isPlainFile(file)) fs.copyFileSync(file, join(dirname(copy), name));
     }
+    return copy;
+  }
+
+  /** Follows the links that `#copy` has made to the layers. */
+  #folderCopy(folder: string): string {
+    const copy = this.#newPath();
+    const filter = (path: string): boolean =>
+      !['node_modules', '.git'].includes(basename(path)) && (isFolder(path) || isPlainFile(path));
+    fs.cpSync(folder, copy, { recursive: true, dereference: true, filter });
     return copy;
   }
 
@@ -186,7 +198,7 @@ function redirectReads(): void {
           if (!pathOf || typeof text !== 'string' || writes) return call.call(self, path, ...rest);
           return call.call(
             self,
-            current.exit(() => pathOf(resolve(text), name.includes('dir'))),
+            current.exit(() => pathOf(resolve(text), name)),
             ...rest,
           );
         },

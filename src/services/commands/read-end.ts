@@ -4,7 +4,6 @@
  */
 
 import { secondsToMicros } from '../../base/time.ts';
-import { acceptLine } from '../../harness/run/accepted-gaps.ts';
 import type { ServiceContext } from '../context.ts';
 import type { EventOrigin } from '../effects/effects.ts';
 import { byMention, hasWord } from '../effects/table/words.ts';
@@ -21,6 +20,8 @@ import { pollWhile } from '../machines/poll.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
 import type { StoryStep } from '../story/steps.ts';
 import type { Story } from '../story/story.ts';
+import type { RealMachine } from './fields.ts';
+import { doubtsAboutAge, whyNotAccepted } from './old-records.ts';
 import type { CommandRunner, FilesUsed } from './runner.ts';
 import { timeLimit } from './time-limit.ts';
 
@@ -35,8 +36,8 @@ export class ReadEnd implements EndSource {
   readonly #context: ServiceContext;
   readonly #end: DeclaredEnd;
   readonly #commands: CommandRunner;
-  readonly #files: FilesUsed = { hasLooked: false, oldFiles: new Set() };
-  #hasUsedMachines = false;
+  readonly #files: FilesUsed = { hasRead: false, hasMissed: false, oldFiles: new Set() };
+  #hasUsedMachine = false;
   #entries: readonly Entry[] = [];
   #failures = 0;
   #state: 'idle' | 'reading' | 'final' | 'located' = 'idle';
@@ -73,31 +74,23 @@ export class ReadEnd implements EndSource {
     const hasTime = timeLimit(trial, readsWithinUs);
     await pollWhile(trial, () => results.length === 0 && hasTime());
     this.#take(results[0] ?? tooSlow, true);
-    this.#checkAge(trial.scenario.acceptGaps ?? []);
+    this.#checkAge(trial.scenario);
   }
 
   /** A record from before the trial looks like an output, and so could hide a loss. */
-  #checkAge(accepted: readonly string[]): void {
-    const doubts = new Map<string, string>();
-    for (const name of this.#files.oldFiles)
-      doubts.set(
-        name,
-        `it reads ${name}, which was on the host before the trial, and an old record could hide a loss. Delete ${name}`,
-      );
-    if (!this.#files.hasLooked && !this.#hasUsedMachines)
-      doubts.set(
-        this.#end.name,
-        "it uses neither node:fs nor its parameter, so it may see only the host's old files, which could hide a loss. Open a file at machines['NAME'].pathOf(path)",
-      );
-    for (const subject of doubts.keys()) {
-      const message = `${subject} may have records from before the trial`;
+  #checkAge({ machines, acceptGaps: accepted = [] }: ServiceTrial['scenario']): void {
+    const { hasRead, hasMissed, oldFiles } = this.#files;
+    const doubts = doubtsAboutAge({
+      end: this.#end.name,
+      oldFiles: [...oldFiles],
+      hasSeenTrial: hasRead || this.#hasUsedMachine || (hasMissed && this.#entries.length === 0),
+      usesHostFiles: Object.values(machines).some(({ hostFiles }) => hostFiles),
+    });
+    for (const { subject } of doubts) {
+      const message = `${subject} may give records from before the trial`;
       this.#context.findings.warnings.add('old-records', subject, message);
     }
-    const entryOf = (subject: string): string => `old-records:${subject}`;
-    const open = [...doubts.keys()].filter((one) => !accepted.includes(entryOf(one)));
-    if (open[0] === undefined || accepted.includes('old-records')) return;
-    const line = acceptLine([...accepted, ...open.map(entryOf)]);
-    this.problem ??= `${doubts.get(open[0])}. Or, if it returns no old output, give the scenario ${line}`;
+    this.problem ??= whyNotAccepted(doubts, accepted);
   }
 
   /** A problem ends the wait for outputs, so it stands even if a later read succeeds. */
@@ -124,12 +117,16 @@ export class ReadEnd implements EndSource {
   }
 
   async #read(): Promise<Entry[]> {
-    const machines = new Proxy(this.#commands.machines, {
-      get: (all, name: string) => {
-        this.#hasUsedMachines = true;
-        return all[name];
-      },
-    });
+    const watched = (machine: RealMachine): RealMachine =>
+      new Proxy(machine, {
+        get: (_, field: keyof RealMachine) => {
+          this.#hasUsedMachine = true;
+          return machine[field];
+        },
+      });
+    const machines = Object.fromEntries(
+      Object.entries(this.#commands.machines).map(([name, one]) => [name, watched(one)]),
+    );
     const rows = await this.#commands.read(() => this.#end.read!(machines), this.#files);
     if (!Array.isArray(rows)) throw new Error('read must return an array of records');
     const origin = { machine: this.#end.name, incarnation: 0, atUs: this.#context.now() };

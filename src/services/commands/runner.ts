@@ -57,9 +57,11 @@ export interface RunningCommand {
 
 /** What the calls of a flow's `read` have done with files. */
 export interface FilesUsed {
-  /** Whether it has asked `node:fs` for a file that could be an output. */
-  hasLooked: boolean;
-  /** The names of the files and folders that it got, and that had content before the trial. */
+  /** Whether `node:fs` has given it the content of a file or folder that could hold outputs. */
+  hasRead: boolean;
+  /** Whether it has asked `node:fs` for such a path, and found nothing there. */
+  hasMissed: boolean;
+  /** The files and folders that it got, and that were not empty before the trial. */
   readonly oldFiles: Set<string>;
 }
 
