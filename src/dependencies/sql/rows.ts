@@ -4,6 +4,7 @@
  * there at the end.
  */
 
+import type { Micros } from '../../base/ids.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { EndSource, Entry, Item } from '../../services/flow/end.ts';
 import { keyOfFields } from '../../services/flow/end.ts';
@@ -25,6 +26,8 @@ export class Rows implements EndSource {
   readonly #removed: { readonly item: Item; readonly change: RowChange }[] = [];
   readonly #byOffset = new Map<number, Entry>();
   readonly #byText = new Map<string, Item[]>();
+  /** By offset, when the row got its present content. */
+  readonly #changedUs = new Map<number, Micros>();
   #applied = 0;
   #offsets = 0;
 
@@ -50,6 +53,10 @@ export class Rows implements EndSource {
       throw error;
     }
     return [...this.#byOffset.values()];
+  }
+
+  unchangedSinceUs({ record }: Item): Micros | undefined {
+    return this.#changedUs.get(record.offset);
   }
 
   tell(story: Story, { origin }: Item, id: string): StoryStep {
@@ -105,6 +112,7 @@ export class Rows implements EndSource {
       else
         entry = { origin: updated.origin, record: { key, value, offset: updated.record.offset } };
       this.#byOffset.set(entry.record.offset, entry);
+      this.#changedUs.set(entry.record.offset, change.origin.atUs);
       this.#byText.set(value, [...(this.#byText.get(value) ?? []), itemOf(entry)]);
     }
     for (const item of gone) {

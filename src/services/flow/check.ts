@@ -39,6 +39,7 @@ import { Filter } from './filter.ts';
 import type { Flow } from './flow.ts';
 import { CallbackError, Items } from './items.ts';
 import { byId, intact, missingIds, ofUnidentified, repeatedIds, withoutSpoiled } from './match.ts';
+import { whyOutputIsOld } from './old-outputs.ts';
 import { checkOrder } from './order.ts';
 import { writesSeen } from './outlets.ts';
 import { sampleOf } from './sample.ts';
@@ -130,6 +131,9 @@ export class FlowCheck {
     const inputs = byId(all.filter((one) => this.#filter.passes(one)));
     const dead = this.#items.at(ends.deadLetter);
     this.outputs = this.deadLetters = dead;
+    const found = this.#items.at([...ends.to.flat(), ...ends.deadLetter]);
+    this.#problem = whyOutputIsOld(this.#context, inputs, found);
+    if (this.#problem !== null) return reported;
     const spoiled = all.filter((one) => one.spoiled);
     for (const { spoiled: content, sequence, record } of spoiled) {
       const message = `offset ${record.offset} of ${sequence} is a bad record (${content}), and needs no output`;

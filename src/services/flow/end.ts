@@ -58,6 +58,8 @@ export interface EndSource {
   readonly problem?: string | null;
   /** Why it may lack entries. An entry that is missing there is then no violation. */
   readonly unread?: string | undefined;
+  /** From when on it has held an output with this content. Undefined if that is unknown. */
+  unchangedSinceUs?(output: Item): Micros | undefined;
   /** Adds the steps that wrote an item, and returns the last. */
   tell?(story: Story, item: Item, id: string): StoryStep | undefined;
   /** Where the load has inserted an input. Undefined for an input from anyone else. */
