@@ -111,7 +111,7 @@ export class RealProcesses implements CommandRunner {
       : [];
     const cwd = cwdOf(settings);
     const pathOf = (path: string): string =>
-      files ? this.#view!.pathIn(files, path) : this.#view!.pathOnHost(resolve(cwd, path));
+      files ? this.#view!.pathIn(files, path) : resolve(cwd, path);
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch, pathOf };
     this.machines[machine.name] = real;
     const served = this.#wiring.portsOf(given.name);

@@ -258,7 +258,7 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
       const { verdict, reason } = await run(store, (cwd) => lines(`${cwd}/kept`));
       expect([verdict, reason]).toEqual([
         'inconclusive',
-        expect.stringContaining('kept was not empty before the trial'),
+        expect.stringContaining('It returned order-1 in a control run'),
       ]);
     },
   );
@@ -271,9 +271,9 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
     expect((await writing()).reason).toContain("acceptGaps: ['old-records:hostFiles']");
   });
 
-  it('is inconclusive if it lists a folder that had files before the trial', async () => {
-    const { reason } = await run('', (cwd) => fs.readdirSync(cwd));
-    expect(reason).toContain("acceptGaps: ['old-records:.']");
+  it('counts the records in an old file that the service empties as it starts', async () => {
+    const read = (cwd) => (fs.existsSync(`${cwd}/out/old`) ? lines(`${cwd}/out/old`) : []);
+    expect((await run(appending("'out/old'"), read)).verdict).toBe('pass');
   });
 
   it('shows a loss if the service never creates its file', async () => {
@@ -315,10 +315,9 @@ describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
     return rows.map(({ id }) => id);
   };
   const byPathOf = (_, { api }) => idsIn(api.pathOf('data/orders.db'));
-  const accepting = { acceptGaps: ['old-records:data/orders.db'] };
 
   /** `old` are the rows that the project has, in a journal that SQLite merges when it opens it. */
-  async function run(old, readIn, stores, more = {}) {
+  async function run(old, readIn, stores) {
     const source = `require('http').createServer(async (request, response) => {
         const order = await require('stream/consumers').text(request);
         if (${stores}) {
@@ -341,20 +340,21 @@ describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
     const id = ({ value }) => (value === 'fixture' ? null : value);
     const api = { command: ['node', 'main.cjs'], cwd, catchUpWithinMs: 2_000 };
     const flows = [flow({ from: { http }, to, id })];
-    const { result } = await trial(given({ api }, { expect: flows, complete: true, ...more }));
+    const { result } = await trial(given({ api }, { expect: flows, complete: true }));
     return { ...result, isHostUnchanged: isDeepStrictEqual(contentOf(cwd), before) };
   }
 
   it.each([
-    ['the file', byPathOf, 'data/orders.db'],
-    ['its folder', (_, { api }) => idsIn(`${api.pathOf('data')}/orders.db`), 'data'],
-    ['the project', (_, { api }) => idsIn(`${api.pathOf('.')}/data/orders.db`), '.'],
-  ])('counts no old row that it finds through pathOf of %s', async (_, readIn, name) => {
-    expect(await run(orders, readIn, false)).toMatchObject({
-      verdict: 'inconclusive',
-      reason: expect.stringContaining(`acceptGaps: ['old-records:${name}']`),
-      isHostUnchanged: true,
-    });
+    ['through pathOf', byPathOf],
+    ['through pathOf of its folder', (_, { api }) => idsIn(`${api.pathOf('data')}/orders.db`)],
+    ["at the host's path", (cwd, { api }) => api.scratch && idsIn(`${cwd}/data/orders.db`)],
+  ])('counts no old row that it finds %s', async (where, readIn) => {
+    const { verdict, reason, isHostUnchanged } = await run(orders, readIn, false);
+    expect([verdict, reason]).toEqual([
+      'inconclusive',
+      expect.stringContaining('It returned order-1 in a control run'),
+    ]);
+    if (where.includes('pathOf')) expect(isHostUnchanged).toBe(true);
   });
 
   it.each([
@@ -371,12 +371,12 @@ describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
   });
 
   it.each([
-    ['a new file', null, {}],
-    ['an accepted fixture', ['fixture'], accepting],
-  ])('passes a correct service and fails a losing one, with %s', async (_, old, more) => {
-    const correct = await run(old, byPathOf, true, more);
+    ['a new file', null],
+    ['a fixture', ['fixture']],
+  ])('passes a correct service and fails a losing one, with %s', async (_, old) => {
+    const correct = await run(old, byPathOf, true);
     expect(correct, correct.reason).toMatchObject({ verdict: 'pass', isHostUnchanged: true });
-    const losing = await run(old, byPathOf, "order !== 'order-2'", more);
+    const losing = await run(old, byPathOf, "order !== 'order-2'");
     expect(losing.violations).toMatchObject([{ about: { id: 'order-2' } }]);
   });
 });

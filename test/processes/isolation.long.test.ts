@@ -162,7 +162,9 @@ describe.runIf('privilege' in (await isolation())).each(['0', '1'])(
       fs.appendFile(atob('${btoa(file)}'), body + os.EOL, () => response.end()))).listen(8080)`);
         const read = () => readFileSync(file, 'utf8').split('\n').slice(0, -1);
         const flows = [flow({ from: { http: 'http://api:8080/' }, to: { read }, id })];
-        const { result } = await trial(served({ api: { command, cwd, env } }, { expect: flows }));
+        // The file starts empty, and controls take long in real time.
+        const more = { expect: flows, acceptGaps: ['old-records'] };
+        const { result } = await trial(served({ api: { command, cwd, env } }, more));
         expect(result.verdict, result.reason).toBe('pass');
         expect(readFileSync(file, 'utf8')).toBe('');
       },

@@ -70,7 +70,7 @@ it.each([false, true])(
     let checks = 0;
     const relay = { entry: node('api.mjs')[1], env: { PORT: '80', TARGETS: 'http://store:7000' } };
     const machines = {
-      store: store({ ready: () => ++checks === 3 }),
+      store: store({ ready: () => ++checks >= 3 }),
       db: postgres({ init: 'create table t (id text)' }),
       cache: redis(),
       relay,
@@ -79,7 +79,8 @@ it.each([false, true])(
     const rows = { sql: 'select id from t group by id having count(*) = 2' };
     const given = shop(machines, [{ read }, rows, { http: 'https://bank/charges' }]);
     const { result } = await trial({ ...given, phases: { ...phases, warmUpMs: 15_000 } });
-    expect([result.verdict, result.reason, checks]).toEqual(['pass', null, 3]);
+    expect([result.verdict, result.reason]).toEqual(['pass', null]);
+    expect(checks).toBeGreaterThanOrEqual(3);
     expect(result.processes[0].output).toEqual(['The server does not support SSL connections']);
   },
 );
@@ -91,7 +92,8 @@ it('tells a duplicate in a real server by the requests with its id', async () =>
 });
 
 it('blames no service for a copy that no request explains', async () => {
-  const more = async (machines) => [...(await read(machines)), { id: 'o1' }];
+  const more = async (machines) =>
+    (await read(machines)).flatMap((row) => (row.includes('"o1"') ? [row, row] : row));
   const { result } = await trial(shop({}, [{ read: more }]));
   expect(result.violations).toMatchObject([{ about: { cause: 'repeated-on-the-way' } }]);
 });

@@ -45,6 +45,13 @@ describe('results in a store', () => {
       postgres({ init: 'create table last (key text primary key, value int)' }),
       { sql: 'select * from last' },
     ],
+    seeded: [
+      postgres({
+        init: `create table last (key text primary key, value int);
+          insert into last values ('k0', 9), ('k2', 11)`,
+      }),
+      { sql: 'select * from last' },
+    ],
   };
   const check = (store, mode, expected) =>
     run(null, {
@@ -68,6 +75,13 @@ describe('results in a store', () => {
       });
     },
   );
+
+  it('counts no result that a table had before the service started', async () => {
+    expect((await check('seeded', 'drops', latest)).reason).toContain(
+      'had k0 before the services started',
+    );
+    expect(await check('seeded', 'last', latest)).toMatchObject(passes);
+  });
 
   it('compares an aggregate', async () => {
     const count = (ends) => aggregate({ ...ends, compute: 'count' });

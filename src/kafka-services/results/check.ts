@@ -6,10 +6,12 @@ import { atRisk } from '../../base/mark.ts';
 import { holds, reported } from '../../harness/check/exit.ts';
 import type { Property } from '../../kafka-suite/checks/property.ts';
 import { inputAfterCutoff, spoiledInput } from '../../services/checks/excuses.ts';
+import type { CheckedRead, ReadIds } from '../../services/commands/old-records.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
+import { whyOutputIsOld } from '../../services/flow/old-outputs.ts';
 import { isSustained } from '../../services/recovery/sustained.ts';
 import { awaitsTimer, processesOf } from '../../services/recovery/timers.ts';
 import { removedBeforeDelivery } from '../checks/excuses.ts';
@@ -20,7 +22,7 @@ import { compareAggregate } from './aggregates.ts';
 import { type Aggregate, endsOfExpected, type Join, sourcesOf } from './declare.ts';
 import { Deliveries } from './deliveries.ts';
 import { compareJoin } from './joins.ts';
-import type { Comparison, Input, Mismatch } from './model.ts';
+import type { Comparison, Input, Mismatch, Output } from './model.ts';
 import { readInput, readOutput } from './read.ts';
 import { resultStory, wrongResultOf } from './story.ts';
 import { resultOf } from './values.ts';
@@ -65,6 +67,18 @@ export class ResultCheck {
 
   get outputs(): Item[] {
     return this.#items.at([this.#to]);
+  }
+
+  get reads(): CheckedRead[] {
+    const end = this.#to;
+    if (end.read === undefined) return [];
+    const keysOf = (all: readonly { key: string }[]): Set<string> =>
+      new Set(all.map(({ key }) => key));
+    const ids = (): ReadIds => ({
+      inputs: keysOf(this.#inputs(new Deliveries(this.#context), this.#required)),
+      outputs: keysOf(this.#results()),
+    });
+    return [{ end, ids, isAbout: ({ to, key }) => key !== undefined && to === nameOfEnds([end]) }];
   }
 
   /**
@@ -127,6 +141,8 @@ export class ResultCheck {
       );
     if (checked + mismatches.length > 0) atRisk(property);
     else giveUp('the inputs require no result, so nothing was checked');
+    const old = mismatches.length === 0 ? this.#whyResultIsOld() : null;
+    if (old !== null) giveUp(old);
     if (mismatches.length === 0) return holds;
     const [mismatch] = mismatches as [Mismatch];
     const { outputs } = this;
@@ -148,9 +164,7 @@ export class ResultCheck {
     try {
       const observed = {
         inputs: this.#inputs(deliveries, required),
-        outputs: inWriteOrder(this.#items.at([this.#to])).flatMap(
-          ({ item }) => readOutput(declared, item.record, this.#to.kind) ?? [],
-        ),
+        outputs: this.#results(),
         relayed: deliveries.relayed(this.#context, this.#context.logs(), topics),
       };
       return declared.kind === 'join'
@@ -160,6 +174,22 @@ export class ResultCheck {
       if (error instanceof CallbackError) return error.message;
       throw error;
     }
+  }
+
+  /** Call it if all results are right. Each one then stands for inputs of the trial. */
+  #whyResultIsOld(): string | null {
+    const inputs = this.#items.at(this.#from);
+    const keys = new Map(this.#results().map(({ record, key }) => [record, key]));
+    const results = this.outputs
+      .filter(({ record }) => keys.has(record))
+      .map((one) => ({ ...one, ids: [keys.get(one.record)!] }));
+    return whyOutputIsOld(this.#context, { get: () => inputs }, results);
+  }
+
+  #results(): Output[] {
+    return inWriteOrder(this.outputs).flatMap(
+      ({ item }) => readOutput(this.#declared, item.record, this.#to.kind) ?? [],
+    );
   }
 
   #inputs(deliveries: Deliveries, required: ReadonlySet<Item>): Input[] {

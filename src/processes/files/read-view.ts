@@ -5,14 +5,13 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import fs from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isInstalled } from '../../base/paths.ts';
 import type { FilesUsed } from '../../services/commands/runner.ts';
 import { syncNamedImports } from '../../sim/ambient.ts';
 import type { Workspace } from '../workspace.ts';
 import { isOpaque, layersOf } from './layers.ts';
-import { hadContent, hadNames } from './old-content.ts';
 import { isFolder, isPlainFile, isWithin, type Root, resolved } from './root.ts';
 
 type Call = (path: unknown, ...rest: unknown[]) => unknown;
@@ -22,19 +21,13 @@ const reading = 'access createReadStream exists lstat open opendir readFile read
 );
 /** A driver may read these settings of the host. They hold no outputs. */
 const systemFolders = ['/etc', '/proc', '/sys', '/usr/lib', '/usr/share'];
-const current = new AsyncLocalStorage<{
-  readonly used: FilesUsed;
-  /** `call` names the function of `node:fs`. */
-  pathOf(path: string, call: string): string;
-}>();
+/** Leads a path to the trial's file. `call` names the function of `node:fs`. */
+const current = new AsyncLocalStorage<(path: string, call: string) => string>();
 const redirecting = new WeakSet<Call>();
 
 interface Instance {
   readonly root: Root;
   readonly cwd: string;
-  /** Missing for an image. */
-  readonly hostCwd?: string;
-  readonly project?: string;
 }
 
 export class ReadView {
@@ -53,7 +46,7 @@ export class ReadView {
     this.#reads++;
     try {
       const pathOf = (path: string, call: string): string => this.#ofAll(path, call, used);
-      return await current.run({ used, pathOf }, read);
+      return await current.run(pathOf, read);
     } finally {
       const copies = join(this.#workspace.directory, '.read');
       if (--this.#reads === 0) fs.rmSync(copies, { recursive: true, force: true });
@@ -61,25 +54,12 @@ export class ReadView {
   }
 
   /** The host's path of what one instance has at `given`. It may not exist. */
-  pathIn({ root, cwd, hostCwd }: Instance, given: string): string {
-    const used = current.getStore()?.used;
+  pathIn({ root, cwd }: Instance, given: string): string {
     return current.exit(() => {
       const path = resolve(cwd, given);
       const shown = this.#merged([root], path);
-      const originals = [
-        ...this.#originals([root], path),
-        ...(hostCwd ? [resolve(hostCwd, given)] : []),
-      ];
-      if (used && hadContent(shown, originals))
-        used.oldFiles.add(hostCwd ? this.#nameOf(resolve(hostCwd, given)) : path);
       return root.usesHostFiles ? shown : this.#openable(root, path, shown);
     });
-  }
-
-  /** Replaces `pathIn` for a process that runs directly on the host. */
-  pathOnHost(path: string): string {
-    if (current.exit(() => hadContent(path, [path]))) current.getStore()?.used.oldFiles.add(path);
-    return path;
   }
 
   #isOwn(path: string): boolean {
@@ -98,27 +78,7 @@ export class ReadView {
     // A native library may test a path with `exists`, and then open the host's file.
     if (fs.existsSync(shown)) used.hasRead ||= /^(read|open|create)/.test(call);
     else used.hasMissed = true;
-    const originals = [given, ...this.#originals(roots, resolved(given))];
-    const isOld = call.includes('dir')
-      ? hadNames(shown, originals)
-      : isPlainFile(shown) && hadContent(shown, originals);
-    if (isOld) used.oldFiles.add(this.#nameOf(resolved(given)));
     return shown;
-  }
-
-  /** A path in a project is relative to the service's folder, so it is the same in each clone. */
-  #nameOf(path: string): string {
-    for (const { project, hostCwd } of this.#instances.values())
-      if (project && hostCwd && isWithin(path, project)) return relative(hostCwd, path) || '.';
-    return path;
-  }
-
-  /** Where the host or an image has a path, whatever the trial has written over it. */
-  #originals(roots: readonly Root[], path: string): string[] {
-    return roots
-      .map((root) => root.stackAt(path))
-      .flatMap(({ folders, rest }) => folders.map((folder) => join(folder, rest)))
-      .filter((one) => !this.#isOwn(one));
   }
 
   #newPath(name = 'copy'): string {
@@ -192,7 +152,7 @@ function redirectReads(): void {
       if (original === undefined || redirecting.has(original)) continue;
       module[name] = new Proxy(original, {
         apply(call, self, [path, ...rest]) {
-          const pathOf = current.getStore()?.pathOf;
+          const pathOf = current.getStore();
           const text = path instanceof URL ? fileURLToPath(path) : path;
           const writes = /^open(Sync)?$/.test(name) && /^[aw]/.test(String(rest[0]));
           if (!pathOf || typeof text !== 'string' || writes) return call.call(self, path, ...rest);

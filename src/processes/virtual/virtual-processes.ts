@@ -202,8 +202,7 @@ export class VirtualProcesses implements CommandRunner {
     const port = await this.#serve(given);
     const scratch = giveTo(user, workspace.folder(name));
     root.bind(scratch, scratchPath);
-    const instance = isImage ? { root, cwd: files.cwd } : files;
-    const pathOf = (path: string): string => this.#view!.pathIn(instance, path);
+    const pathOf = (path: string): string => this.#view!.pathIn(files, path);
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch, pathOf };
     this.machines[name] = real;
     const { addresses, all, first, health } = await startStepsOf(

@@ -55,7 +55,7 @@ export const gapRules = {
     ),
     'calls-not-recorded': gap(null, 'Keep the traffic of the services under 32 MiB'),
     'loss-not-read': gap('subject', "Check the server's own data with a flow"),
-    'old-records': gap('subject', 'Let read open only files that the trial has created'),
+    'old-records': gap('subject', 'Let the files and servers that read uses start without outputs'),
     'timer-pending': gap('subject', 'State catchUpWithinMs on each service'),
     'snapshots-differed': gap(
       null,

@@ -1,47 +1,67 @@
-/** Decides whether a flow's `read` may have returned records from before the trial. */
+/**
+ * Decides whether a flow's `read` returns records from before the trial. Such a record looks like an
+ * output, and so could hide a loss. Nothing shows where `read` got it, so controls with other inputs
+ * tell: an old record is there without its input.
+ */
 
 import { acceptLine } from '../../harness/run/accepted-gaps.ts';
+import type { End } from '../flow/end.ts';
+import type { HasMachines } from '../machines/schema.ts';
 
-export interface Reading {
-  /** The name of the flow's end. */
-  readonly end: string;
-  readonly oldFiles: readonly string[];
-  /** It has read a file through `node:fs`, used a field of a machine, or found no file and no record. */
-  readonly hasSeenTrial: boolean;
-  readonly usesHostFiles: boolean;
+export const oldRecords = 'old-records';
+
+/** What one run has left in one `read` end. For an `aggregate` or a `join`, the ids are keys. */
+export interface ReadIds {
+  readonly inputs: ReadonlySet<string>;
+  readonly outputs: ReadonlySet<string>;
 }
 
-export interface Doubt {
-  /** What an entry of `acceptGaps` names. */
-  readonly subject: string;
-  /** The cause and the remedy. It ends with the condition under which the user may accept it. */
-  readonly text: string;
+/** A `read` end, as the check that has it sees it. */
+export interface CheckedRead {
+  readonly end: End;
+  isAbout(violation: Readonly<Record<string, unknown>>): boolean;
+  /** Throws CallbackError. */
+  ids(): ReadIds;
 }
 
-export function doubtsAboutAge({ end, oldFiles, hasSeenTrial, usesHostFiles }: Reading): Doubt[] {
-  if (hasSeenTrial && oldFiles.length === 0) return [];
-  if (usesHostFiles) {
-    const text =
-      'With hostFiles, each trial finds the outputs of the one before it. If your service deletes them as it starts';
-    return [{ subject: 'hostFiles', text }];
-  }
-  const old = oldFiles.map((subject) => ({
-    subject,
-    text: `${subject === '.' ? "The service's folder" : subject} was not empty before the trial: delete the old outputs in it. If it has none`,
-  }));
-  const text =
-    "It read nothing through node:fs or its parameter, and a library sees only the host's files: open a file as in read: ({ api }) => open(api.pathOf('orders.db')). If it needs no file";
-  return hasSeenTrial ? old : [{ subject: end, text }, ...old];
+/** A string says why `read` returned nothing in that control. */
+export type ControlIds = ReadIds | string;
+
+/** An id that `read` returned in a control that had no such input. */
+export const oldId = (
+  ids: readonly string[],
+  controls: readonly ControlIds[],
+): string | undefined =>
+  ids.find((id) =>
+    controls.some((one) => typeof one !== 'string' && one.outputs.has(id) && !one.inputs.has(id)),
+  );
+
+/** An id that no control has shown to be absent. */
+export const undecidedId = (
+  ids: readonly string[],
+  controls: readonly ControlIds[],
+): string | undefined =>
+  ids.find((id) => controls.every((one) => typeof one === 'string' || one.outputs.has(id)));
+
+/** Why the `ids` of a trial's outputs prove nothing; null if each is new. */
+export function doubtAbout(ids: readonly string[], controls: readonly ControlIds[]): string | null {
+  const old = oldId(ids, controls);
+  if (old !== undefined)
+    return `It returned ${old} in a control run without that input. Delete the records of earlier runs from the files or the server that it reads. If they can hide nothing`;
+  const undecided = undecidedId(ids, controls);
+  if (undecided === undefined) return null;
+  const failure = controls.find((one) => typeof one === 'string');
+  return failure === undefined
+    ? `No control run could leave out the input ${undecided}, because it does not come from the load. If the files and servers start without outputs`
+    : `Control runs with at most one input could not tell, because of this: ${failure}. Let it return [] while nothing is stored. If the files and servers start without outputs`;
 }
 
-/** Null if the scenario accepts each doubt. */
-export function whyNotAccepted(
-  doubts: readonly Doubt[],
-  accepted: readonly string[],
-): string | null {
-  const entryOf = ({ subject }: Doubt): string => `old-records:${subject}`;
-  const open = doubts.filter((one) => !accepted.includes(entryOf(one)));
-  if (open[0] === undefined || accepted.includes('old-records')) return null;
-  const line = acceptLine([...accepted, ...open.map(entryOf)]);
-  return `its records may be older than the trial, which could hide a loss. ${open[0].text}, give the scenario ${line}`;
-}
+export const hasHostFiles = ({ machines }: HasMachines): boolean =>
+  Object.values(machines).some(({ hostFiles }) => hostFiles);
+
+export const acceptsOldRecords = (subject: string, accepted: readonly string[]): boolean =>
+  accepted.includes(oldRecords) || accepted.includes(`${oldRecords}:${subject}`);
+
+/** `doubt` ends with the condition under which the user may accept `subject`. */
+export const whyMayBeOld = (doubt: string, subject: string, accepted: readonly string[]): string =>
+  `may return records from before the trial, which could hide a loss. ${doubt}, give the scenario ${acceptLine([...accepted, `${oldRecords}:${subject}`])}`;

@@ -21,7 +21,7 @@ import type { ServiceTrial } from '../machines/trial.ts';
 import type { StoryStep } from '../story/steps.ts';
 import type { Story } from '../story/story.ts';
 import type { RealMachine } from './fields.ts';
-import { doubtsAboutAge, whyNotAccepted } from './old-records.ts';
+import { acceptsOldRecords, hasHostFiles, oldRecords, whyMayBeOld } from './old-records.ts';
 import type { CommandRunner, FilesUsed } from './runner.ts';
 import { timeLimit } from './time-limit.ts';
 
@@ -31,12 +31,17 @@ const mostFailures = 4;
 const readsWithinUs = secondsToMicros(30);
 const tooSlow = 'it did not return within 30 s, or needed over 30,000 round trips: read in batches';
 
+const keepsOutputs =
+  'With hostFiles, each trial finds the outputs of the one before it. If your service deletes them as it starts, or keeps none in files';
+const seesOnlyHost =
+  "It read nothing through node:fs or its parameter, and a library sees only the host's files: open a file as in read: ({ api }) => open(api.pathOf('orders.db')). If it needs no file";
+
 export class ReadEnd implements EndSource {
   problem: string | null = null;
   readonly #context: ServiceContext;
   readonly #end: DeclaredEnd;
   readonly #commands: CommandRunner;
-  readonly #files: FilesUsed = { hasRead: false, hasMissed: false, oldFiles: new Set() };
+  readonly #files: FilesUsed = { hasRead: false, hasMissed: false };
   #hasUsedMachine = false;
   #entries: readonly Entry[] = [];
   #failures = 0;
@@ -46,6 +51,11 @@ export class ReadEnd implements EndSource {
     this.#context = context;
     this.#end = end;
     this.#commands = commands;
+  }
+
+  /** False if the trial has ended before its last call of `read`. */
+  get isFinal(): boolean {
+    return this.#state === 'final' || this.#state === 'located';
   }
 
   /** Until `finish`, it returns what the previous call has caused to be read. */
@@ -74,23 +84,23 @@ export class ReadEnd implements EndSource {
     const hasTime = timeLimit(trial, readsWithinUs);
     await pollWhile(trial, () => results.length === 0 && hasTime());
     this.#take(results[0] ?? tooSlow, true);
-    this.#checkAge(trial.scenario);
+    this.#checkFiles(trial.scenario);
   }
 
-  /** A record from before the trial looks like an output, and so could hide a loss. */
-  #checkAge({ machines, acceptGaps: accepted = [] }: ServiceTrial['scenario']): void {
-    const { hasRead, hasMissed, oldFiles } = this.#files;
-    const doubts = doubtsAboutAge({
-      end: this.#end.name,
-      oldFiles: [...oldFiles],
-      hasSeenTrial: hasRead || this.#hasUsedMachine || (hasMissed && this.#entries.length === 0),
-      usesHostFiles: Object.values(machines).some(({ hostFiles }) => hostFiles),
-    });
-    for (const { subject } of doubts) {
-      const message = `${subject} may give records from before the trial`;
-      this.#context.findings.warnings.add('old-records', subject, message);
-    }
-    this.problem ??= whyNotAccepted(doubts, accepted);
+  /** Files of the host outlive the trial, so their records need not be its outputs. */
+  #checkFiles(scenario: ServiceTrial['scenario']): void {
+    const { hasRead, hasMissed } = this.#files;
+    const seesTrial = hasRead || this.#hasUsedMachine || (hasMissed && this.#entries.length === 0);
+    if (seesTrial && !hasHostFiles(scenario)) return;
+    const { name } = this.#end;
+    const [subject, doubt] = hasHostFiles(scenario)
+      ? ['hostFiles', keepsOutputs]
+      : [name, seesOnlyHost];
+    const message = `${name} may return records from before the trial`;
+    this.#context.findings.warnings.add(oldRecords, subject, message);
+    const accepted = scenario.acceptGaps ?? [];
+    if (!acceptsOldRecords(subject, accepted))
+      this.problem ??= `it ${whyMayBeOld(doubt, subject, accepted)}`;
   }
 
   /** A problem ends the wait for outputs, so it stands even if a later read succeeds. */

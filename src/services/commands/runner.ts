@@ -61,8 +61,6 @@ export interface FilesUsed {
   hasRead: boolean;
   /** Whether it has asked `node:fs` for such a path, and found nothing there. */
   hasMissed: boolean;
-  /** The files and folders that it got, and that were not empty before the trial. */
-  readonly oldFiles: Set<string>;
 }
 
 export interface CommandRunner {

@@ -20,6 +20,7 @@ import {
   flowProperties,
 } from '../checks/properties.ts';
 import { lacksOfServices } from '../checks/works.ts';
+import type { CheckedRead } from '../commands/old-records.ts';
 import type { ServiceContext } from '../context.ts';
 import { lanesOfFlow } from '../recovery/flow-lanes.ts';
 import type { Lane } from '../recovery/lane.ts';
@@ -76,6 +77,19 @@ export class FlowCheck {
 
   get lanes(): Lane[] {
     return lanesOfFlow(this.#flow, this.#ends, this.#items, this.#filter);
+  }
+
+  get reads(): CheckedRead[] {
+    const { name, from, to, deadLetter } = this.#ends;
+    const idsAt = (ends: readonly End[]): Set<string> =>
+      new Set(this.#items.at(ends).flatMap(({ ids }) => ids));
+    return [...to.flat(), ...deadLetter]
+      .filter(({ read }) => read)
+      .map((end) => ({
+        end,
+        isAbout: ({ flow }) => flow === name,
+        ids: () => ({ inputs: idsAt(from), outputs: idsAt([end]) }),
+      }));
   }
 
   /** Makes the lanes leave out the inputs up to `untilUs` that the filter rejects. */

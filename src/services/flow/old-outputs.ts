@@ -11,7 +11,7 @@ import { nameOfEnds } from './ends.ts';
  */
 export function whyOutputIsOld(
   { processes, machines, declared }: ServiceContext,
-  inputs: ById,
+  inputs: Pick<ById, 'get'>,
   outputs: readonly Item[],
 ): string | null {
   const first = processes.all.find(

@@ -3,21 +3,11 @@
 import { projectCache } from '../../base/project-cache.ts';
 import type { Baseline } from '../../services/faults/baseline.ts';
 import type { Plan } from '../scenario/plan.ts';
-import type { Scenario } from '../scenario/scenario.ts';
-import { controlOptions, withoutOwnChecks } from './control.ts';
+import { controlOptions, keyOf, withoutOwnChecks } from './control.ts';
 import { type Change, rerun, type TrialStart } from './rerun.ts';
 
-/** A worker loads a scenario again for each trial, so the key is its content. */
 const baselines = projectCache<Baseline>();
 const mostKept = 16;
-const functionIds = new WeakMap<object, number>();
-let functions = 0;
-
-export const keyOf = (scenario: Scenario): string =>
-  JSON.stringify(scenario, (_, value: unknown) => {
-    if (typeof value !== 'function') return typeof value === 'bigint' ? String(value) : value;
-    return functionIds.get(value) ?? functionIds.set(value, ++functions).get(value);
-  });
 
 /** Seeds 1 and 3 do without it, so that a plain bug is reported at once. */
 export const needsBaseline = ({ faults }: Plan): boolean =>

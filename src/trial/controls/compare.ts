@@ -6,6 +6,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { controlOf } from './control.ts';
 import { guessBehind, hasGuesses, lagsIn, recursIn } from './guesses.ts';
 import { withLifetimeControl } from './lifetime.ts';
+import { withOldRecordsControl } from './old-records.ts';
 import type { TrialStart } from './rerun.ts';
 
 /** With `explains`, a failure gets a control even if its verdict does not depend on one. */
@@ -16,7 +17,8 @@ export const compared = async (
   explains = false,
 ): Promise<FinishedTrial> => {
   const same = await withSameInputs(scenario, done, run, explains);
-  return explains ? same : withLifetimeControl(scenario, same, run);
+  if (explains) return same;
+  return withOldRecordsControl(scenario, await withLifetimeControl(scenario, same, run), run);
 };
 
 async function withSameInputs(

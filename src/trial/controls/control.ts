@@ -1,6 +1,9 @@
 /** The controls of a trial: the same seed and inputs, without some or all of its faults. */
 
 import { getOrCreate } from '../../base/collections.ts';
+import { SimRandom } from '../../sim/random.ts';
+import { isCovered, leastCalmMs, smallOf } from '../generate/cover.ts';
+import { drawPlan } from '../generate/draw.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -43,6 +46,31 @@ export const withoutOwnChecks = ({ judge }: Scenario): Pick<Scenario, 'judge' | 
   judge: { ...judge, checkers: [], invariants: [] },
   checks: undefined,
 });
+
+const functionIds = new WeakMap<object, number>();
+let functions = 0;
+
+/** A worker loads a scenario again for each trial, so its key is its content. */
+export const keyOf = (scenario: Scenario): string =>
+  JSON.stringify(scenario, (_, value: unknown) => {
+    if (typeof value !== 'function') return typeof value === 'bigint' ? String(value) : value;
+    return functionIds.get(value) ?? functionIds.set(value, ++functions).get(value);
+  });
+
+/** The seed of a control whose result all seeds share. */
+export const sharedSeed = 'control';
+
+/** The plan of such a control. */
+export function sharedPlan({ scenario, options }: TrialStart, chaosMs: number): Plan {
+  const random = new SimRandom(`${scenario.name}/${sharedSeed}`, 'plan/');
+  const sized = isCovered(scenario) ? smallOf(scenario) : scenario;
+  const drawn = drawPlan(sized, sharedSeed, random, options.isRealTime, options.apache?.version);
+  return { ...drawn, phases: { ...scenario.phases, chaosMs, calmMs: leastCalmMs(scenario) } };
+}
+
+/** The key of its result. `settings` is all that it takes from one trial. */
+export const sharedKey = ({ scenario, options }: TrialStart, settings: unknown): string =>
+  JSON.stringify([settings, options.apache?.version, options.isRealTime]) + keyOf(scenario);
 
 type Control = Promise<FinishedTrial | Error>;
 

@@ -15,14 +15,10 @@ import type { Tell } from '../../services/checks/findings.ts';
 import { serviceRuns } from '../../services/checks/properties.ts';
 import { shutdownErrorCause } from '../../services/checks/stops.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
-import { SimRandom } from '../../sim/random.ts';
-import { isCovered, leastCalmMs, smallOf } from '../generate/cover.ts';
-import { drawPlan } from '../generate/draw.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import { environmentOf } from '../scenario/environment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { keyOf } from './baseline.ts';
-import { controlOptions, withoutOwnChecks } from './control.ts';
+import { controlOptions, sharedKey, sharedPlan, sharedSeed, withoutOwnChecks } from './control.ts';
 import { guessBehind } from './guesses.ts';
 import { rerun, type TrialStart } from './rerun.ts';
 
@@ -32,7 +28,6 @@ interface Repeated extends Pick<BaseViolation, 'definition' | 'about'> {
   readonly guess: string | null;
 }
 
-const seed = 'control';
 const results = projectCache<readonly Repeated[]>();
 const mostKept = 16;
 const dayMs = 86_400_000;
@@ -53,16 +48,12 @@ async function repeatedIn(
   done: FinishedTrial,
   lifetimeUs: Micros,
 ): Promise<readonly Repeated[] | Error> {
-  const { scenario, options } = trial;
+  const { scenario } = trial;
   const chaosMs = controlLengthMs(lifetimeUs, scenario.phases.chaosMs);
   const environment = environmentOf(done.experiment.plan);
-  const engine = [options.apache?.version, options.isRealTime];
-  const key = JSON.stringify([chaosMs, environment, engine]) + keyOf(scenario);
+  const key = sharedKey(trial, [chaosMs, environment]);
   if (results.has(key)) return results.get(key)!;
-  const random = new SimRandom(`${scenario.name}/${seed}`, 'plan/');
-  const sized = isCovered(scenario) ? smallOf(scenario) : scenario;
-  const drawn = drawPlan(sized, seed, random, options.isRealTime, options.apache?.version);
-  const phases = { ...scenario.phases, chaosMs, calmMs: leastCalmMs(scenario) };
+  const plan = { ...sharedPlan(trial, chaosMs), ...environment };
   // To bound its cost, a longer control spreads the inputs of `chaosMs`, down to one a second.
   const share = Math.min(1, scenario.phases.chaosMs / chaosMs);
   const load = scenario.load.map((one) => ({
@@ -71,7 +62,7 @@ async function repeatedIn(
   }));
   const control = await rerun(trial, {
     scenario: { ...withoutOwnChecks(scenario), load },
-    options: { ...controlOptions(trial, { ...drawn, ...environment, phases }), shortWait: true },
+    options: { ...controlOptions(trial, plan), shortWait: true },
   });
   if (control instanceof Error) return control;
   const { stories } = control.experiment.services!.context.findings;
@@ -100,7 +91,7 @@ export async function withLifetimeControl(
     (one) => one.services.length > 0 && !scenario.mayBreak.some((name) => name === one.property),
   );
   if (excused.length === 0 || hasFailed || facts.unfinished) return done;
-  const start = { scenario, seed, options: trial.options as KafkaOptions, run };
+  const start = { scenario, seed: sharedSeed, options: trial.options as KafkaOptions, run };
   const lifetimeUs = excused.reduce((most, one) => Math.max(most, one.lifetimeUs), 0);
   const repeated = await repeatedIn(start, done, lifetimeUs);
   if (repeated instanceof Error) {

@@ -307,6 +307,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
   const findsPoints = options.findsPoints === true || hasPointFaults(trial.plan);
   const observer = observerOf(setting);
   const services = servicesOf(setting, observer, options.sourceRoot ?? null);
+  if (services) services.load.onlyInput = options.onlyInput;
   return Object.assign(setting, {
     observer,
     services,

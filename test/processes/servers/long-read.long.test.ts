@@ -32,6 +32,8 @@ async function resultOf(onConnection, roundTrips) {
     },
     load: [{ http, count: 1, request: () => ({ body: 'order' }) }],
     expect: [flow({ from: { http }, to: { read }, id: ({ value }) => value })],
+    // `read` returns a constant.
+    acceptGaps: ['old-records'],
     faults: {},
     phases,
   });

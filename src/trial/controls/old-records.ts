@@ -1,0 +1,136 @@
+/**
+ * Tests whether a flow's `read` returns records from before the trial. Each control runs the
+ * scenario without faults, and with at most one input of each load.
+ *
+ * The controls have a seed of their own, so all seeds share their results.
+ */
+
+import { projectCache } from '../../base/project-cache.ts';
+import { judge } from '../../harness/run/execute.ts';
+import { flowAtLeastOnce } from '../../services/checks/properties.ts';
+import { Warnings } from '../../services/checks/warnings.ts';
+import {
+  acceptsOldRecords,
+  type CheckedRead,
+  type ControlIds,
+  doubtAbout,
+  hasHostFiles,
+  oldId,
+  oldRecords,
+  undecidedId,
+  whyMayBeOld,
+} from '../../services/commands/old-records.ts';
+import type { ReadEnd } from '../../services/commands/read-end.ts';
+import { nameOfEnds } from '../../services/flow/ends.ts';
+import { CallbackError } from '../../services/flow/items.ts';
+import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
+import { environmentOf } from '../scenario/environment.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { controlOptions, sharedKey, sharedPlan, sharedSeed, withoutOwnChecks } from './control.ts';
+import { rerun, type TrialStart } from './rerun.ts';
+
+/**
+ * The input that each control sends; -1 is none. A `read` may need a first output, such as a file
+ * or a table, so the control without input comes last.
+ */
+const sentInputs = [0, 1, -1];
+/** By control, the ids of each `read` end. */
+const results = projectCache<readonly ControlIds[]>();
+const mostKept = 48;
+
+const readsOf = ({ experiment }: FinishedTrial): CheckedRead[] =>
+  (experiment.services?.flows ?? []).flatMap((one) => ('reads' in one ? one.reads : []));
+
+function idsIn(run: FinishedTrial, at: number): ControlIds {
+  const read = readsOf(run)[at];
+  const source = read?.end.source as ReadEnd | undefined;
+  if (!source?.isFinal) return run.facts.unfinished ?? 'the run ended early';
+  try {
+    return source.problem ?? read!.ids();
+  } catch (error) {
+    if (error instanceof CallbackError) return error.message;
+    throw error;
+  }
+}
+
+async function idsWith(
+  trial: TrialStart,
+  done: FinishedTrial,
+  onlyInput: number,
+): Promise<readonly ControlIds[]> {
+  const { scenario } = trial;
+  const environment = environmentOf({ ...done.experiment.plan, snapshots: undefined });
+  const key = sharedKey(trial, [onlyInput, environment]);
+  if (results.has(key)) return results.get(key)!;
+  const { activities: _, ...plan } = sharedPlan(trial, 0);
+  const phases = { ...plan.phases!, warmUpMs: 0 };
+  const snapshots = plan.snapshots !== undefined && { snapshots: scenario.snapshots ?? true };
+  // Both inputs are made at once, and the load then ends.
+  const load = scenario.load.map((one) => ({
+    ...one,
+    count: Math.min(one.count ?? 2, 2),
+    perSecond: 100,
+  }));
+  const control = await rerun(trial, {
+    scenario: { ...withoutOwnChecks(scenario), load, acceptGaps: [oldRecords] },
+    options: {
+      ...controlOptions(trial, { ...plan, ...environment, ...snapshots, phases }),
+      purpose: 'a control for old records',
+      shortWait: true,
+      onlyInput,
+    },
+  });
+  if (control instanceof Error) return readsOf(done).map(() => control.message);
+  const ids = readsOf(done).map((_, at) => idsIn(control, at));
+  if (results.size === mostKept) results.clear();
+  results.set(key, ids);
+  return ids;
+}
+
+/** Old records can hide a loss, and can look like a duplicate or a wrong output. */
+export async function withOldRecordsControl(
+  scenario: Scenario,
+  done: FinishedTrial,
+  run: TrialStart['run'],
+): Promise<FinishedTrial> {
+  const accepted = scenario.acceptGaps ?? [];
+  const isOpen = ({ end }: CheckedRead): boolean => !acceptsOldRecords(end.name, accepted);
+  const reads = readsOf(done);
+  // A control would change the host's files, so `ReadEnd` refuses such a scenario.
+  if (!reads.some(isOpen) || hasHostFiles(scenario)) return done;
+  const { verdict } = judge(done).result;
+  if (verdict === 'inconclusive') return done;
+  const trial = { scenario, seed: sharedSeed, options: done.trial.options as KafkaOptions, run };
+  const { facts, measured } = done;
+  for (const [at, read] of reads.entries()) {
+    const own = idsIn(done, at);
+    if (!isOpen(read) || typeof own === 'string') continue;
+    const doubted = (facts.violations ?? []).filter(
+      ({ property, about }) => property !== flowAtLeastOnce.name && read.isAbout(about),
+    );
+    const ids =
+      verdict === 'pass'
+        ? [...own.outputs.intersection(own.inputs)]
+        : doubted.map(({ about }) => String(about.id ?? about.key));
+    const controls: ControlIds[] = [];
+    for (const input of scenario.load.length > 0 ? sentInputs : [-1])
+      if (oldId(ids, controls) === undefined && undecidedId(ids, controls) !== undefined)
+        controls.push((await idsWith(trial, done, input))[at]!);
+    const doubt = doubtAbout(ids, controls);
+    // Only evidence overturns a failure.
+    if (doubt === null || (verdict === 'fail' && oldId(ids, controls) === undefined)) continue;
+    const { name } = read.end;
+    const added = new Warnings();
+    added.add(oldRecords, name, `${name} may return records from before the trial`);
+    return {
+      ...done,
+      facts: {
+        ...facts,
+        violations: (facts.violations ?? []).filter((one) => !doubted.includes(one)),
+        unchecked: `${nameOfEnds([read.end])} ${whyMayBeOld(doubt, name, accepted)}`,
+      },
+      measured: { ...measured, warnings: [...(measured.warnings ?? []), ...added.all] },
+    };
+  }
+  return done;
+}

@@ -1,0 +1,113 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { flow, latest, trial } from '../../../src/index.ts';
+import { base, billing } from '../../kafka-services/kit.ts';
+import { hasSupervisor, phases } from '../kit.ts';
+
+const http = 'http://api:8080/';
+/** It loads the rows of a dump in its folder, and adds the body of each POST. */
+const server = `const rows = JSON.parse(fs.readFileSync('dump'));
+  http.createServer(async (request, response) => {
+    if (request.method === 'POST') rows.push(await require('stream/consumers').text(request));
+    response.end(JSON.stringify(rows));
+  }).listen(process.env.PORT)`;
+const read = async ({ store }) => (await fetch(`http://${store.address}`)).json();
+
+function storeWith(rows) {
+  const cwd = mkdtempSync(join(tmpdir(), 'ordeal-dump-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  writeFileSync(join(cwd, 'dump'), JSON.stringify(rows));
+  return { command: ['node', '-e', server], cwd, server: { port: 7000 } };
+}
+
+/** The service leaves out the order `lost`, and stores the order `twice` twice. */
+async function run(old, { lost, twice, ...declared } = {}, more = {}) {
+  const source = `http.createServer(async (request, response) => {
+      const body = await require('stream/consumers').text(request);
+      const store = () => fetch(process.env.STORE, { method: 'POST', body });
+      if (body !== '${lost}') await store();
+      if (body === '${twice}') await store();
+      response.end();
+    }).listen(8080)`;
+  const env = { STORE: 'http://store:7000' };
+  const { result } = await trial({
+    name: 'old-records',
+    description: 'A server has loaded a dump.',
+    cluster: false,
+    complete: false,
+    phases,
+    faults: {},
+    machines: {
+      store: storeWith(old),
+      api: { command: ['node', '-e', source], env, catchUpWithinMs: 2_000 },
+    },
+    load: [{ http, count: 4, perSecond: 10, request: (n) => ({ body: `o${n}` }) }],
+    expect: [flow({ from: { http }, to: { read }, id: ({ value }) => value, ...declared })],
+    ...more,
+  });
+  return result;
+}
+
+const isOld = (id) => ({
+  verdict: 'inconclusive',
+  reason: expect.stringContaining(`It returned ${id} in a control run without that input`),
+  violations: [],
+});
+
+describe.runIf(hasSupervisor())('a record that a server has loaded from the project', () => {
+  it.each(['o0', 'o1', 'o3'])('hides no loss of %s', async (lost) => {
+    expect(await run([lost], { lost })).toMatchObject(isOld(lost));
+  });
+
+  it('is not blamed on the service as a duplicate, or as an output without input', async () => {
+    expect(await run(['o2'], { delivery: 'exactly-once' })).toMatchObject(isOld('o2'));
+    expect(await run(['o9'])).toMatchObject(isOld('o9'));
+  });
+
+  it('changes no verdict if the flow shares its output, and no input has its id', async () => {
+    const shared = { sharedOutput: true, delivery: 'exactly-once' };
+    expect((await run(['o9'], shared)).verdict).toBe('pass');
+    const { violations } = await run(['o9'], { ...shared, twice: 'o0' });
+    expect(violations).toMatchObject([{ property: 'flow-at-most-once', about: { id: 'o0' } }]);
+  });
+
+  it('counts once the scenario has the line that the message prints', async () => {
+    expect((await run(['o2'])).reason).toContain("acceptGaps: ['old-records:read()']");
+    expect((await run(['o2'], {}, { acceptGaps: ['old-records:read()'] })).verdict).toBe('pass');
+  });
+
+  it('is no result of latest()', async () => {
+    const { result } = await trial({
+      ...base,
+      complete: false,
+      phases,
+      machines: {
+        store: storeWith([0, 1, 2].map((n) => ({ key: `k${n}`, value: n }))),
+        billing: { program: billing((_, { commit }) => commit().then(() => true)) },
+      },
+      load: [{ topic: 'orders', count: 3, record: (n) => ({ key: `k${n}`, value: n }) }],
+      expect: [latest({ from: 'orders', to: { read }, result: ({ value }) => JSON.parse(value) })],
+    });
+    expect(result).toMatchObject(isOld('k1'));
+  });
+});
+
+describe.runIf(hasSupervisor())('a read end without old records', () => {
+  it('passes if the first two inputs have the same id', async () => {
+    const load = [{ http, count: 4, perSecond: 10, request: (n) => ({ body: `o${n >> 1}` }) }];
+    expect((await run([], {}, { load })).verdict).toBe('pass');
+  });
+
+  it('is inconclusive if it fails in each control', async () => {
+    const needsAll = async (machines) => {
+      const rows = await read(machines);
+      if (rows.length < 4) throw new Error('too few rows');
+      return rows;
+    };
+    expect((await run([], { to: { read: needsAll } })).reason).toMatch(
+      /too few rows. Let it return \[\] while nothing is stored/,
+    );
+  });
+});

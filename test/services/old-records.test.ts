@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { doubtAbout } from '../../src/services/commands/old-records.ts';
+
+const control = (inputs, outputs) => ({ inputs: new Set(inputs), outputs: new Set(outputs) });
+const [first, second] = [control(['a'], ['a']), control(['b'], ['b'])];
+const ids = ['a', 'b', 'c'];
+
+it('has no doubt if each id is absent from some control', () => {
+  expect(doubtAbout(ids, [first, second])).toBeNull();
+  expect(doubtAbout(ids, ['no table', first, control([], [])])).toBeNull();
+});
+
+it('ignores an old record that the trial does not rely on', () => {
+  expect(doubtAbout(ids, [control(['a'], ['a', 'z']), second])).toBeNull();
+});
+
+it('reports an id without its input, even if another control lacks it', () => {
+  expect(doubtAbout(ids, [control([], []), control(['a'], ['a', 'c'])])).toContain('returned c');
+});
+
+it('reports an id that was an input of each control', () => {
+  expect(doubtAbout(ids, [first, first])).toContain('leave out the input a');
+});
+
+it('takes no failed control for an empty one', () => {
+  expect(doubtAbout(ids, [first, 'no table'])).toContain('no table');
+});
