@@ -33,6 +33,7 @@ export function topicEnd(context: KafkaContext, end: DeclaredEnd): EndSource {
       entriesOf(joined(observer.topics.partitionsOf(end.name).map((one) => logs()(one).records))),
     tell: (story, item, id) =>
       tellProduce(story, writeOf(item)!, id, item.record.offset, 'committed'),
+    unchangedSinceUs: ({ origin }) => origin.atUs,
     grownUs() {
       const times = observer.topics
         .partitionsOf(end.name)

@@ -307,6 +307,20 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
   });
 });
 
+it.runIf(hasSupervisor())('counts no old line that a service writes back to its file', async () => {
+  const source = `const fs = require('fs'), all = [fs.readFileSync('out')];
+    require('http').createServer(async (request, response) => {
+      const order = await require('stream/consumers').text(request);
+      if (order !== 'order-3') all.push(order + '\\n');
+      fs.writeFileSync('out', all.join('')); response.end();
+    }).listen(8080)`;
+  const cwd = folderWith({ 'main.cjs': source, out: 'order-3\n' });
+  const flows = [flow({ from: { http }, to: { file: 'out' }, id: ({ value }) => value })];
+  const api = { command: ['node', 'main.cjs'], cwd };
+  const { result } = await trial(given({ api }, { expect: flows }));
+  expect(result.reason).toContain('had order-3 before its input was sent');
+});
+
 describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
   const orders = [0, 1, 2, 3].map((n) => `order-${n}`);
   const idsIn = (path) => {

@@ -77,9 +77,7 @@ describe('results in a store', () => {
   );
 
   it('counts no result that a table had before the service started', async () => {
-    expect((await check('seeded', 'drops', latest)).reason).toContain(
-      'had k0 before the services started',
-    );
+    expect((await check('seeded', 'drops', latest)).reason).toContain('had k0 before its input');
     expect(await check('seeded', 'last', latest)).toMatchObject(passes);
   });
 

@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
 import { doubtAbout } from '../../src/services/commands/old-records.ts';
 
-const control = (inputs, outputs) => ({ inputs: new Set(inputs), outputs: new Set(outputs) });
+const control = (inputs, outputs) => ({
+  inputs: new Set(inputs),
+  outputs: new Set(outputs),
+  isBehind: inputs.some((one) => !outputs.includes(one)),
+});
 const [first, second] = [control(['a'], ['a']), control(['b'], ['b'])];
 const ids = ['a', 'b', 'c'];
 
@@ -24,4 +28,10 @@ it('reports an id that was an input of each control', () => {
 
 it('takes no failed control for an empty one', () => {
   expect(doubtAbout(ids, [first, 'no table'])).toContain('no table');
+});
+
+it('trusts no absence until the service has stored an input', () => {
+  const [behind, idle] = [control(['b'], []), control([], [])];
+  expect(doubtAbout(ids, [behind, idle])).toContain('no output for a single input');
+  expect(doubtAbout(ids, [first, behind])).toBeNull();
 });

@@ -11,7 +11,7 @@ import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
-import { whyOutputIsOld } from '../../services/flow/old-outputs.ts';
+import { oldOutputsOf } from '../../services/flow/old-outputs.ts';
 import { isSustained } from '../../services/recovery/sustained.ts';
 import { awaitsTimer, processesOf } from '../../services/recovery/timers.ts';
 import { removedBeforeDelivery } from '../checks/excuses.ts';
@@ -25,7 +25,7 @@ import { compareJoin } from './joins.ts';
 import type { Comparison, Input, Mismatch, Output } from './model.ts';
 import { readInput, readOutput } from './read.ts';
 import { resultStory, wrongResultOf } from './story.ts';
-import { resultOf } from './values.ts';
+import { isInitial, resultOf } from './values.ts';
 
 export class ResultCheck {
   readonly name: string;
@@ -76,7 +76,8 @@ export class ResultCheck {
       new Set(all.map(({ key }) => key));
     const ids = (): ReadIds => ({
       inputs: keysOf(this.#inputs(new Deliveries(this.#context), this.#required)),
-      outputs: keysOf(this.#results()),
+      outputs: keysOf(this.#results().filter(({ value }) => !isInitial(this.#declared, value))),
+      isBehind: this.isWaiting(),
     });
     return [{ end, ids, isAbout: ({ to, key }) => key !== undefined && to === nameOfEnds([end]) }];
   }
@@ -176,14 +177,18 @@ export class ResultCheck {
     }
   }
 
-  /** Call it if all results are right. Each one then stands for inputs of the trial. */
+  /** Returns a problem if all results of a key are older than the inputs with that key. */
   #whyResultIsOld(): string | null {
-    const inputs = this.#items.at(this.#from);
-    const keys = new Map(this.#results().map(({ record, key }) => [record, key]));
-    const results = this.outputs
-      .filter(({ record }) => keys.has(record))
-      .map((one) => ({ ...one, ids: [keys.get(one.record)!] }));
-    return whyOutputIsOld(this.#context, { get: () => inputs }, results);
+    const withKeys = (items: readonly Item[], read: readonly (Input | Output)[]): Item[] => {
+      const keys = new Map(read.map(({ record, key }) => [record, [key]]));
+      return items.map((one) => ({ ...one, ids: keys.get(one.record) ?? [] }));
+    };
+    const inputs = this.#inputs(new Deliveries(this.#context), this.#required);
+    return oldOutputsOf(
+      this.#context,
+      withKeys(this.#items.at(this.#from), inputs),
+      withKeys(this.outputs, this.#results()),
+    ).problem;
   }
 
   #results(): Output[] {

@@ -1,5 +1,5 @@
 /** Computes the value of an aggregate, and searches the values that other orders give. */
-import type { Aggregate } from './declare.ts';
+import type { Aggregate, Join } from './declare.ts';
 import { finite, groupsOf, guarded, type Input, textOf } from './model.ts';
 import type { Member } from './windows.ts';
 
@@ -39,6 +39,13 @@ export function resultOf(compute: Compute, inputs: readonly Input[]): unknown {
   }
   const sum = inputs.reduce((total, input) => total + amountOf(compute, input), 0);
   return compute !== 'count' && 'average' in compute ? sum / inputs.length : sum;
+}
+
+/** Whether a service may give a key this value before the key has any input. */
+export function isInitial(declared: Aggregate | Join, value: unknown): boolean {
+  if (declared.kind === 'join' || value === null) return value === null;
+  const { compute } = declared;
+  return isSame(value, isCustom(compute) ? compute.initial() : 0);
 }
 
 export interface Search {

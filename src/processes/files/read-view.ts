@@ -87,7 +87,7 @@ export class ReadView {
 
   #merged(roots: readonly Root[], path: string): string {
     const layers = this.#layersOf(roots, path);
-    if (layers.length === 0) return this.#newPath();
+    if (layers.length === 0) return this.#newPath(basename(path));
     return layers.length === 1 ? layers[0]! : this.#copy(roots, path, layers, this.#newPath());
   }
 

@@ -14,17 +14,20 @@ export const oldRecords = 'old-records';
 export interface ReadIds {
   readonly inputs: ReadonlySet<string>;
   readonly outputs: ReadonlySet<string>;
+  /** Whether an input lacks its output. */
+  readonly isBehind: boolean;
 }
 
-/** A `read` end, as the check that has it sees it. */
+/** A `read` end of a flow, an aggregate or a join. */
 export interface CheckedRead {
   readonly end: End;
+  /** Whether the check of this end has reported the violation. */
   isAbout(violation: Readonly<Record<string, unknown>>): boolean;
   /** Throws CallbackError. */
   ids(): ReadIds;
 }
 
-/** A string says why `read` returned nothing in that control. */
+/** A string is the error of a control that failed. */
 export type ControlIds = ReadIds | string;
 
 /** An id that `read` returned in a control that had no such input. */
@@ -36,21 +39,32 @@ export const oldId = (
     controls.some((one) => typeof one !== 'string' && one.outputs.has(id) && !one.inputs.has(id)),
   );
 
+/** Whether the service stored nothing for its input, so that it may not show old records either. */
+function isBlind(controls: readonly ControlIds[]): boolean {
+  const ran = controls.filter((one) => typeof one !== 'string');
+  const hasStored = ({ inputs, outputs }: ReadIds): boolean => !inputs.isDisjointFrom(outputs);
+  return ran.some(({ isBehind }) => isBehind) && !ran.some(hasStored);
+}
+
 /** An id that no control has shown to be absent. */
 export const undecidedId = (
   ids: readonly string[],
   controls: readonly ControlIds[],
 ): string | undefined =>
-  ids.find((id) => controls.every((one) => typeof one === 'string' || one.outputs.has(id)));
+  isBlind(controls)
+    ? ids[0]
+    : ids.find((id) => controls.every((one) => typeof one === 'string' || one.outputs.has(id)));
 
 /** Why the `ids` of a trial's outputs prove nothing; null if each is new. */
 export function doubtAbout(ids: readonly string[], controls: readonly ControlIds[]): string | null {
   const old = oldId(ids, controls);
   if (old !== undefined)
-    return `It returned ${old} in a control run without that input. Delete the records of earlier runs from the files or the server that it reads. If they can hide nothing`;
+    return `It returned ${old} in a control run without that input. Delete the records of earlier runs from the files or the server that it reads, unless the service itself writes that record. If it can hide nothing`;
   const undecided = undecidedId(ids, controls);
   if (undecided === undefined) return null;
   const failure = controls.find((one) => typeof one === 'string');
+  if (isBlind(controls))
+    return 'The service gave no output for a single input, so control runs could not tell. If the files and servers start without outputs';
   return failure === undefined
     ? `No control run could leave out the input ${undecided}, because it does not come from the load. If the files and servers start without outputs`
     : `Control runs with at most one input could not tell, because of this: ${failure}. Let it return [] while nothing is stored. If the files and servers start without outputs`;

@@ -40,7 +40,7 @@ import { Filter } from './filter.ts';
 import type { Flow } from './flow.ts';
 import { CallbackError, Items } from './items.ts';
 import { byId, intact, missingIds, ofUnidentified, repeatedIds, withoutSpoiled } from './match.ts';
-import { whyOutputIsOld } from './old-outputs.ts';
+import { oldOutputsOf } from './old-outputs.ts';
 import { checkOrder } from './order.ts';
 import { writesSeen } from './outlets.ts';
 import { sampleOf } from './sample.ts';
@@ -88,7 +88,11 @@ export class FlowCheck {
       .map((end) => ({
         end,
         isAbout: ({ flow }) => flow === name,
-        ids: () => ({ inputs: idsAt(from), outputs: idsAt([end]) }),
+        ids: () => ({
+          inputs: idsAt(from),
+          outputs: idsAt([end]),
+          isBehind: this.#missing().length > 0,
+        }),
       }));
   }
 
@@ -116,15 +120,17 @@ export class FlowCheck {
   /** The ids of the required inputs that lack an output. */
   get missing(): string[] {
     if (this.#flow.delivery === 'at-most-once' || this.#unreadable !== null) return [];
-    const { to, deadLetter } = this.#ends;
     let missing: string[] = [];
     this.#unlessBroken(() => {
-      const [required, dead] = [byId(this.#required), byId(this.#items.at(deadLetter))];
-      missing = to.flatMap((ends) =>
-        missingIds(this.#flow, required, byId(this.#items.at(ends)), dead),
-      );
+      missing = this.#missing();
     });
     return missing;
+  }
+
+  #missing(): string[] {
+    const { to, deadLetter } = this.#ends;
+    const [required, dead] = [byId(this.#required), byId(this.#items.at(deadLetter))];
+    return to.flatMap((ends) => missingIds(this.#flow, required, byId(this.#items.at(ends)), dead));
   }
 
   /**
@@ -143,10 +149,13 @@ export class FlowCheck {
     const { warnings } = this.#context.findings;
     const all = this.#items.at(ends.from);
     const inputs = byId(all.filter((one) => this.#filter.passes(one)));
-    const dead = this.#items.at(ends.deadLetter);
-    this.outputs = this.deadLetters = dead;
     const found = this.#items.at([...ends.to.flat(), ...ends.deadLetter]);
-    this.#problem = whyOutputIsOld(this.#context, inputs, found);
+    const { old, problem } = oldOutputsOf(this.#context, all, found);
+    const outputsAt = (some: readonly End[]): Item[] =>
+      this.#items.at(some).filter((one) => !old.has(one));
+    const dead = outputsAt(ends.deadLetter);
+    this.outputs = this.deadLetters = dead;
+    this.#problem = problem;
     if (this.#problem !== null) return reported;
     const spoiled = all.filter((one) => one.spoiled);
     for (const { spoiled: content, sequence, record } of spoiled) {
@@ -164,7 +173,7 @@ export class FlowCheck {
       };
     };
     for (const destination of ends.to) {
-      const outputs = this.#items.at(destination);
+      const outputs = outputsAt(destination);
       this.outputs = this.outputs.concat(outputs);
       const given = of(destination, outputs);
       this.#checkMissing(given, byId(dead), isBlocked);

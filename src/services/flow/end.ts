@@ -58,7 +58,7 @@ export interface EndSource {
   readonly problem?: string | null;
   /** Why it may lack entries. An entry that is missing there is then no violation. */
   readonly unread?: string | undefined;
-  /** From when on it has held an output with this content. Undefined if that is unknown. */
+  /** The time at which an output first had its present content. Undefined if that is unknown. */
   unchangedSinceUs?(output: Item): Micros | undefined;
   /** Adds the steps that wrote an item, and returns the last. */
   tell?(story: Story, item: Item, id: string): StoryStep | undefined;

@@ -1,5 +1,6 @@
 /** The recorded writes to a dependency, a URL or files, as the end of a flow. */
 
+import type { Micros } from '../../base/ids.ts';
 import { scratchPath } from '../commands/fields.ts';
 import type { ServiceContext } from '../context.ts';
 import { isRead, lacksValue, type Store, type Write } from '../effects/writes.ts';
@@ -39,7 +40,16 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
       }),
     );
   const entries = (): Write[] => all().filter(({ isLost }) => end.isInput || !isLost);
+  /** By key and value, the time of the first write. A service may write a whole file again. */
+  const firstUs = new Map<string, Micros>();
+  const contentOf = ({ record }: Pick<Write, 'record'>): string => `${record.key} ${record.value}`;
   return {
+    unchangedSinceUs(output) {
+      if (end.kind !== 'file') return output.origin.atUs;
+      if (firstUs.size === 0)
+        for (const one of all().toReversed()) firstUs.set(contentOf(one), one.origin.atUs);
+      return firstUs.get(contentOf(output));
+    },
     failedWrites: (id) =>
       all()
         .filter(

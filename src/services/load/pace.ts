@@ -47,8 +47,8 @@ export class LoadState {
   isQuiet: () => boolean = () => false;
   /** Set by the runner: whether an endless load sends nothing now. */
   isHeld: () => boolean = () => false;
-  /** Set by the runner: each entry sends only the input with this number. */
-  onlyInput: number | undefined;
+  /** Set by the runner: by entry, the number of the only input to send. Null sends all. */
+  onlyInputs: readonly (number | null)[] = [];
   /** Entries that have started, and will send more inputs. */
   sending = 0;
   /** Inputs that wait for their outcome. */
@@ -165,7 +165,7 @@ export function sendInput(given: Pace, n: number, make: () => Input | null): unk
     const input = make();
     if (input === null && n === 0)
       state.problem ??= `load.${index}.${field} returned nothing for n = 0, so that load is empty`;
-    if ((state.onlyInput ?? n) === n) input?.send();
+    if ((state.onlyInputs[index] ?? n) === n) input?.send();
     if (input === null || n + 1 === total) {
       state.unsent.delete(index);
       state.onEnd(index);

@@ -68,7 +68,7 @@ export function sharedPlan({ scenario, options }: TrialStart, chaosMs: number): 
   return { ...drawn, phases: { ...scenario.phases, chaosMs, calmMs: leastCalmMs(scenario) } };
 }
 
-/** The key of its result. `settings` is all that it takes from one trial. */
+/** The key of its result. `settings` are the other values on which that result depends. */
 export const sharedKey = ({ scenario, options }: TrialStart, settings: unknown): string =>
   JSON.stringify([settings, options.apache?.version, options.isRealTime]) + keyOf(scenario);
 

@@ -7,6 +7,7 @@
 
 import { projectCache } from '../../base/project-cache.ts';
 import { judge } from '../../harness/run/execute.ts';
+import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { flowAtLeastOnce } from '../../services/checks/properties.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
 import {
@@ -29,11 +30,12 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { controlOptions, sharedKey, sharedPlan, sharedSeed, withoutOwnChecks } from './control.ts';
 import { rerun, type TrialStart } from './rerun.ts';
 
+const noInput = -1;
 /**
- * The input that each control sends; -1 is none. A `read` may need a first output, such as a file
+ * The number of the input that each control sends. A `read` may need a first output, such as a file
  * or a table, so the control without input comes last.
  */
-const sentInputs = [0, 1, -1];
+const sentInputs = [0, 1, noInput];
 /** By control, the ids of each `read` end. */
 const results = projectCache<readonly ControlIds[]>();
 const mostKept = 48;
@@ -65,19 +67,21 @@ async function idsWith(
   const { activities: _, ...plan } = sharedPlan(trial, 0);
   const phases = { ...plan.phases!, warmUpMs: 0 };
   const snapshots = plan.snapshots !== undefined && { snapshots: scenario.snapshots ?? true };
-  // Both inputs are made at once, and the load then ends.
-  const load = scenario.load.map((one) => ({
-    ...one,
-    count: Math.min(one.count ?? 2, 2),
-    perSecond: 100,
-  }));
+  const checked = scenario.expect.flatMap(endsOfExpected).map(({ name }) => name);
+  // A service may need all the records that a preload gives it for look-ups.
+  const onlyInputs = scenario.load.map(({ preload, topic }) =>
+    preload && !checked.includes(topic) ? null : onlyInput,
+  );
+  // A load makes its first two inputs within the start of the trial, and sends at most one.
+  const load = scenario.load.map((one, at) =>
+    onlyInputs[at] === null ? one : { ...one, count: Math.min(one.count ?? 2, 2), perSecond: 100 },
+  );
   const control = await rerun(trial, {
     scenario: { ...withoutOwnChecks(scenario), load, acceptGaps: [oldRecords] },
     options: {
       ...controlOptions(trial, { ...plan, ...environment, ...snapshots, phases }),
       purpose: 'a control for old records',
-      shortWait: true,
-      onlyInput,
+      onlyInputs,
     },
   });
   if (control instanceof Error) return readsOf(done).map(() => control.message);
@@ -108,12 +112,13 @@ export async function withOldRecordsControl(
     const doubted = (facts.violations ?? []).filter(
       ({ property, about }) => property !== flowAtLeastOnce.name && read.isAbout(about),
     );
-    const ids =
-      verdict === 'pass'
-        ? [...own.outputs.intersection(own.inputs)]
-        : doubted.map(({ about }) => String(about.id ?? about.key));
+    const named = doubted.map(({ about }) => String(about.id ?? about.key));
+    const ids = [...own.outputs.intersection(own.inputs), ...named];
+    if (verdict === 'fail' && named.length === 0) continue;
+    // A wrong output that needs an input is the service's bug.
+    const inputs = verdict === 'pass' && scenario.load.length > 0 ? sentInputs : [noInput];
     const controls: ControlIds[] = [];
-    for (const input of scenario.load.length > 0 ? sentInputs : [-1])
+    for (const input of inputs)
       if (oldId(ids, controls) === undefined && undecidedId(ids, controls) !== undefined)
         controls.push((await idsWith(trial, done, input))[at]!);
     const doubt = doubtAbout(ids, controls);

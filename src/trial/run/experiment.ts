@@ -51,8 +51,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly endsFaultsEarly?: boolean;
   /** For a control: from this time on, a power loss spares the unsynced writes of services. */
   readonly syncsFromUs?: number;
-  /** For a control: each load sends only the input with this number. */
-  readonly onlyInput?: number;
+  /** For a control: by entry of `load`, the number of the only input to send. Null sends all. */
+  readonly onlyInputs?: readonly (number | null)[];
   /** Runs only the saved plan of a regression, as a trial with a trace does. */
   readonly isExact?: boolean;
   /** Treats `plan` like the plan of a regression file. */

@@ -307,7 +307,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
   const findsPoints = options.findsPoints === true || hasPointFaults(trial.plan);
   const observer = observerOf(setting);
   const services = servicesOf(setting, observer, options.sourceRoot ?? null);
-  if (services) services.load.onlyInput = options.onlyInput;
+  if (services) services.load.onlyInputs = options.onlyInputs ?? [];
   return Object.assign(setting, {
     observer,
     services,

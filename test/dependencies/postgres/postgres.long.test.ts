@@ -267,18 +267,15 @@ describe('errors', () => {
 });
 
 describe('a row that init has inserted', () => {
-  const seeded = (id) => ({
-    db: { init: `create table t (id text, note text); insert into t values ('${id}', 'old')` },
-    expect: [flow({ from: { report: 'stored' }, to: { sql: 'select * from t' }, id: ownId })],
+  const seeded = (old) => ({
+    db: { init: `create table t (id text, note text); insert into t values ('${old}', 'old')` },
+    expect: [flow({ from: { report: 'stored' }, to: { sql: 'select * from t' }, id })],
   });
-  const ownId = (record) => (id(record) === 'fixture' ? null : id(record));
   const upsert = ["delete from t where id = '$n'", insert];
 
   it('is no output of a later input with its id', async () => {
     const losing = "insert into t select '$n' where '$n' <> '1'";
-    expect(await write([losing], seeded(1))).toMatchObject(
-      inconclusive('had 1 before the services started'),
-    );
+    expect(await write([losing], seeded(1))).toMatchObject(inconclusive('had 1 before its input'));
   });
 
   it('changes no verdict if the service replaces it, or if no input has its id', async () => {

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { flow, latest, trial } from '../../../src/index.ts';
-import { base, billing } from '../../kafka-services/kit.ts';
+import { aggregate, flow, latest, trial } from '../../../src/index.ts';
+import { base, billing, id, order, program, topics } from '../../kafka-services/kit.ts';
 import { hasSupervisor, phases } from '../kit.ts';
 
 const http = 'http://api:8080/';
@@ -50,6 +50,23 @@ async function run(old, { lost, twice, ...declared } = {}, more = {}) {
   return result;
 }
 
+/** The service stores nothing. */
+async function results(rows, declare) {
+  const record = (n) => ({ key: `k${n + 1}`, value: n + 1 });
+  const { result } = await trial({
+    ...base,
+    complete: false,
+    phases,
+    machines: {
+      store: storeWith(rows),
+      billing: { program: billing((_, { commit }) => commit().then(() => true)) },
+    },
+    load: [{ topic: 'orders', count: 3, record }],
+    expect: [declare({ from: 'orders', to: { read }, result: ({ value }) => JSON.parse(value) })],
+  });
+  return result;
+}
+
 const isOld = (id) => ({
   verdict: 'inconclusive',
   reason: expect.stringContaining(`It returned ${id} in a control run without that input`),
@@ -66,6 +83,10 @@ describe.runIf(hasSupervisor())('a record that a server has loaded from the proj
     expect(await run(['o9'])).toMatchObject(isOld('o9'));
   });
 
+  it('is not blamed on the service as a wrong order', async () => {
+    expect(await run(['o3'], { order: 'per-partition' })).toMatchObject(isOld('o3'));
+  });
+
   it('changes no verdict if the flow shares its output, and no input has its id', async () => {
     const shared = { sharedOutput: true, delivery: 'exactly-once' };
     expect((await run(['o9'], shared)).verdict).toBe('pass');
@@ -79,18 +100,8 @@ describe.runIf(hasSupervisor())('a record that a server has loaded from the proj
   });
 
   it('is no result of latest()', async () => {
-    const { result } = await trial({
-      ...base,
-      complete: false,
-      phases,
-      machines: {
-        store: storeWith([0, 1, 2].map((n) => ({ key: `k${n}`, value: n }))),
-        billing: { program: billing((_, { commit }) => commit().then(() => true)) },
-      },
-      load: [{ topic: 'orders', count: 3, record: (n) => ({ key: `k${n}`, value: n }) }],
-      expect: [latest({ from: 'orders', to: { read }, result: ({ value }) => JSON.parse(value) })],
-    });
-    expect(result).toMatchObject(isOld('k1'));
+    const rows = [1, 2, 3].map((n) => ({ key: `k${n}`, value: n }));
+    expect(await results(rows, latest)).toMatchObject(isOld('k2'));
   });
 });
 
@@ -98,6 +109,46 @@ describe.runIf(hasSupervisor())('a read end without old records', () => {
   it('passes if the first two inputs have the same id', async () => {
     const load = [{ http, count: 4, perSecond: 10, request: (n) => ({ body: `o${n >> 1}` }) }];
     expect((await run([], {}, { load })).verdict).toBe('pass');
+  });
+
+  it('passes a service that waits for all records of a preload', async () => {
+    let stored = [];
+    const service = program(async (api) => {
+      let users = 0;
+      stored = [];
+      await api.consume({ topic: 'users', groupId: 'users' }, () => ++users === 3 && 'stop');
+      await api.consume({}, ({ value }, commit) => stored.push(value) && commit());
+    });
+    const { result } = await trial({
+      ...base,
+      complete: false,
+      phases,
+      topics: topics('orders', 'users'),
+      machines: { store: storeWith([]), billing: { program: service, catchUpWithinMs: 5_000 } },
+      load: [{ topic: 'users', preload: true, count: 3, record: order }, ...base.load],
+      expect: [flow({ from: 'orders', to: { read: ({ store }) => store.port && stored }, id })],
+    });
+    expect(result.verdict, result.reason).toBe('pass');
+  });
+
+  it('fails a service whose counters stay at their initial value', async () => {
+    const zeros = [1, 2, 3].map((n) => ({ key: `k${n}`, value: 0 }));
+    const { violations } = await results(zeros, (ends) => aggregate({ ...ends, compute: 'count' }));
+    expect(violations).toMatchObject([{ property: 'aggregate-result' }]);
+  });
+
+  it('fails a service that invents an output for each input', async () => {
+    const invents = async (machines) => (await read(machines)).flatMap((one) => [one, 'invented']);
+    const { violations } = await run([], { to: { read: invents } });
+    expect(violations).toMatchObject([{ property: 'flow-output-has-input' }]);
+  });
+
+  it('is inconclusive if the outputs appear only in batches', async () => {
+    const inPairs = async (machines) => {
+      const rows = await read(machines);
+      return rows.length < 2 ? [] : rows;
+    };
+    expect((await run([], { to: { read: inPairs } })).reason).toContain('for a single input');
   });
 
   it('is inconclusive if it fails in each control', async () => {
