@@ -70,7 +70,10 @@ export class Services<Context extends ServiceContext = ServiceContext> {
         const { facts } = origin;
         return { origin, record: { facts, key: keyOfFields(facts), value: JSON.stringify(facts) } };
       });
-      return { entries: () => reports.filter(({ kind }) => kind === end.name).map(entryOf) };
+      return {
+        entries: () => reports.filter(({ kind }) => kind === end.name).map(entryOf),
+        unchangedSinceUs: ({ origin }) => origin.atUs,
+      };
     }
     if (end.kind === 'file') {
       this.fileEnds.push(end.name);

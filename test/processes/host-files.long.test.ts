@@ -318,7 +318,7 @@ it.runIf(hasSupervisor())('counts no old line that a service writes back to its 
   const flows = [flow({ from: { http }, to: { file: 'out' }, id: ({ value }) => value })];
   const api = { command: ['node', 'main.cjs'], cwd };
   const { result } = await trial(given({ api }, { expect: flows }));
-  expect(result.reason).toContain('had order-3 before its input was sent');
+  expect(result.reason).toContain('api wrote order-3 to out before that input was sent');
 });
 
 describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {

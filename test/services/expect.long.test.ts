@@ -48,7 +48,7 @@ describe('results in a store', () => {
     seeded: [
       postgres({
         init: `create table last (key text primary key, value int);
-          insert into last values ('k0', 9), ('k2', 11)`,
+          insert into last values ('k0', 9), ('k2', 11), ('unused', 5)`,
       }),
       { sql: 'select * from last' },
     ],
@@ -77,7 +77,9 @@ describe('results in a store', () => {
   );
 
   it('counts no result that a table had before the service started', async () => {
-    expect((await check('seeded', 'drops', latest)).reason).toContain('had k0 before its input');
+    expect((await check('seeded', 'drops', latest)).reason).toContain(
+      'had k0 before the services started',
+    );
     expect(await check('seeded', 'last', latest)).toMatchObject(passes);
   });
 
@@ -103,4 +105,29 @@ it('preloads records before a service starts', async () => {
   expect(() => scenario({ ...base, load: [{ ...base.load[0], preload: true }] })).toThrow(
     'load.0.preload',
   );
+});
+
+describe('an output that a service writes before its input', () => {
+  const early = (handle) =>
+    billing(async (record, api) => {
+      if (record.n === 0) await api.send('payments', order(9));
+      return handle(record, api);
+    });
+
+  it('hides no loss', async () => {
+    const losing = early(({ n }, { commit }) => n === 9 && commit().then(() => true));
+    const { reason } = await run(losing, { phases, expect: paid() });
+    expect(reason).toContain('billing wrote o9 to payments before that input was sent');
+  });
+
+  it('counts as a duplicate', async () => {
+    const once = { phases, expect: paid({ delivery: 'exactly-once', order: 'none' }) };
+    const { violations } = (
+      await run(
+        early(() => false),
+        once,
+      )
+    ).result;
+    expect(violations).toMatchObject([{ property: 'flow-at-most-once', about: { id: 'o9' } }]);
+  });
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { oldOutputsOf } from '../../src/services/flow/old-outputs.ts';
 
 const context = {
-  processes: { all: [{ service: 'billing', startedUs: 10 }] },
+  processes: { all: [{ service: 'billing', machine: 'billing', startedUs: 10 }] },
   machines: {},
   declared: new Map(),
 };
@@ -15,23 +15,33 @@ const input = (id, atUs, more) => ({
   ...more,
 });
 const output = (id, atUs) => ({ ids: [id], origin: { machine: 'billing', atUs }, end: to });
-function check(inputs, outputs) {
-  const { old, problem } = oldOutputsOf(context, inputs, outputs);
-  return { old: old.size, isOpen: problem !== null };
-}
-const isNew = { old: 0, isOpen: false };
+const fixture = (id) => ({ ...output(id, 5), origin: { machine: 'db', atUs: 5 } });
+const check = (inputs, outputs) => oldOutputsOf(context, inputs, outputs);
+const isNew = { ignored: [] };
 
 it('counts an output that follows its input', () => {
   expect(check([input('a', 20)], [output('a', 30)])).toEqual(isNew);
 });
 
-it.each([5, 15])('leaves an input unchecked if its only output is from time %i', (atUs) => {
-  expect(check([input('a', 20)], [output('a', atUs)])).toEqual({ old: 1, isOpen: true });
+it('reports an input whose only output is a fixture', () => {
+  expect(check([input('a', 20)], [fixture('a')]).onlyFixture).toContain('had a before');
 });
 
-it('ignores an old record beside a new output', () => {
-  const outputs = [output('a', 15), output('a', 30), output('fixture', 5)];
-  expect(check([input('a', 20)], outputs)).toEqual({ old: 2, isOpen: false });
+it('reports an input whose only output came before it', () => {
+  expect(check([input('a', 20)], [output('a', 15)])).toEqual({
+    ignored: [],
+    onlyEarly: expect.stringContaining('billing wrote a'),
+  });
+});
+
+it('ignores a fixture beside a new output, but no duplicate that a service has written', () => {
+  const fixtures = [fixture('a'), fixture('b')];
+  const outputs = [...fixtures, output('a', 10), output('a', 30)];
+  expect(check([input('a', 20)], outputs)).toEqual({ ignored: fixtures });
+});
+
+it('keeps the output of an input that is a fixture too', () => {
+  expect(check([{ ...fixture('a'), end: endWith({}) }], [fixture('a')])).toEqual(isNew);
 });
 
 it('keeps an output without input that a service has written', () => {

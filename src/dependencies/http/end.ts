@@ -25,6 +25,7 @@ export function httpEnd(context: ServiceContext, end: DeclaredEnd): EndSource {
       if (requests.length > 0) return requests.map(ofRequest);
       return calls.entries();
     },
+    unchangedSinceUs: ({ origin }) => origin.atUs,
     get unread() {
       return calls.unread;
     },

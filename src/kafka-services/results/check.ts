@@ -11,7 +11,7 @@ import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
-import { oldOutputsOf } from '../../services/flow/old-outputs.ts';
+import { fixtureTest, oldOutputsOf } from '../../services/flow/old-outputs.ts';
 import { isSustained } from '../../services/recovery/sustained.ts';
 import { awaitsTimer, processesOf } from '../../services/recovery/timers.ts';
 import { removedBeforeDelivery } from '../checks/excuses.ts';
@@ -76,7 +76,7 @@ export class ResultCheck {
       new Set(all.map(({ key }) => key));
     const ids = (): ReadIds => ({
       inputs: keysOf(this.#inputs(new Deliveries(this.#context), this.#required)),
-      outputs: keysOf(this.#results().filter(({ value }) => !isInitial(this.#declared, value))),
+      outputs: keysOf(this.#computed()),
       isBehind: this.isWaiting(),
     });
     return [{ end, ids, isAbout: ({ to, key }) => key !== undefined && to === nameOfEnds([end]) }];
@@ -163,9 +163,17 @@ export class ResultCheck {
     const deliveries = new Deliveries(this.#context);
     const topics = [...this.#from, this.#to].map(({ name }) => name);
     try {
+      const inputs = this.#inputs(deliveries, required);
+      const keys = new Set(inputs.flatMap(({ key, excuse }) => (excuse ? [] : key)));
+      const fixtures = new Set(
+        this.outputs.filter(fixtureTest(this.#context)).map(({ record }) => record),
+      );
       const observed = {
-        inputs: this.#inputs(deliveries, required),
-        outputs: this.#results(),
+        inputs,
+        // A fixture's row is no result of a key that needs none.
+        outputs: this.#results().filter(
+          ({ key, record }) => keys.has(key) || !fixtures.has(record),
+        ),
         relayed: deliveries.relayed(this.#context, this.#context.logs(), topics),
       };
       return declared.kind === 'join'
@@ -183,12 +191,20 @@ export class ResultCheck {
       const keys = new Map(read.map(({ record, key }) => [record, [key]]));
       return items.map((one) => ({ ...one, ids: keys.get(one.record) ?? [] }));
     };
-    const inputs = this.#inputs(new Deliveries(this.#context), this.#required);
-    return oldOutputsOf(
+    const inputs = this.#inputs(new Deliveries(this.#context), this.#required).filter(
+      ({ excuse }) => !excuse,
+    );
+    const { onlyFixture, onlyEarly } = oldOutputsOf(
       this.#context,
       withKeys(this.#items.at(this.#from), inputs),
-      withKeys(this.outputs, this.#results()),
-    ).problem;
+      withKeys(this.outputs, this.#computed()),
+    );
+    return onlyFixture ?? onlyEarly ?? null;
+  }
+
+  /** The results, without those that a key can have before any input. */
+  #computed(): Output[] {
+    return this.#results().filter(({ value }) => !isInitial(this.#declared, value));
   }
 
   #results(): Output[] {

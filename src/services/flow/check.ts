@@ -149,13 +149,15 @@ export class FlowCheck {
     const { warnings } = this.#context.findings;
     const all = this.#items.at(ends.from);
     const inputs = byId(all.filter((one) => this.#filter.passes(one)));
-    const found = this.#items.at([...ends.to.flat(), ...ends.deadLetter]);
-    const { old, problem } = oldOutputsOf(this.#context, all, found);
+    const old = ends.to.map((destination) =>
+      oldOutputsOf(this.#context, all, this.#items.at([...destination, ...ends.deadLetter])),
+    );
+    const ignored = new Set(old.flatMap((one) => one.ignored));
     const outputsAt = (some: readonly End[]): Item[] =>
-      this.#items.at(some).filter((one) => !old.has(one));
+      this.#items.at(some).filter((one) => !ignored.has(one));
     const dead = outputsAt(ends.deadLetter);
     this.outputs = this.deadLetters = dead;
-    this.#problem = problem;
+    this.#problem = old.find((one) => one.onlyFixture)?.onlyFixture ?? null;
     if (this.#problem !== null) return reported;
     const spoiled = all.filter((one) => one.spoiled);
     for (const { spoiled: content, sequence, record } of spoiled) {
@@ -194,6 +196,7 @@ export class FlowCheck {
       const message = `${dead[0]!.ids.join(', ') || 'a record without an id'} went to ${nameOfEnds(ends.deadLetter)}`;
       warnings.add('dead-lettered', ends.name, message, dead.length);
     }
+    this.#problem ??= old.find((one) => one.onlyEarly)?.onlyEarly ?? null;
     if (intact(inputs).length > 0) return holds;
     if (spoiled.length > 0) {
       this.#problem = 'every input was a bad record, so nothing was checked';

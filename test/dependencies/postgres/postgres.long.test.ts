@@ -275,7 +275,9 @@ describe('a row that init has inserted', () => {
 
   it('is no output of a later input with its id', async () => {
     const losing = "insert into t select '$n' where '$n' <> '1'";
-    expect(await write([losing], seeded(1))).toMatchObject(inconclusive('had 1 before its input'));
+    expect(await write([losing], seeded(1))).toMatchObject(
+      inconclusive('had 1 before the services started'),
+    );
   });
 
   it('changes no verdict if the service replaces it, or if no input has its id', async () => {
