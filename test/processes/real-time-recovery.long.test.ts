@@ -19,6 +19,8 @@ it.runIf(hasSupervisor()).each([
   [600_000, ['service-recovers']],
 ])(
   'in real time, waits for a route that is down for %i ms',
+  // A busy host makes a trial in real time inconclusive.
+  { retry: { count: 2, condition: /too slow for real time/ }, timeout: 240_000 },
   async (downMs, found) => {
     const { result } = await trial({
       name: 'api',
@@ -36,10 +38,10 @@ it.runIf(hasSupervisor()).each([
       load: [{ http: 'http://api:3000/orders', perSecond: 1 }],
       faults: { script: [{ kind: 'pause', target: 'api', atMs: 1_000, durationMs: 3_000 }] },
     });
-    expect([result.verdict, result.violations.map(({ property }) => property)]).toEqual([
+    const properties = result.violations.map(({ property }) => property);
+    expect([result.verdict, properties], result.reason).toEqual([
       found.length > 0 ? 'fail' : 'pass',
       found,
     ]);
   },
-  240_000,
 );
