@@ -57,14 +57,15 @@ export class ScenarioFolder {
     return this.write(`${name}.ts`, `${code}\nexport default ${JSON.stringify(value)};\n`);
   }
 
-  /** A scenario whose trials never end: they say so, and then loop without a pause. */
-  writeEndless(name: string): string {
+  /** A scenario whose trials never end: they say so, run `before`, and then loop without a pause. */
+  writeEndless(name: string, before = ''): string {
     return this.writeModule(
       name,
       `const { floor } = Math;
       Math.floor = (x) => {
         if (!new Error().stack.includes('/sim/latency.')) return floor(x);
         console.error('looping');
+        ${before};
         for (;;);
       };`,
     );

@@ -9,6 +9,10 @@ import { ScenarioFolder } from './scenario-folder.ts';
 
 const folder = new ScenarioFolder();
 folder.writeEndless('endless');
+folder.writeEndless(
+  'filling',
+  "process.getBuiltinModule('diagnostics_channel').channel('ordeal:cache-entry').publish({})",
+);
 afterAll(() => folder.remove());
 
 /** A sweep in which trials are under way: of the ordinary kind, or one that loops. */
@@ -89,7 +93,7 @@ describe('a sweep', () => {
     expect(stdout).toContain('4 passed, 1 did not');
   });
 
-  it('ends a trial that makes no progress, and goes on', async () => {
+  it('ends a trial that makes no progress, unless it fills its cache, and goes on', async () => {
     const workers = new Workers(1, { stallSeconds: 8 });
     const results: string[] = [];
     const job = (name: string) => ({
@@ -97,6 +101,9 @@ describe('a sweep', () => {
       name,
       seed: '1',
     });
+    const patient = new Workers(1, { stallSeconds: 7 });
+    let hasEnded = false;
+    const filling = patient.run(job('filling')).finally(() => (hasEnded = true));
     await runSweep({
       requests: [job('endless'), job('calm')],
       runner: workers,
@@ -105,6 +112,10 @@ describe('a sweep', () => {
       onResponse: ({ record }) => results.push(`${record.scenario}: ${record.reason}`),
     });
     workers.end();
+    const wasEnded = hasEnded;
+    patient.kill();
+    await filling.catch(() => {});
+    expect(wasEnded).toBe(false);
     expect(results[0]).toMatch(/^endless: no virtual progress for 8 s of wall time, /);
     expect(results[1]).toBe('calm: null');
   });

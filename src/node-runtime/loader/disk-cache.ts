@@ -2,6 +2,7 @@
  * Keeps bytes that are expensive to compute on the real disk, between runs. A trial is the same
  * with and without the cache, so every failure to read or write it is ignored.
  */
+import { type Channel, channel } from 'node:diagnostics_channel';
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
@@ -42,8 +43,12 @@ export function readCached(path: string): Uint8Array | null {
   }
 }
 
+/** Has a message for each entry whose computation is about to block this process. */
+export const entryStarts: Channel = channel('ordeal:cache-entry');
+
 /** Prints that an entry is being computed. Of several workers, only the first prints it. */
 export function announceEntry(path: string, message: string): void {
+  entryStarts.publish(path);
   try {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(`${path}.announced`, '', { flag: 'wx' });

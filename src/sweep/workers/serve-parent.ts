@@ -1,5 +1,6 @@
 /** The worker's side: runs the parent's tasks, one at a time, until the parent disconnects. */
 
+import { entryStarts } from '../../node-runtime/loader/disk-cache.ts';
 import { UsageError } from '../exit.ts';
 import { runRequest } from '../trial/run-request.ts';
 import { refresh } from '../watch/refresh.ts';
@@ -43,6 +44,9 @@ async function serve(
 ): Promise<Response> {
   let state = (): Heartbeat => ({ virtualUs: -1 });
   const heartbeats = setInterval(() => process.send!(state()), 1000);
+  const onEntry = (): unknown =>
+    process.send!({ ...state(), fillsCache: true } satisfies Heartbeat);
+  entryStarts.subscribe(onEntry);
   try {
     const result = await tasks[task](
       input as never,
@@ -61,6 +65,7 @@ async function serve(
     return { error: (error as Error | null)?.stack ?? String(error) };
   } finally {
     cancelled.onabort = null;
+    entryStarts.unsubscribe(onEntry);
     clearInterval(heartbeats);
   }
 }

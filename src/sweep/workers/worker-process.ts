@@ -71,7 +71,7 @@ export class WorkerProcess {
   ): Promise<Output<Name>> {
     const [child, id] = [this.#child, ++this.#requests];
     return new Promise((resolve, reject) => {
-      let [virtualUs, opensImages] = [-1, false];
+      let [virtualUs, hasNoLimit] = [-1, false];
       const idle = new Idleness(child.pid ?? 0);
       const settle = (how: () => void): void => {
         this.#abandon = null;
@@ -86,7 +86,7 @@ export class WorkerProcess {
       // Seconds are counted, not measured, so a suspended computer causes no stall.
       const seconds = setInterval(() => {
         idle.passSecond();
-        if (opensImages) idle.heard(true);
+        if (hasNoLimit) idle.heard(true);
         if (idle.seconds < stallSeconds) return;
         this.kill();
         settle(() => reject(new WorkerStalled(virtualUs, stallSeconds)));
@@ -97,7 +97,8 @@ export class WorkerProcess {
         message(message: (Response & { readonly id: number }) | Heartbeat) {
           if ('virtualUs' in message) {
             idle.heard(message.virtualUs !== virtualUs);
-            [virtualUs, opensImages] = [message.virtualUs, message.opensImages === true];
+            virtualUs = message.virtualUs;
+            hasNoLimit = (message.opensImages ?? message.fillsCache) === true;
             onHeartbeat?.(message);
           } else if (message.id === id)
             settle(() => settleBy(message, resolve as (result: unknown) => void, reject));
