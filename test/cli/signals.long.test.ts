@@ -93,7 +93,7 @@ describe('a sweep', () => {
     expect(stdout).toContain('4 passed, 1 did not');
   });
 
-  it('ends a trial that makes no progress, unless it fills its cache, and goes on', async () => {
+  it('ends a trial that makes no progress, unless it has announced a set-up, and goes on', async () => {
     const workers = new Workers(1, { stallSeconds: 8 });
     const results: string[] = [];
     const job = (name: string) => ({

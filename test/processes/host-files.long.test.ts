@@ -317,7 +317,7 @@ it.runIf(hasSupervisor())('counts no old line that a service writes back to its 
   const cwd = folderWith({ 'main.cjs': source, out: 'order-3\n' });
   const flows = [flow({ from: { http }, to: { file: 'out' }, id: ({ value }) => value })];
   const api = { command: ['node', 'main.cjs'], cwd };
-  const { result } = await trial(given({ api }, { expect: flows }));
+  const { result } = await trial(given({ api }, { expect: flows, complete: true }));
   expect(result.reason).toContain('api wrote order-3 to out before that input was sent');
 });
 

@@ -106,28 +106,3 @@ it('preloads records before a service starts', async () => {
     'load.0.preload',
   );
 });
-
-describe('an output that a service writes before its input', () => {
-  const early = (handle) =>
-    billing(async (record, api) => {
-      if (record.n === 0) await api.send('payments', order(9));
-      return handle(record, api);
-    });
-
-  it('hides no loss', async () => {
-    const losing = early(({ n }, { commit }) => n === 9 && commit().then(() => true));
-    const { reason } = await run(losing, { phases, expect: paid() });
-    expect(reason).toContain('billing wrote o9 to payments before that input was sent');
-  });
-
-  it('counts as a duplicate', async () => {
-    const once = { phases, expect: paid({ delivery: 'exactly-once', order: 'none' }) };
-    const { violations } = (
-      await run(
-        early(() => false),
-        once,
-      )
-    ).result;
-    expect(violations).toMatchObject([{ property: 'flow-at-most-once', about: { id: 'o9' } }]);
-  });
-});

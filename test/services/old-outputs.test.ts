@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { oldOutputsOf } from '../../src/services/flow/old-outputs.ts';
+import { Ages } from '../../src/services/flow/old-outputs.ts';
 
 const context = {
   processes: { all: [{ service: 'billing', machine: 'billing', startedUs: 10 }] },
@@ -16,46 +16,26 @@ const input = (id, atUs, more) => ({
 });
 const output = (id, atUs) => ({ ids: [id], origin: { machine: 'billing', atUs }, end: to });
 const fixture = (id) => ({ ...output(id, 5), origin: { machine: 'db', atUs: 5 } });
-const check = (inputs, outputs) => oldOutputsOf(context, inputs, outputs);
-const isNew = { ignored: [] };
+const ageOf = (inputs, one) => new Ages(context, inputs).of(one, one.ids[0]);
 
-it('counts an output that follows its input', () => {
-  expect(check([input('a', 20)], [output('a', 30)])).toEqual(isNew);
+it.each([
+  ['a record that follows its input', output('a', 30), 'new'],
+  ['a record from before the services', fixture('a'), 'fixture'],
+  ['a record that precedes its input', output('a', 15), 'early'],
+  ['a record that a service writes as it starts', output('a', 10), 'early'],
+  ['a record without any input', output('invented', 15), 'new'],
+])('gives the age of %s', (_, record, age) => {
+  expect(ageOf([input('a', 20)], record)).toBe(age);
 });
 
-it('reports an input whose only output is a fixture', () => {
-  expect(check([input('a', 20)], [fixture('a')]).onlyFixture).toContain('had a before');
-});
-
-it('reports an input whose only output came before it', () => {
-  expect(check([input('a', 20)], [output('a', 15)])).toEqual({
-    ignored: [],
-    onlyEarly: expect.stringContaining('billing wrote a'),
-  });
-});
-
-it('ignores a fixture beside a new output, but no duplicate that a service has written', () => {
-  const fixtures = [fixture('a'), fixture('b')];
-  const outputs = [...fixtures, output('a', 10), output('a', 30)];
-  expect(check([input('a', 20)], outputs)).toEqual({ ignored: fixtures });
-});
-
-it('keeps the output of an input that is a fixture too', () => {
-  expect(check([{ ...fixture('a'), end: endWith({}) }], [fixture('a')])).toEqual(isNew);
-});
-
-it('keeps an output without input that a service has written', () => {
-  expect(check([input('a', 20)], [output('invented', 15)])).toEqual(isNew);
-});
-
-it('counts an output of an earlier attempt to send the input', () => {
+it('takes the output of an earlier attempt to send the input for new', () => {
   const lost = endWith({ failedWrites: () => [{ origin: { atUs: 12 } }] });
-  expect(check([input('a', 20, { end: lost })], [output('a', 15)])).toEqual(isNew);
+  expect(ageOf([input('a', 20, { end: lost })], output('a', 15))).toBe('new');
   const failed = input('', 14, { ids: [], isOptional: true, sentUs: 12 });
-  expect(check([failed, input('a', 21, { sentUs: 20 })], [output('a', 15)])).toEqual(isNew);
+  expect(ageOf([failed, input('a', 21, { sentUs: 20 })], output('a', 15))).toBe('new');
 });
 
-it('counts an output that a service writes before it commits its own input', () => {
+it('takes an output for new that a service writes before it commits its own input', () => {
   const own = input('a', 20, { origin: { machine: 'billing', atUs: 20 } });
-  expect(check([own], [output('a', 15)])).toEqual(isNew);
+  expect(ageOf([own], output('a', 15))).toBe('new');
 });

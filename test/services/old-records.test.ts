@@ -1,17 +1,13 @@
 import { expect, it } from 'vitest';
 import { doubtAbout } from '../../src/services/commands/old-records.ts';
 
-const control = (inputs, outputs) => ({
-  inputs: new Set(inputs),
-  outputs: new Set(outputs),
-  isBehind: inputs.some((one) => !outputs.includes(one)),
-});
+const control = (inputs, outputs) => ({ inputs: new Set(inputs), outputs: new Set(outputs) });
 const [first, second] = [control(['a'], ['a']), control(['b'], ['b'])];
 const ids = ['a', 'b', 'c'];
 
 it('has no doubt if each id is absent from some control', () => {
   expect(doubtAbout(ids, [first, second])).toBeNull();
-  expect(doubtAbout(ids, ['no table', first, control([], [])])).toBeNull();
+  expect(doubtAbout(ids, ['no table', first, second])).toBeNull();
 });
 
 it('ignores an old record that the trial does not rely on', () => {
@@ -23,15 +19,15 @@ it('reports an id without its input, even if another control lacks it', () => {
 });
 
 it('reports an id that was an input of each control', () => {
-  expect(doubtAbout(ids, [first, first])).toContain('leave out the input a');
+  expect(doubtAbout(ids, [first, first])).toContain('another input without a');
 });
 
 it('takes no failed control for an empty one', () => {
   expect(doubtAbout(ids, [first, 'no table'])).toContain('no table');
 });
 
-it('trusts no absence until the service has stored an input', () => {
-  const [behind, idle] = [control(['b'], []), control([], [])];
-  expect(doubtAbout(ids, [behind, idle])).toContain('no output for a single input');
-  expect(doubtAbout(ids, [first, behind])).toBeNull();
+it('trusts no absence in a control that has not stored its input', () => {
+  const [dropped, idle] = [control(['b'], []), control([], [])];
+  expect(doubtAbout(ids, [dropped, idle])).toContain('could not be tested');
+  expect(doubtAbout(ids, [first, dropped, idle])).toContain('another input without a');
 });

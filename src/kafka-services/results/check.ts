@@ -11,7 +11,7 @@ import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
-import { fixtureTest, oldOutputsOf } from '../../services/flow/old-outputs.ts';
+import { Ages } from '../../services/flow/old-outputs.ts';
 import { isSustained } from '../../services/recovery/sustained.ts';
 import { awaitsTimer, processesOf } from '../../services/recovery/timers.ts';
 import { removedBeforeDelivery } from '../checks/excuses.ts';
@@ -76,8 +76,7 @@ export class ResultCheck {
       new Set(all.map(({ key }) => key));
     const ids = (): ReadIds => ({
       inputs: keysOf(this.#inputs(new Deliveries(this.#context), this.#required)),
-      outputs: keysOf(this.#computed()),
-      isBehind: this.isWaiting(),
+      outputs: keysOf(this.#results().filter(({ value }) => !isInitial(this.#declared, value))),
     });
     return [{ end, ids, isAbout: ({ to, key }) => key !== undefined && to === nameOfEnds([end]) }];
   }
@@ -142,9 +141,10 @@ export class ResultCheck {
       );
     if (checked + mismatches.length > 0) atRisk(property);
     else giveUp('the inputs require no result, so nothing was checked');
-    const old = mismatches.length === 0 ? this.#whyResultIsOld() : null;
-    if (old !== null) giveUp(old);
-    if (mismatches.length === 0) return holds;
+    if (mismatches.length === 0) {
+      this.#checkAges();
+      return holds;
+    }
     const [mismatch] = mismatches as [Mismatch];
     const { outputs } = this;
     const about = wrongResultOf(this.#context, mismatch, outputs);
@@ -165,12 +165,13 @@ export class ResultCheck {
     try {
       const inputs = this.#inputs(deliveries, required);
       const keys = new Set(inputs.flatMap(({ key, excuse }) => (excuse ? [] : key)));
+      const ages = new Ages(this.#context, []);
       const fixtures = new Set(
-        this.outputs.filter(fixtureTest(this.#context)).map(({ record }) => record),
+        this.outputs.flatMap((one) => (ages.isFixture(one) ? one.record : [])),
       );
       const observed = {
         inputs,
-        // A fixture's row is no result of a key that needs none.
+        // Ignores a fixture's row if its key has no required input.
         outputs: this.#results().filter(
           ({ key, record }) => keys.has(key) || !fixtures.has(record),
         ),
@@ -185,26 +186,32 @@ export class ResultCheck {
     }
   }
 
-  /** Returns a problem if all results of a key are older than the inputs with that key. */
-  #whyResultIsOld(): string | null {
-    const withKeys = (items: readonly Item[], read: readonly (Input | Output)[]): Item[] => {
-      const keys = new Map(read.map(({ record, key }) => [record, [key]]));
-      return items.map((one) => ({ ...one, ids: keys.get(one.record) ?? [] }));
-    };
-    const inputs = this.#inputs(new Deliveries(this.#context), this.#required).filter(
-      ({ excuse }) => !excuse,
+  /** Reports a gap for the final results that are older than the inputs with their key. */
+  #checkAges(): void {
+    const itemOf = new Map(
+      this.#items.at([...this.#from, this.#to]).map((one) => [one.record, one]),
     );
-    const { onlyFixture, onlyEarly } = oldOutputsOf(
+    const inputs = this.#inputs(new Deliveries(this.#context), this.#required);
+    const ages = new Ages(
       this.#context,
-      withKeys(this.#items.at(this.#from), inputs),
-      withKeys(this.outputs, this.#computed()),
+      inputs.map(({ record, key }) => ({ ...itemOf.get(record)!, ids: [key] })),
     );
-    return onlyFixture ?? onlyEarly ?? null;
-  }
-
-  /** The results, without those that a key can have before any input. */
-  #computed(): Output[] {
-    return this.#results().filter(({ value }) => !isInitial(this.#declared, value));
+    const keys = new Set(
+      inputs.flatMap(({ record, key, excuse }) =>
+        !excuse && ages.isNewInput(itemOf.get(record)!) ? key : [],
+      ),
+    );
+    const all = this.#results();
+    // An aggregate's later result replaces the earlier one.
+    const final =
+      this.#declared.kind === 'join'
+        ? all
+        : new Map(all.map((one) => [`${one.start} ${one.key}`, one])).values();
+    for (const { record, key, value } of final) {
+      const item = itemOf.get(record)!;
+      if (keys.has(key) && !isInitial(this.#declared, value) && ages.of(item, key) !== 'new')
+        this.#context.findings.warnings.add('old-output', this.#name, ages.doubtAbout(item, key));
+    }
   }
 
   #results(): Output[] {

@@ -43,7 +43,7 @@ export function readCached(path: string): Uint8Array | null {
   }
 }
 
-/** Has a message for each entry whose computation is about to block this process. */
+/** Has a message for each call of `announceEntry`. Such an entry blocks the process for long. */
 export const entryStarts: Channel = channel('ordeal:cache-entry');
 
 /** Prints that an entry is being computed. Of several workers, only the first prints it. */

@@ -55,6 +55,10 @@ export const gapRules = {
     ),
     'calls-not-recorded': gap(null, 'Keep the traffic of the services under 32 MiB'),
     'loss-not-read': gap('subject', "Check the server's own data with a flow"),
+    'old-output': gap(
+      'subject',
+      'Remove that record from the fixtures, migrations or old files, or give the inputs other ids',
+    ),
     'old-records': gap('subject', 'Let the files and servers that read uses start without outputs'),
     'timer-pending': gap('subject', 'State catchUpWithinMs on each service'),
     'snapshots-differed': gap(
@@ -138,6 +142,7 @@ export const allowedRules = {
     'skipped-unacknowledged',
     'unidentified-request',
     'spoiled-input',
+    'fixture',
   ],
 } as const;
 

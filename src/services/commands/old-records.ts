@@ -14,8 +14,6 @@ export const oldRecords = 'old-records';
 export interface ReadIds {
   readonly inputs: ReadonlySet<string>;
   readonly outputs: ReadonlySet<string>;
-  /** Whether an input lacks its output. */
-  readonly isBehind: boolean;
 }
 
 /** A `read` end of a flow, an aggregate or a join. */
@@ -39,21 +37,16 @@ export const oldId = (
     controls.some((one) => typeof one !== 'string' && one.outputs.has(id) && !one.inputs.has(id)),
   );
 
-/** Whether the service stored nothing for its input, so that it may not show old records either. */
-function isBlind(controls: readonly ControlIds[]): boolean {
-  const ran = controls.filter((one) => typeof one !== 'string');
-  const hasStored = ({ inputs, outputs }: ReadIds): boolean => !inputs.isDisjointFrom(outputs);
-  return ran.some(({ isBehind }) => isBehind) && !ran.some(hasStored);
-}
+/** A control that returned nothing for its own input may not show old records either. */
+const hasStored = (one: ControlIds): one is ReadIds =>
+  typeof one !== 'string' && !one.inputs.isDisjointFrom(one.outputs);
 
 /** An id that no control has shown to be absent. */
 export const undecidedId = (
   ids: readonly string[],
   controls: readonly ControlIds[],
 ): string | undefined =>
-  isBlind(controls)
-    ? ids[0]
-    : ids.find((id) => controls.every((one) => typeof one === 'string' || one.outputs.has(id)));
+  ids.find((id) => controls.filter(hasStored).every(({ outputs }) => outputs.has(id)));
 
 /** Why the `ids` of a trial's outputs prove nothing; null if each is new. */
 export function doubtAbout(ids: readonly string[], controls: readonly ControlIds[]): string | null {
@@ -63,11 +56,11 @@ export function doubtAbout(ids: readonly string[], controls: readonly ControlIds
   const undecided = undecidedId(ids, controls);
   if (undecided === undefined) return null;
   const failure = controls.find((one) => typeof one === 'string');
-  if (isBlind(controls))
-    return 'The service gave no output for a single input, so control runs could not tell. If the files and servers start without outputs';
-  return failure === undefined
-    ? `No control run could leave out the input ${undecided}, because it does not come from the load. If the files and servers start without outputs`
-    : `Control runs with at most one input could not tell, because of this: ${failure}. Let it return [] while nothing is stored. If the files and servers start without outputs`;
+  const why =
+    failure === undefined
+      ? `no control run stored another input without ${undecided}`
+      : `a control run with one input failed: ${failure}. Let it return [] while nothing is stored, and keep no state in read or ready`;
+  return `That could not be tested, because ${why}. If the files and servers start without outputs`;
 }
 
 export const hasHostFiles = ({ machines }: HasMachines): boolean =>

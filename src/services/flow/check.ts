@@ -40,7 +40,7 @@ import { Filter } from './filter.ts';
 import type { Flow } from './flow.ts';
 import { CallbackError, Items } from './items.ts';
 import { byId, intact, missingIds, ofUnidentified, repeatedIds, withoutSpoiled } from './match.ts';
-import { oldOutputsOf } from './old-outputs.ts';
+import { Ages } from './old-outputs.ts';
 import { checkOrder } from './order.ts';
 import { writesSeen } from './outlets.ts';
 import { sampleOf } from './sample.ts';
@@ -88,11 +88,7 @@ export class FlowCheck {
       .map((end) => ({
         end,
         isAbout: ({ flow }) => flow === name,
-        ids: () => ({
-          inputs: idsAt(from),
-          outputs: idsAt([end]),
-          isBehind: this.#missing().length > 0,
-        }),
+        ids: () => ({ inputs: idsAt(from), outputs: idsAt([end]) }),
       }));
   }
 
@@ -120,17 +116,15 @@ export class FlowCheck {
   /** The ids of the required inputs that lack an output. */
   get missing(): string[] {
     if (this.#flow.delivery === 'at-most-once' || this.#unreadable !== null) return [];
+    const { to, deadLetter } = this.#ends;
     let missing: string[] = [];
     this.#unlessBroken(() => {
-      missing = this.#missing();
+      const [required, dead] = [byId(this.#required), byId(this.#items.at(deadLetter))];
+      missing = to.flatMap((ends) =>
+        missingIds(this.#flow, required, byId(this.#items.at(ends)), dead),
+      );
     });
     return missing;
-  }
-
-  #missing(): string[] {
-    const { to, deadLetter } = this.#ends;
-    const [required, dead] = [byId(this.#required), byId(this.#items.at(deadLetter))];
-    return to.flatMap((ends) => missingIds(this.#flow, required, byId(this.#items.at(ends)), dead));
   }
 
   /**
@@ -149,54 +143,54 @@ export class FlowCheck {
     const { warnings } = this.#context.findings;
     const all = this.#items.at(ends.from);
     const inputs = byId(all.filter((one) => this.#filter.passes(one)));
-    const old = ends.to.map((destination) =>
-      oldOutputsOf(this.#context, all, this.#items.at([...destination, ...ends.deadLetter])),
-    );
-    const ignored = new Set(old.flatMap((one) => one.ignored));
-    const outputsAt = (some: readonly End[]): Item[] =>
-      this.#items.at(some).filter((one) => !ignored.has(one));
-    const dead = outputsAt(ends.deadLetter);
+    const ages = new Ages(this.#context, all);
+    const withoutFixtures = (items: readonly Item[]): Item[] =>
+      items.filter((one) => !ages.isFixture(one));
+    const allDead = this.#items.at(ends.deadLetter);
+    const dead = withoutFixtures(allDead);
     this.outputs = this.deadLetters = dead;
-    this.#problem = old.find((one) => one.onlyFixture)?.onlyFixture ?? null;
-    if (this.#problem !== null) return reported;
     const spoiled = all.filter((one) => one.spoiled);
     for (const { spoiled: content, sequence, record } of spoiled) {
       const message = `offset ${record.offset} of ${sequence} is a bad record (${content}), and needs no output`;
       warnings.add(spoiledInput, ends.name, message, 1, content);
     }
-    const of = (destination: readonly End[], items: readonly Item[]): FlowCase => {
-      return {
-        context: this.#context,
-        ends,
-        destination,
-        inputs,
-        outputs: byId(items),
-        usesCode: false,
-      };
-    };
+    const of = (destination: readonly End[], outputs: ById): FlowCase => ({
+      context: this.#context,
+      ends,
+      destination,
+      inputs,
+      outputs,
+      usesCode: false,
+    });
     for (const destination of ends.to) {
-      const outputs = outputsAt(destination);
-      this.outputs = this.outputs.concat(outputs);
-      const given = of(destination, outputs);
-      this.#checkMissing(given, byId(dead), isBlocked);
+      const items = this.#items.at(destination);
+      const [found, written] = [byId(items), withoutFixtures(items)];
+      const outcomes = byId([...items, ...allDead]);
+      const caused = of(destination, ages.caused(found));
+      this.outputs = this.outputs.concat(written);
+      if (written.length < items.length) {
+        const message = `${nameOfEnds(destination)} had records before the services started`;
+        warnings.add('fixture', ends.name, message, items.length - written.length);
+      }
+      this.#checkMissing(of(destination, found), byId(allDead), isBlocked);
+      const doubt = this.#checkAges(ages, outcomes);
       // With one destination, an output and a dead letter are two outcomes of one input.
-      this.#checkRepeated(ends.to.length === 1 ? of(destination, [...outputs, ...dead]) : given);
-      this.#checkOrder(given);
-      this.#checkContent(given);
-      this.#checkUnexpected(given, all);
-      if (inputs.size > 0 && outputs.length === 0)
+      this.#checkRepeated(of(destination, ages.copies(ends.to.length === 1 ? outcomes : found)));
+      this.#checkOrder(caused);
+      this.#checkContent(caused);
+      this.#checkUnexpected(of(destination, byId(written)), all);
+      if (inputs.size > 0 && caused.outputs.size === 0)
         this.#problem ??=
           `${nameOfEnds(destination)} received no output, so nothing was checked. ` +
-          `Writes seen: ${writesSeen(this.#context)}`;
+          (doubt ?? `Writes seen: ${writesSeen(this.#context)}`);
     }
     if (dead.length > 0) {
       const known = byId(all);
       const letters = withoutSpoiled(dead, known, spoiled);
-      this.#checkUnexpected(of(ends.deadLetter, letters), all, true);
+      this.#checkUnexpected(of(ends.deadLetter, byId(letters)), all, true);
       const message = `${dead[0]!.ids.join(', ') || 'a record without an id'} went to ${nameOfEnds(ends.deadLetter)}`;
       warnings.add('dead-lettered', ends.name, message, dead.length);
     }
-    this.#problem ??= old.find((one) => one.onlyEarly)?.onlyEarly ?? null;
     if (intact(inputs).length > 0) return holds;
     if (spoiled.length > 0) {
       this.#problem = 'every input was a bad record, so nothing was checked';
@@ -255,6 +249,21 @@ export class FlowCheck {
       const told = bestLossStory(view, firmest);
       return { ...told, ...this.#stillStored(inputs.get(told.id)![0]!, told.id) };
     });
+  }
+
+  /** Reports a gap for the inputs that would be lost without old records, and returns its message. */
+  #checkAges(ages: Ages, outcomes: ById): string | undefined {
+    if (this.#flow.delivery === 'at-most-once') return undefined;
+    const required = byId(this.#required.filter((one) => ages.isNewInput(one)));
+    const lacking = (some: ById): Set<string> =>
+      new Set(missingIds(this.#flow, required, some, new Map()));
+    const ids = lacking(ages.caused(outcomes)).difference(lacking(outcomes));
+    const [id] = ids;
+    if (id === undefined) return undefined;
+    const old = outcomes.get(id)!.find((one) => ages.of(one, id) !== 'new')!;
+    const message = ages.doubtAbout(old, id);
+    this.#context.findings.warnings.add('old-output', this.#ends.name, message, ids.size);
+    return message;
   }
 
   #stillStored({ origin }: Item, id: string): { storedIn: string; waitedMs: number } | null {

@@ -49,6 +49,6 @@ export interface Heartbeat {
   readonly stage?: Stage | undefined;
   /** Until the next one, the worker may pull and unpack images, which has no time limit. */
   readonly opensImages?: boolean;
-  /** Until the next one, the worker computes an entry of its cache, which has no limit either. */
+  /** Until the next one, the worker sets up PostgreSQL for its cache, which has no limit either. */
   readonly fillsCache?: boolean;
 }

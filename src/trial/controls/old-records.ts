@@ -1,6 +1,6 @@
 /**
  * Tests whether a flow's `read` returns records from before the trial. Each control runs the
- * scenario without faults, and with at most one input of each load.
+ * scenario without faults, and with at most one input of each load, apart from preloads for look-ups.
  *
  * The controls have a seed of their own, so all seeds share their results.
  */
@@ -32,13 +32,13 @@ import { rerun, type TrialStart } from './rerun.ts';
 
 const noInput = -1;
 /**
- * The number of the input that each control sends. A `read` may need a first output, such as a file
- * or a table, so the control without input comes last.
+ * The number of the input that each control sends. Two controls are enough, unless the service
+ * stores nothing for one of their inputs, or they have the same id.
  */
-const sentInputs = [0, 1, noInput];
+const sentInputs = [0, 1, 2, 3];
 /** By control, the ids of each `read` end. */
 const results = projectCache<readonly ControlIds[]>();
-const mostKept = 48;
+const mostKept = 80;
 
 const readsOf = ({ experiment }: FinishedTrial): CheckedRead[] =>
   (experiment.services?.flows ?? []).flatMap((one) => ('reads' in one ? one.reads : []));
@@ -72,9 +72,12 @@ async function idsWith(
   const onlyInputs = scenario.load.map(({ preload, topic }) =>
     preload && !checked.includes(topic) ? null : onlyInput,
   );
-  // A load makes its first two inputs within the start of the trial, and sends at most one.
+  // A load makes its first inputs within the start of the trial, and sends at most one.
+  const { length } = sentInputs;
   const load = scenario.load.map((one, at) =>
-    onlyInputs[at] === null ? one : { ...one, count: Math.min(one.count ?? 2, 2), perSecond: 100 },
+    onlyInputs[at] === null
+      ? one
+      : { ...one, count: Math.min(one.count ?? length, length), perSecond: 100 },
   );
   const control = await rerun(trial, {
     scenario: { ...withoutOwnChecks(scenario), load, acceptGaps: [oldRecords] },
@@ -116,7 +119,7 @@ export async function withOldRecordsControl(
     const ids = [...own.outputs.intersection(own.inputs), ...named];
     if (verdict === 'fail' && named.length === 0) continue;
     // A wrong output that needs an input is the service's bug.
-    const inputs = verdict === 'pass' && scenario.load.length > 0 ? sentInputs : [noInput];
+    const inputs = verdict === 'fail' ? [noInput] : scenario.load.length > 0 ? sentInputs : [];
     const controls: ControlIds[] = [];
     for (const input of inputs)
       if (oldId(ids, controls) === undefined && undecidedId(ids, controls) !== undefined)
@@ -126,7 +129,9 @@ export async function withOldRecordsControl(
     if (doubt === null || (verdict === 'fail' && oldId(ids, controls) === undefined)) continue;
     const { name } = read.end;
     const added = new Warnings();
-    added.add(oldRecords, name, `${name} may return records from before the trial`);
+    const properties = [...new Set(doubted.map(({ property }) => property))].join(', ');
+    const overturned = properties && `, so a violation of ${properties} does not count`;
+    added.add(oldRecords, name, `${name} may return records from before the trial${overturned}`);
     return {
       ...done,
       facts: {

@@ -79,7 +79,9 @@ describe.runIf(hasSupervisor())('a record that a server has loaded from the proj
   });
 
   it('is not blamed on the service as a duplicate, or as an output without input', async () => {
-    expect(await run(['o2'], { delivery: 'exactly-once' })).toMatchObject(isOld('o2'));
+    const repeated = await run(['o2'], { delivery: 'exactly-once' });
+    expect(repeated).toMatchObject(isOld('o2'));
+    expect(repeated.warnings.at(-1).message).toContain('flow-at-most-once does not count');
     expect(await run(['o9'])).toMatchObject(isOld('o9'));
   });
 
@@ -148,7 +150,7 @@ describe.runIf(hasSupervisor())('a read end without old records', () => {
       const rows = await read(machines);
       return rows.length < 2 ? [] : rows;
     };
-    expect((await run([], { to: { read: inPairs } })).reason).toContain('for a single input');
+    expect((await run([], { to: { read: inPairs } })).reason).toContain('could not be tested');
   });
 
   it('is inconclusive if it fails in each control', async () => {
