@@ -25,7 +25,7 @@ draft() {
 first_digest() { node -p "require('./reports/latest/results.json').runs.find((one) => one.seed === '1').digest"; }
 
 draft "$work/wrong" --env BUG=1 >/dev/null
-output=$(ordeal run --seed 1 --no-shrink 2>&1) || true
+output=$(ordeal run --seed 1 --no-shrink --keep none 2>&1) || true
 echo "$output"
 grep -q 'committed the offset before its output was stored' <<<"$output"
 grep -q 'billing/billing.py:72, called at billing/billing.py:84' <<<"$output"

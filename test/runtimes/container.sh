@@ -97,5 +97,5 @@ find "$work/cache/ordeal/snapshots" -size +1M | grep -q .
 # This program lies in the container's overlay. The project is a volume.
 sed "s#command: .*#command: ['/opt/billing'],#; s/go-billing/installed/" go/go-billing.ts >go/installed.ts
 expect 1 'go/main.go:42' in_container $flags -- sh -c 'install -D go/billing /opt/billing && BUG=1 "$@"' - \
-  "${ordeal[@]}" run go/installed.ts --seed 1 --workers 1 --no-shrink
+  "${ordeal[@]}" run go/installed.ts --seed 1 --workers 1 --no-shrink --keep none
 echo 'a program of the container: its bug has its source line'

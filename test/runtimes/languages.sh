@@ -17,7 +17,8 @@ for line in go/main.go:42 java/src/main/java/billing/Billing.java:24; do
   export EXAMPLE=$name IMAGES=$images
   for file in "examples/real-processes/$name/$name-billing.ts" test/runtimes/image-billing.ts; do
     reports=reports/$name-${file%%/*}
-    output=$(BUG=1 node bin/ordeal.js run "$file" --seed 1 --no-shrink --output-dir "$reports" 2>&1) || true
+    output=$(BUG=1 node bin/ordeal.js run "$file" --seed 1 --no-shrink --keep none \
+      --output-dir "$reports" 2>&1) || true
     echo "$output"
     grep -q 'committed the offset before its output was stored' <<<"$output"
     # Only a line from a stack stands alone, above its excerpt.

@@ -18,7 +18,7 @@ grep 'tests="1" failures="0" errors="0" skipped="0"' $report
 test -s target/ordeal/latest/results.json
 
 code=0
-output=$(BUG=1 mvn --batch-mode --quiet verify -Dordeal.args='--seed 1 --no-shrink' 2>&1) || code=$?
+output=$(BUG=1 mvn --batch-mode --quiet verify -Dordeal.args='--seed 1 --no-shrink --keep none' 2>&1) || code=$?
 grep -v '^    at ' <<<"$output"
 [ $code = 1 ]
 grep 'tests="1" failures="1" errors="0"' $report

@@ -12,5 +12,5 @@ expect() {
 passes='each seed ran twice: 0 differences.*1 passed, 0 did not'
 archive=(node bin/ordeal.js run examples/s3-archive/s3-archive.ts)
 expect "$passes" sh examples/outbox/run.sh --seed 1 --verify
-BUG=1 expect '✗ flow-at-least-once' sh examples/outbox/run.sh --seed 1
+BUG=1 expect '✗ flow-at-least-once' sh examples/outbox/run.sh --seed 1 --keep none
 expect "$passes" "${archive[@]}" --seed 1 --verify

@@ -16,7 +16,7 @@ javac -cp "$build/*" -d "$build" "$here/Billing.java"
 
 run() { node bin/ordeal.js run "${@:2}" --no-shrink --output-dir "$reports/$1"; }
 example=$examples/share-group/share-group-billing.ts
-output=$(BUG=1 run bug $example --seed 1 2>&1) || true
+output=$(BUG=1 run bug $example --seed 1 --keep none 2>&1) || true
 echo "$output"
 grep -q 'accepted the record before its output was stored' <<<"$output"
 grep -q 'billing.py:31, called at .*billing.py:38' <<<"$output"
