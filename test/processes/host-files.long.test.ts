@@ -258,7 +258,7 @@ describe.runIf(hasSupervisor())("a flow's read", () => {
       const { verdict, reason } = await run(store, (cwd) => lines(`${cwd}/kept`));
       expect([verdict, reason]).toEqual([
         'inconclusive',
-        expect.stringContaining('It returned order-1 in a control run'),
+        expect.stringContaining('It had order-1 in a control run'),
       ]);
     },
   );
@@ -311,14 +311,14 @@ it.runIf(hasSupervisor())('counts no old line that a service writes back to its 
   const source = `const fs = require('fs'), all = [fs.readFileSync('out')];
     require('http').createServer(async (request, response) => {
       const order = await require('stream/consumers').text(request);
-      if (order !== 'order-3') all.push(order + '\\n');
+      if (order !== 'order-0') all.push(order + '\\n');
       fs.writeFileSync('out', all.join('')); response.end();
     }).listen(8080)`;
-  const cwd = folderWith({ 'main.cjs': source, out: 'order-3\n' });
+  const cwd = folderWith({ 'main.cjs': source, out: 'order-0\n' });
   const flows = [flow({ from: { http }, to: { file: 'out' }, id: ({ value }) => value })];
   const api = { command: ['node', 'main.cjs'], cwd };
-  const { result } = await trial(given({ api }, { expect: flows, complete: true }));
-  expect(result.reason).toContain('api wrote order-3 to out before that input was sent');
+  const { result } = await trial(given({ api }, { expect: flows }));
+  expect(result.reason).toContain('It had order-0 in a control run');
 });
 
 describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
@@ -366,7 +366,7 @@ describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
     const { verdict, reason, isHostUnchanged } = await run(orders, readIn, false);
     expect([verdict, reason]).toEqual([
       'inconclusive',
-      expect.stringContaining('It returned order-1 in a control run'),
+      expect.stringContaining('It had order-1 in a control run'),
     ]);
     if (where.includes('pathOf')) expect(isHostUnchanged).toBe(true);
   });

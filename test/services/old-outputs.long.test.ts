@@ -1,5 +1,6 @@
 /** What old records do to the verdict of a flow between two topics. */
 import { describe, expect, it } from 'vitest';
+import { aggregate, flow, join } from '../../src/index.ts';
 import { billing, id, order, paid, passes, program, run, topics } from '../kafka-services/kit.ts';
 
 const phases = { warmUpMs: 0, chaosMs: 1_500, calmMs: 0 };
@@ -31,7 +32,7 @@ describe('a record that a service writes before its input', () => {
     expect((await check(service, declared, { load })).reason).toContain('old-output');
   });
 
-  it('hides no wrong order, and is none itself', async () => {
+  it('is left out of the order of the later outputs', async () => {
     const swapping = early([9, 13], async (record, api) => {
       if (record.n === 9) return skip(api);
       if (record.n !== 13) return false;
@@ -44,6 +45,32 @@ describe('a record that a service writes before its input', () => {
       { property: 'flow-order' },
     ]);
     expect(await check(early([13, 9]), ordered)).toMatchObject(passes);
+  });
+
+  it('is checked for its content', async () => {
+    const wrong = { key: 'a1', value: '{"id":"o9","isWrong":true}' };
+    const service = billing(
+      async ({ n }, { send }) => void (n === 0 && (await send('payments', wrong))),
+    );
+    const { found } = await check(service, { value: (one) => ({ id: id(one) }) });
+    expect(found).toEqual(['flow-content wrong-value']);
+  });
+
+  it('hides no loss in the second service of a chain', async () => {
+    const ledger = program(async (api) => {
+      await api.send('ledger', order(9));
+      await api.consume({ topic: 'payments', groupId: 'ledger' }, async (record, commit) => {
+        if (record.n !== 9) await api.send('ledger', record);
+        await commit();
+      });
+    });
+    const { reason } = await run(billing(), {
+      phases,
+      topics: topics('orders', 'payments', 'ledger'),
+      machines: { ledger: { program: ledger } },
+      expect: [...paid(), flow({ from: 'payments', to: 'ledger', id })],
+    });
+    expect(reason).toContain('ledger wrote o9 to ledger before that input was sent');
   });
 
   it('is a duplicate', async () => {
@@ -66,7 +93,10 @@ describe('a fixture that holds an input with its output', () => {
   it.each([
     ['any flow', {}],
     ['a filter that rejects it', { filter: (record) => id(record) !== 'demo' }],
-    ['another value', { value: (one) => ({ id: id(one) === 'demo' ? 'other' : id(one) }) }],
+    [
+      'a value that differs from the fixture',
+      { value: (one) => ({ id: id(one) === 'demo' ? 'other' : id(one) }) },
+    ],
   ])('fails no correct service, with %s', async (_, declared) => {
     const outcome = await check(skipsDemo, declared, more);
     expect(outcome).toMatchObject(passes);
@@ -78,9 +108,48 @@ describe('a fixture that holds an input with its output', () => {
     expect(about).toMatchObject({ id: 'demo', outputs: 2 });
   });
 
-  it('passes no service that dead-letters every other input', async () => {
+  it('is inconclusive if the service dead-letters all inputs of the load', async () => {
     const all = { ...more, topics: topics('orders', 'payments', 'dead') };
     const { reason } = await check(billing(undefined, { to: 'dead' }), { deadLetter: 'dead' }, all);
     expect(reason).toContain('payments received no output');
+  });
+});
+
+describe('a record that a preload has written to the output topic', () => {
+  const preloaded = (record) => ({
+    load: [
+      { topic: 'orders', perSecond: 10, record: order },
+      { topic: 'payments', preload: true, count: 1, record: () => record },
+    ],
+  });
+  const losing = billing(({ n }, api) => n === 9 && skip(api));
+
+  it('hides no loss in a flow, and needs no input', async () => {
+    const { reason } = await check(losing, {}, preloaded(order(9)));
+    expect(reason).toContain('payments had o9 before the services started');
+    expect(await check(billing(), {}, preloaded(order(999)))).toMatchObject(passes);
+  });
+
+  it('hides no loss in a join, and needs no input', async () => {
+    const sides = { left: { stream: 'orders' }, right: { table: 'users' }, type: 'left' };
+    const joined = (record) => ({
+      ...preloaded(record),
+      topics: topics('orders', 'payments', 'users'),
+      expect: [join({ ...sides, to: 'payments', value: ({ value }) => JSON.parse(value) })],
+    });
+    expect((await check(losing, {}, joined(order(9)))).reason).toContain('old-output');
+    expect(await check(billing(), {}, joined(order(400)))).toMatchObject(passes);
+  });
+
+  it('may be an earlier window of a key that has inputs', async () => {
+    const keyOf = (key, start) => JSON.stringify({ key, start, end: start + 10_000 });
+    const counter = billing(async ({ key, n }, api) => {
+      await api.send('payments', { key: keyOf(key, 50_000), value: `${(n >> 2) + 1}` });
+      return skip(api);
+    });
+    const window = { sizeMs: 10_000, graceMs: 0 };
+    const counts = { from: 'orders', to: 'payments', compute: 'count', time: () => 50_000, window };
+    const more = { ...preloaded({ key: keyOf('a0', 0), value: '7' }), expect: [aggregate(counts)] };
+    expect(await check(counter, {}, more)).toMatchObject(passes);
   });
 });

@@ -28,14 +28,14 @@ it.each([
   expect(ageOf([input('a', 20)], record)).toBe(age);
 });
 
-it('takes the output of an earlier attempt to send the input for new', () => {
+it('counts the output of an earlier attempt to send the input as new', () => {
   const lost = endWith({ failedWrites: () => [{ origin: { atUs: 12 } }] });
   expect(ageOf([input('a', 20, { end: lost })], output('a', 15))).toBe('new');
   const failed = input('', 14, { ids: [], isOptional: true, sentUs: 12 });
   expect(ageOf([failed, input('a', 21, { sentUs: 20 })], output('a', 15))).toBe('new');
 });
 
-it('takes an output for new that a service writes before it commits its own input', () => {
+it('counts an output as new if its service writes the input later', () => {
   const own = input('a', 20, { origin: { machine: 'billing', atUs: 20 } });
   expect(ageOf([own], output('a', 15))).toBe('new');
 });

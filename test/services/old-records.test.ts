@@ -15,11 +15,11 @@ it('ignores an old record that the trial does not rely on', () => {
 });
 
 it('reports an id without its input, even if another control lacks it', () => {
-  expect(doubtAbout(ids, [control([], []), control(['a'], ['a', 'c'])])).toContain('returned c');
+  expect(doubtAbout(ids, [control([], []), control(['a'], ['a', 'c'])])).toContain('had c');
 });
 
 it('reports an id that was an input of each control', () => {
-  expect(doubtAbout(ids, [first, first])).toContain('another input without a');
+  expect(doubtAbout(ids, [first, first])).toContain('either had a');
 });
 
 it('takes no failed control for an empty one', () => {
@@ -29,5 +29,5 @@ it('takes no failed control for an empty one', () => {
 it('trusts no absence in a control that has not stored its input', () => {
   const [dropped, idle] = [control(['b'], []), control([], [])];
   expect(doubtAbout(ids, [dropped, idle])).toContain('could not be tested');
-  expect(doubtAbout(ids, [first, dropped, idle])).toContain('another input without a');
+  expect(doubtAbout(ids, [first, dropped, idle])).toContain('either had a');
 });

@@ -9,6 +9,7 @@ import type { ServiceContext } from '../../services/context.ts';
 import type { EndSource, Entry, Item } from '../../services/flow/end.ts';
 import { keyOfFields } from '../../services/flow/end.ts';
 import type { DeclaredEnd } from '../../services/flow/ends.ts';
+import { Ages } from '../../services/flow/old-outputs.ts';
 import type { RowChange, WatchedQuery } from '../../services/flow/watched-query.ts';
 import { loadMachine } from '../../services/load/pace.ts';
 import type { StoryStep } from '../../services/story/steps.ts';
@@ -108,7 +109,11 @@ export class Rows implements EndSource {
       const { ids } = itemOf(entry);
       const at = gone.findIndex((one) => String(one.ids) === String(ids));
       const [updated] = at < 0 ? [] : gone.splice(at, 1);
-      if (updated === undefined) this.#offsets++;
+      // The first change of a fixture's row is the output, and has its own place in the order.
+      const wasFixture =
+        updated && !this.#end.isInput && new Ages(this.#context, []).isFixture(updated);
+      if (wasFixture) this.#byOffset.delete(updated.record.offset);
+      if (updated === undefined || wasFixture) this.#offsets++;
       else
         entry = { origin: updated.origin, record: { key, value, offset: updated.record.offset } };
       this.#byOffset.set(entry.record.offset, entry);

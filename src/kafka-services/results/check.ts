@@ -6,7 +6,11 @@ import { atRisk } from '../../base/mark.ts';
 import { holds, reported } from '../../harness/check/exit.ts';
 import type { Property } from '../../kafka-suite/checks/property.ts';
 import { inputAfterCutoff, spoiledInput } from '../../services/checks/excuses.ts';
-import type { CheckedRead, ReadIds } from '../../services/commands/old-records.ts';
+import {
+  type CheckedRead,
+  needsControl,
+  type ReadIds,
+} from '../../services/commands/old-records.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { End, EndSource, Item } from '../../services/flow/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
@@ -71,7 +75,7 @@ export class ResultCheck {
 
   get reads(): CheckedRead[] {
     const end = this.#to;
-    if (end.read === undefined) return [];
+    if (!needsControl(end)) return [];
     const keysOf = (all: readonly { key: string }[]): Set<string> =>
       new Set(all.map(({ key }) => key));
     const ids = (): ReadIds => ({
@@ -156,7 +160,10 @@ export class ResultCheck {
   }
 
   /** Returns the problem if a callback fails. */
-  #compare(required: ReadonlySet<Item> = this.#required): Comparison | string {
+  #compare(
+    required: ReadonlySet<Item> = this.#required,
+    without?: ReadonlySet<object>,
+  ): Comparison | string {
     const declared = this.#declared;
     const { problem } = this.#to.source;
     if (problem) return `${nameOfEnds([this.#to])} failed: ${problem}`;
@@ -173,20 +180,27 @@ export class ResultCheck {
         inputs,
         // Ignores a fixture's row if its key has no required input.
         outputs: this.#results().filter(
-          ({ key, record }) => keys.has(key) || !fixtures.has(record),
+          ({ key, record }) => (keys.has(key) || !fixtures.has(record)) && !without?.has(record),
         ),
         relayed: deliveries.relayed(this.#context, this.#context.logs(), topics),
       };
-      return declared.kind === 'join'
-        ? compareJoin(declared, observed)
-        : compareAggregate(declared, observed);
+      const found =
+        declared.kind === 'join'
+          ? compareJoin(declared, observed)
+          : compareAggregate(declared, observed);
+      // A fixture may also hold another window or another joined record of a key with inputs.
+      const mismatches = found.mismatches.filter(
+        ({ cause, inputs: own, output }) =>
+          !(cause === 'unexpected' && own.length === 0 && fixtures.has(output!.record)),
+      );
+      return { ...found, mismatches };
     } catch (error) {
       if (error instanceof CallbackError) return error.message;
       throw error;
     }
   }
 
-  /** Reports a gap for the final results that are older than the inputs with their key. */
+  /** Reports a gap if the results are right only with the help of old records. */
   #checkAges(): void {
     const itemOf = new Map(
       this.#items.at([...this.#from, this.#to]).map((one) => [one.record, one]),
@@ -196,22 +210,17 @@ export class ResultCheck {
       this.#context,
       inputs.map(({ record, key }) => ({ ...itemOf.get(record)!, ids: [key] })),
     );
-    const keys = new Set(
-      inputs.flatMap(({ record, key, excuse }) =>
-        !excuse && ages.isNewInput(itemOf.get(record)!) ? key : [],
-      ),
+    const old = this.#results().filter(
+      ({ record, key, value }) =>
+        !isInitial(this.#declared, value) && ages.of(itemOf.get(record)!, key) !== 'new',
     );
-    const all = this.#results();
-    // An aggregate's later result replaces the earlier one.
-    const final =
-      this.#declared.kind === 'join'
-        ? all
-        : new Map(all.map((one) => [`${one.start} ${one.key}`, one])).values();
-    for (const { record, key, value } of final) {
-      const item = itemOf.get(record)!;
-      if (keys.has(key) && !isInitial(this.#declared, value) && ages.of(item, key) !== 'new')
-        this.#context.findings.warnings.add('old-output', this.#name, ages.doubtAbout(item, key));
-    }
+    if (old.length === 0) return;
+    const found = this.#compare(this.#required, new Set(old.map(({ record }) => record)));
+    const [lacking] = typeof found === 'string' ? [] : found.mismatches;
+    if (lacking === undefined) return;
+    const { record, key } = old.find((one) => one.key === lacking.key) ?? old[0]!;
+    const message = ages.doubtAbout(itemOf.get(record)!, key);
+    this.#context.findings.warnings.add('old-output', this.#name, message);
   }
 
   #results(): Output[] {

@@ -43,7 +43,7 @@ export function readCached(path: string): Uint8Array | null {
   }
 }
 
-/** Has a message for each call of `announceEntry`. Such an entry blocks the process for long. */
+/** Has a message for each call of `announceEntry`. The process is then busy for seconds. */
 export const entryStarts: Channel = channel('ordeal:cache-entry');
 
 /** Prints that an entry is being computed. Of several workers, only the first prints it. */

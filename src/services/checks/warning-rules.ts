@@ -59,7 +59,7 @@ export const gapRules = {
       'subject',
       'Remove that record from the fixtures, migrations or old files, or give the inputs other ids',
     ),
-    'old-records': gap('subject', 'Let the files and servers that read uses start without outputs'),
+    'old-records': gap('subject', 'Let the files and servers start without outputs'),
     'timer-pending': gap('subject', 'State catchUpWithinMs on each service'),
     'snapshots-differed': gap(
       null,

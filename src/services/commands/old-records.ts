@@ -1,6 +1,6 @@
 /**
- * Decides whether a flow's `read` returns records from before the trial. Such a record looks like an
- * output, and so could hide a loss. Nothing shows where `read` got it, so controls with other inputs
+ * Decides whether a `read` or `file` end has records from before the trial. Such a record looks like an
+ * output, and so could hide a loss. Nothing shows where it came from, so controls with other inputs
  * tell: an old record is there without its input.
  */
 
@@ -10,13 +10,16 @@ import type { HasMachines } from '../machines/schema.ts';
 
 export const oldRecords = 'old-records';
 
-/** What one run has left in one `read` end. For an `aggregate` or a `join`, the ids are keys. */
+/** What one run has left in one such end. For an `aggregate` or a `join`, the ids are keys. */
 export interface ReadIds {
   readonly inputs: ReadonlySet<string>;
   readonly outputs: ReadonlySet<string>;
 }
 
-/** A `read` end of a flow, an aggregate or a join. */
+/** A service may load an old file and write it again, so the time of a line shows little. */
+export const needsControl = ({ read, kind }: End): boolean => read !== undefined || kind === 'file';
+
+/** Such an end of a flow, an aggregate or a join. */
 export interface CheckedRead {
   readonly end: End;
   /** Whether the check of this end has reported the violation. */
@@ -52,13 +55,13 @@ export const undecidedId = (
 export function doubtAbout(ids: readonly string[], controls: readonly ControlIds[]): string | null {
   const old = oldId(ids, controls);
   if (old !== undefined)
-    return `It returned ${old} in a control run without that input. Delete the records of earlier runs from the files or the server that it reads, unless the service itself writes that record. If it can hide nothing`;
+    return `It had ${old} in a control run without that input. Delete the records of earlier runs from the project's files and the servers' data, unless the service itself writes that record. If it can hide nothing`;
   const undecided = undecidedId(ids, controls);
   if (undecided === undefined) return null;
   const failure = controls.find((one) => typeof one === 'string');
   const why =
     failure === undefined
-      ? `no control run stored another input without ${undecided}`
+      ? `each control run with one input either had ${undecided} or stored nothing there`
       : `a control run with one input failed: ${failure}. Let it return [] while nothing is stored, and keep no state in read or ready`;
   return `That could not be tested, because ${why}. If the files and servers start without outputs`;
 }
@@ -71,4 +74,4 @@ export const acceptsOldRecords = (subject: string, accepted: readonly string[]):
 
 /** `doubt` ends with the condition under which the user may accept `subject`. */
 export const whyMayBeOld = (doubt: string, subject: string, accepted: readonly string[]): string =>
-  `may return records from before the trial, which could hide a loss. ${doubt}, give the scenario ${acceptLine([...accepted, `${oldRecords}:${subject}`])}`;
+  `may have records from before the trial, which could hide a loss. ${doubt}, give the scenario ${acceptLine([...accepted, `${oldRecords}:${subject}`])}`;

@@ -96,7 +96,7 @@ export class ReadEnd implements EndSource {
     const [subject, doubt] = hasHostFiles(scenario)
       ? ['hostFiles', keepsOutputs]
       : [name, seesOnlyHost];
-    const message = `${name} may return records from before the trial`;
+    const message = `${name} may have records from before the trial`;
     this.#context.findings.warnings.add(oldRecords, subject, message);
     const accepted = scenario.acceptGaps ?? [];
     if (!acceptsOldRecords(subject, accepted))

@@ -20,7 +20,7 @@ import {
   flowProperties,
 } from '../checks/properties.ts';
 import { lacksOfServices } from '../checks/works.ts';
-import type { CheckedRead } from '../commands/old-records.ts';
+import { type CheckedRead, needsControl } from '../commands/old-records.ts';
 import type { ServiceContext } from '../context.ts';
 import { lanesOfFlow } from '../recovery/flow-lanes.ts';
 import type { Lane } from '../recovery/lane.ts';
@@ -83,13 +83,11 @@ export class FlowCheck {
     const { name, from, to, deadLetter } = this.#ends;
     const idsAt = (ends: readonly End[]): Set<string> =>
       new Set(this.#items.at(ends).flatMap(({ ids }) => ids));
-    return [...to.flat(), ...deadLetter]
-      .filter(({ read }) => read)
-      .map((end) => ({
-        end,
-        isAbout: ({ flow }) => flow === name,
-        ids: () => ({ inputs: idsAt(from), outputs: idsAt([end]) }),
-      }));
+    return [...to.flat(), ...deadLetter].filter(needsControl).map((end) => ({
+      end,
+      isAbout: ({ flow }) => flow === name,
+      ids: () => ({ inputs: idsAt(from), outputs: idsAt([end]) }),
+    }));
   }
 
   /** Makes the lanes leave out the inputs up to `untilUs` that the filter rejects. */
@@ -166,7 +164,7 @@ export class FlowCheck {
       const items = this.#items.at(destination);
       const [found, written] = [byId(items), withoutFixtures(items)];
       const outcomes = byId([...items, ...allDead]);
-      const caused = of(destination, ages.caused(found));
+      const [caused, own] = [of(destination, ages.caused(found)), of(destination, byId(written))];
       this.outputs = this.outputs.concat(written);
       if (written.length < items.length) {
         const message = `${nameOfEnds(destination)} had records before the services started`;
@@ -177,12 +175,13 @@ export class FlowCheck {
       // With one destination, an output and a dead letter are two outcomes of one input.
       this.#checkRepeated(of(destination, ages.copies(ends.to.length === 1 ? outcomes : found)));
       this.#checkOrder(caused);
-      this.#checkContent(caused);
-      this.#checkUnexpected(of(destination, byId(written)), all);
+      this.#checkContent(own);
+      this.#checkUnexpected(own, all);
       if (inputs.size > 0 && caused.outputs.size === 0)
         this.#problem ??=
-          `${nameOfEnds(destination)} received no output, so nothing was checked. ` +
-          (doubt ?? `Writes seen: ${writesSeen(this.#context)}`);
+          doubt === undefined
+            ? `${nameOfEnds(destination)} received no output, so nothing was checked. Writes seen: ${writesSeen(this.#context)}`
+            : `${doubt}. No output is newer, so nothing was checked: remove the old records, or give the inputs other ids`;
     }
     if (dead.length > 0) {
       const known = byId(all);

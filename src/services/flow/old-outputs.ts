@@ -1,6 +1,6 @@
 /**
  * Tells the outputs of a trial from records that only look like them. A `fixture` has been unchanged
- * since before any service ran. An `early` record was written before the load sent its input, as by a
+ * since before any service ran. An `early` record was written before its input was sent, as by a
  * service that loads an old file. Neither shows that an input of the trial has arrived.
  */
 
@@ -18,8 +18,9 @@ type Context = Pick<ServiceContext, 'processes' | 'machines' | 'declared'>;
 const isFromLoad = ({ origin, sentUs }: Item): boolean =>
   origin.machine === loadMachine || sentUs !== undefined;
 
+/** A row of the load is new even as an output, because a trigger may have written it. */
 const sinceUsOf = (output: Item): Micros =>
-  output.origin.machine === loadMachine
+  output.origin.machine === loadMachine && output.end.kind !== 'topic'
     ? Infinity
     : (output.end.source.unchangedSinceUs?.(output) ?? Infinity);
 
@@ -54,9 +55,12 @@ export class Ages {
   of(output: Item, id: string): Age {
     if (this.isFixture(output)) return 'fixture';
     const atUs = sinceUsOf(output);
-    // A service can write the output of its own input first, so only the load's inputs count.
+    // A service can write an output before its own input, or before it commits a row or ends a call.
+    const hasTime = (input: Item): boolean =>
+      isFromLoad(input) ||
+      (input.end.kind === 'topic' && input.origin.machine !== output.origin.machine);
     const isLater = (input: Item): boolean =>
-      isFromLoad(input) &&
+      hasTime(input) &&
       atUs < Math.min(input.sentUs ?? input.origin.atUs, this.#unidentifiedUs) &&
       !input.end.source.failedWrites?.(id).some(({ origin }) => origin.atUs <= atUs);
     return this.#inputs.get(id)?.every(isLater) ? 'early' : 'new';
@@ -67,7 +71,7 @@ export class Ages {
     return only(records, (one, id) => this.of(one, id) === 'new');
   }
 
-  /** The records that can be duplicates: a fixture counts only beside a fixture's input. */
+  /** The records that count for duplicates. A fixture counts only if its input is a fixture too. */
   copies(records: ById): ById {
     const hasOldInput = (id: string): boolean =>
       this.#inputs.get(id)?.some((input) => !this.isNewInput(input)) === true;

@@ -1,5 +1,5 @@
 /**
- * Tests whether a flow's `read` returns records from before the trial. Each control runs the
+ * Tests whether a `read` or `file` end has records from before the trial. Each control runs the
  * scenario without faults, and with at most one input of each load, apart from preloads for look-ups.
  *
  * The controls have a seed of their own, so all seeds share their results.
@@ -21,7 +21,7 @@ import {
   undecidedId,
   whyMayBeOld,
 } from '../../services/commands/old-records.ts';
-import type { ReadEnd } from '../../services/commands/read-end.ts';
+import { ReadEnd } from '../../services/commands/read-end.ts';
 import { nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError } from '../../services/flow/items.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
@@ -36,7 +36,7 @@ const noInput = -1;
  * stores nothing for one of their inputs, or they have the same id.
  */
 const sentInputs = [0, 1, 2, 3];
-/** By control, the ids of each `read` end. */
+/** By control, the ids of each such end. */
 const results = projectCache<readonly ControlIds[]>();
 const mostKept = 80;
 
@@ -45,8 +45,9 @@ const readsOf = ({ experiment }: FinishedTrial): CheckedRead[] =>
 
 function idsIn(run: FinishedTrial, at: number): ControlIds {
   const read = readsOf(run)[at];
-  const source = read?.end.source as ReadEnd | undefined;
-  if (!source?.isFinal) return run.facts.unfinished ?? 'the run ended early';
+  const source = read?.end.source;
+  if (source === undefined || (source instanceof ReadEnd && !source.isFinal))
+    return run.facts.unfinished ?? 'the run ended early';
   try {
     return source.problem ?? read!.ids();
   } catch (error) {
@@ -103,7 +104,7 @@ export async function withOldRecordsControl(
   const accepted = scenario.acceptGaps ?? [];
   const isOpen = ({ end }: CheckedRead): boolean => !acceptsOldRecords(end.name, accepted);
   const reads = readsOf(done);
-  // A control would change the host's files, so `ReadEnd` refuses such a scenario.
+  // A control would change the host's files, so `ReadEnd` reports a gap instead.
   if (!reads.some(isOpen) || hasHostFiles(scenario)) return done;
   const { verdict } = judge(done).result;
   if (verdict === 'inconclusive') return done;
@@ -117,7 +118,9 @@ export async function withOldRecordsControl(
     );
     const named = doubted.map(({ about }) => String(about.id ?? about.key));
     const ids = [...own.outputs.intersection(own.inputs), ...named];
-    if (verdict === 'fail' && named.length === 0) continue;
+    // The lines of a file were written in this trial, so their violations are real.
+    const isFile = read.end.read === undefined;
+    if (verdict === 'fail' && (named.length === 0 || isFile)) continue;
     // A wrong output that needs an input is the service's bug.
     const inputs = verdict === 'fail' ? [noInput] : scenario.load.length > 0 ? sentInputs : [];
     const controls: ControlIds[] = [];
@@ -125,13 +128,14 @@ export async function withOldRecordsControl(
       if (oldId(ids, controls) === undefined && undecidedId(ids, controls) !== undefined)
         controls.push((await idsWith(trial, done, input))[at]!);
     const doubt = doubtAbout(ids, controls);
-    // Only evidence overturns a failure.
-    if (doubt === null || (verdict === 'fail' && oldId(ids, controls) === undefined)) continue;
+    // Only evidence counts against a failure, or against writes that the trial has recorded.
+    const needsEvidence = verdict === 'fail' || isFile;
+    if (doubt === null || (needsEvidence && oldId(ids, controls) === undefined)) continue;
     const { name } = read.end;
     const added = new Warnings();
     const properties = [...new Set(doubted.map(({ property }) => property))].join(', ');
     const overturned = properties && `, so a violation of ${properties} does not count`;
-    added.add(oldRecords, name, `${name} may return records from before the trial${overturned}`);
+    added.add(oldRecords, name, `${name} may have records from before the trial${overturned}`);
     return {
       ...done,
       facts: {

@@ -280,6 +280,13 @@ describe('a row that init has inserted', () => {
     );
   });
 
+  it('takes the place of its first update in the order', async () => {
+    const ordered = { ...seeded(2), expect: [{ ...seeded(2).expect[0], order: 'per-partition' }] };
+    const update = "update t set note = 'new' where id = '$n'";
+    const add = "insert into t select '$n' where '$n' <> '2'";
+    expect(await write([update, add], ordered)).toMatchObject(passes);
+  });
+
   it('changes no verdict if the service replaces it, or if no input has its id', async () => {
     expect(await write(upsert, seeded(1))).toMatchObject(passes);
     expect(await write([insert], seeded('fixture'))).toMatchObject(passes);

@@ -69,7 +69,7 @@ async function results(rows, declare) {
 
 const isOld = (id) => ({
   verdict: 'inconclusive',
-  reason: expect.stringContaining(`It returned ${id} in a control run without that input`),
+  reason: expect.stringContaining(`It had ${id} in a control run without that input`),
   violations: [],
 });
 
