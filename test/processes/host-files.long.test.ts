@@ -319,6 +319,12 @@ it.runIf(hasSupervisor())('counts no old line that a service writes back to its 
   const api = { command: ['node', 'main.cjs'], cwd };
   const { result } = await trial(given({ api }, { expect: flows }));
   expect(result.reason).toContain('It had order-0 in a control run');
+  const onHost = await trial(given({ api: { ...api, hostFiles: true } }, { expect: flows }));
+  // No write to a file of the host is recorded, so that trial cannot show a loss.
+  expect(onHost.result).toMatchObject({
+    verdict: 'inconclusive',
+    reason: expect.stringContaining('remove hostFiles'),
+  });
 });
 
 describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {

@@ -1,6 +1,6 @@
 /** What old records do to the verdict of a flow between two topics. */
 import { describe, expect, it } from 'vitest';
-import { aggregate, flow, join } from '../../src/index.ts';
+import { aggregate, flow, join, latest } from '../../src/index.ts';
 import { billing, id, order, paid, passes, program, run, topics } from '../kafka-services/kit.ts';
 
 const phases = { warmUpMs: 0, chaosMs: 1_500, calmMs: 0 };
@@ -73,6 +73,20 @@ describe('a record that a service writes before its input', () => {
     expect(reason).toContain('ledger wrote o9 to ledger before that input was sent');
   });
 
+  it('is no old record if its service gets it from an earlier topic', async () => {
+    const ledger = billing(undefined, { groupId: 'ledger', topic: 'payments', to: 'ledger' });
+    const outcome = await run(billing(), {
+      phases,
+      topics: topics('orders', 'payments', 'ledger'),
+      machines: { ledger: { program: ledger } },
+      expect: [
+        flow({ from: 'orders', to: 'ledger', id }),
+        flow({ from: 'ledger', to: 'payments', id }),
+      ],
+    });
+    expect(outcome).toMatchObject(passes);
+  });
+
   it('is a duplicate', async () => {
     const { result } = await check(early([9]), { delivery: 'exactly-once' });
     expect(result.violations).toMatchObject([
@@ -101,6 +115,11 @@ describe('a fixture that holds an input with its output', () => {
     const outcome = await check(skipsDemo, declared, more);
     expect(outcome).toMatchObject(passes);
     expect(outcome.warned).toContain('fixture');
+  });
+
+  it('fails no correct service under latest()', async () => {
+    const expected = [latest({ from: 'orders', to: 'payments' })];
+    expect(await check(skipsDemo, {}, { ...more, expect: expected })).toMatchObject(passes);
   });
 
   it('makes a further output a duplicate', async () => {
@@ -139,6 +158,21 @@ describe('a record that a preload has written to the output topic', () => {
     });
     expect((await check(losing, {}, joined(order(9)))).reason).toContain('old-output');
     expect(await check(billing(), {}, joined(order(400)))).toMatchObject(passes);
+  });
+
+  it('must be removed by a deletion in a join of tables', async () => {
+    const sides = { left: { table: 'orders' }, right: { table: 'users' }, type: 'left' };
+    const record = (n) => (n === 3 ? { key: 'a3', value: null } : order(n));
+    const { found } = await check(
+      billing(({ value }, api) => value === null && skip(api)),
+      {},
+      {
+        load: preloaded(order(3)).load.with(0, { topic: 'orders', count: 4, record }),
+        topics: topics('orders', 'payments', 'users'),
+        expect: [join({ ...sides, to: 'payments', value: ({ value }) => JSON.parse(value) })],
+      },
+    );
+    expect(found).toEqual(['join-result unexpected']);
   });
 
   it('may be an earlier window of a key that has inputs', async () => {

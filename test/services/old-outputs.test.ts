@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { Ages } from '../../src/services/flow/old-outputs.ts';
 
 const context = {
-  processes: { all: [{ service: 'billing', machine: 'billing', startedUs: 10 }] },
+  processes: {
+    all: [{ service: 'billing', machine: 'billing', startedUs: 10 }],
+    of: () => ({ service: 'billing' }),
+  },
   machines: {},
   declared: new Map(),
 };

@@ -188,6 +188,8 @@ export class ResultCheck {
         declared.kind === 'join'
           ? compareJoin(declared, observed)
           : compareAggregate(declared, observed);
+      // Tables have one result for each key, which a deletion must remove.
+      if (sourcesOf(declared).every(({ isTable }) => isTable)) return found;
       // A fixture may also hold another window or another joined record of a key with inputs.
       const mismatches = found.mismatches.filter(
         ({ cause, inputs: own, output }) =>
@@ -210,14 +212,19 @@ export class ResultCheck {
       this.#context,
       inputs.map(({ record, key }) => ({ ...itemOf.get(record)!, ids: [key] })),
     );
+    const keys = new Set(
+      inputs.flatMap(({ record, key }) => (ages.isNewInput(itemOf.get(record)!) ? key : [])),
+    );
     const old = this.#results().filter(
       ({ record, key, value }) =>
-        !isInitial(this.#declared, value) && ages.of(itemOf.get(record)!, key) !== 'new',
+        keys.has(key) &&
+        !isInitial(this.#declared, value) &&
+        ages.of(itemOf.get(record)!, key) !== 'new',
     );
-    if (old.length === 0) return;
+    if (old.length === 0) return holds;
     const found = this.#compare(this.#required, new Set(old.map(({ record }) => record)));
     const [lacking] = typeof found === 'string' ? [] : found.mismatches;
-    if (lacking === undefined) return;
+    if (lacking === undefined) return holds;
     const { record, key } = old.find((one) => one.key === lacking.key) ?? old[0]!;
     const message = ages.doubtAbout(itemOf.get(record)!, key);
     this.#context.findings.warnings.add('old-output', this.#name, message);

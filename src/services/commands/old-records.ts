@@ -19,7 +19,7 @@ export interface ReadIds {
 /** A service may load an old file and write it again, so the time of a line shows little. */
 export const needsControl = ({ read, kind }: End): boolean => read !== undefined || kind === 'file';
 
-/** Such an end of a flow, an aggregate or a join. */
+/** A `read` or `file` end of a flow, an aggregate or a join. */
 export interface CheckedRead {
   readonly end: End;
   /** Whether the check of this end has reported the violation. */
@@ -31,7 +31,7 @@ export interface CheckedRead {
 /** A string is the error of a control that failed. */
 export type ControlIds = ReadIds | string;
 
-/** An id that `read` returned in a control that had no such input. */
+/** An id that the end had in a control without such an input. */
 export const oldId = (
   ids: readonly string[],
   controls: readonly ControlIds[],

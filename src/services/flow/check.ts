@@ -250,7 +250,7 @@ export class FlowCheck {
     });
   }
 
-  /** Reports a gap for the inputs that would be lost without old records, and returns its message. */
+  /** Reports a gap for inputs that would be lost without old records, and returns its message. */
   #checkAges(ages: Ages, outcomes: ById): string | undefined {
     if (this.#flow.delivery === 'at-most-once') return undefined;
     const required = byId(this.#required.filter((one) => ages.isNewInput(one)));

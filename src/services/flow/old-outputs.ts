@@ -25,6 +25,7 @@ const sinceUsOf = (output: Item): Micros =>
     : (output.end.source.unchangedSinceUs?.(output) ?? Infinity);
 
 export class Ages {
+  readonly #processes: Context['processes'];
   readonly #startUs: Micros;
   /** The machines of the services. */
   readonly #own: ReadonlySet<string>;
@@ -36,6 +37,7 @@ export class Ages {
     const own = processes.all.filter(
       ({ service }) => !declared.has(service) && !machines[service]?.setUp,
     );
+    this.#processes = processes;
     this.#startUs = own[0]?.startedUs ?? 0;
     this.#own = new Set(own.map(({ machine }) => machine));
     this.#inputs = byId(inputs);
@@ -55,15 +57,23 @@ export class Ages {
   of(output: Item, id: string): Age {
     if (this.isFixture(output)) return 'fixture';
     const atUs = sinceUsOf(output);
-    // A service can write an output before its own input, or before it commits a row or ends a call.
-    const hasTime = (input: Item): boolean =>
-      isFromLoad(input) ||
-      (input.end.kind === 'topic' && input.origin.machine !== output.origin.machine);
     const isLater = (input: Item): boolean =>
-      hasTime(input) &&
       atUs < Math.min(input.sentUs ?? input.origin.atUs, this.#unidentifiedUs) &&
+      (isFromLoad(input) || this.#isPassedOn(input, output)) &&
       !input.end.source.failedWrites?.(id).some(({ origin }) => origin.atUs <= atUs);
     return this.#inputs.get(id)?.every(isLater) ? 'early' : 'new';
+  }
+
+  /**
+   * Whether the writer of `output` was delivered `input` from another service. Otherwise both may
+   * follow from one earlier record, in either order.
+   */
+  #isPassedOn(input: Item, { origin }: Item): boolean {
+    const service = this.#processes.of(origin)?.service;
+    if (service === undefined || service === this.#processes.of(input.origin)?.service)
+      return false;
+    const atEnd = { ...origin, atUs: Infinity };
+    return input.end.source.deliveryBefore?.(input, service, atEnd) !== undefined;
   }
 
   /** The records that the trial's inputs can have caused. */

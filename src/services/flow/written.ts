@@ -2,6 +2,7 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { scratchPath } from '../commands/fields.ts';
+import { hasHostFiles } from '../commands/old-records.ts';
 import type { ServiceContext } from '../context.ts';
 import { isRead, lacksValue, type Store, type Write } from '../effects/writes.ts';
 import { addressName } from '../machines/router.ts';
@@ -67,6 +68,8 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
       const isUnseen = context.processes.all.some(({ isRealTime }) => isRealTime);
       if (end.kind === 'file' && isUnseen && entries().length === 0)
         return 'no simulated service wrote it, and in real time the files of real processes are not seen: use { read }';
+      if (end.kind === 'file' && hasHostFiles(context) && entries().length === 0)
+        return "no write to it was seen, and writes to the host's files are not: remove hostFiles, or use { read }";
       return storesOf(context, end).find(({ problem }) => problem !== null)?.problem ?? null;
     },
   };

@@ -1,6 +1,7 @@
 /**
  * Tests whether a `read` or `file` end has records from before the trial. Each control runs the
- * scenario without faults, and with at most one input of each load, apart from preloads for look-ups.
+ * scenario without faults, and with at most one input of each load. Only a preload for look-ups
+ * stays whole.
  *
  * The controls have a seed of their own, so all seeds share their results.
  */
@@ -104,7 +105,8 @@ export async function withOldRecordsControl(
   const accepted = scenario.acceptGaps ?? [];
   const isOpen = ({ end }: CheckedRead): boolean => !acceptsOldRecords(end.name, accepted);
   const reads = readsOf(done);
-  // A control would change the host's files, so `ReadEnd` reports a gap instead.
+  // A control would change the host's files. A `read` end then has a gap, and a `file` end sees
+  // no such file.
   if (!reads.some(isOpen) || hasHostFiles(scenario)) return done;
   const { verdict } = judge(done).result;
   if (verdict === 'inconclusive') return done;

@@ -26,7 +26,8 @@ async function run(args, to, { machines = {}, delivery = 'exactly-once', ...more
   let context!: ServiceContext;
   const idle = () => () => ({ stop() {} });
   const spy = own(idle, (given) => {
-    context = given;
+    // Later runs are controls.
+    context ??= given;
   });
   const api = { entry: fixture('writer'), args, catchUpWithinMs: 1_000 };
   const { result } = await trial({
