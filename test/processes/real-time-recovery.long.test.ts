@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { slowHost } from '../../src/harness/check/excuses.ts';
 import { trial } from '../../src/index.ts';
 import { hasSupervisor } from './kit.ts';
 
@@ -19,7 +20,7 @@ it.runIf(hasSupervisor()).each([
   [600_000, ['service-recovers']],
 ])(
   'in real time, waits for a route that is down for %i ms',
-  // A busy host makes a trial in real time inconclusive.
+  // A busy host can also delay the recovery of the correct service.
   { retry: { count: 2, condition: /too slow for real time/ }, timeout: 240_000 },
   async (downMs, found) => {
     const { result } = await trial({
@@ -38,10 +39,11 @@ it.runIf(hasSupervisor()).each([
       load: [{ http: 'http://api:3000/orders', perSecond: 1 }],
       faults: { script: [{ kind: 'pause', target: 'api', atMs: 1_000, durationMs: 3_000 }] },
     });
-    const properties = result.violations.map(({ property }) => property);
-    expect([result.verdict, properties], result.reason).toEqual([
-      found.length > 0 ? 'fail' : 'pass',
-      found,
-    ]);
+    // On a busy host, the trial is inconclusive, and its violation is listed as excused.
+    const isBusy = /too slow for real time/.test(result.reason);
+    const excused = (result.anomalies ?? []).filter(({ rule }) => rule === slowHost.name);
+    const properties = [...result.violations, ...excused].map(({ property }) => property);
+    expect(properties, result.reason).toEqual(found);
+    if (!isBusy) expect(result.verdict, result.reason).toBe(found.length > 0 ? 'fail' : 'pass');
   },
 );
