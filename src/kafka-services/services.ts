@@ -275,7 +275,8 @@ export class KafkaServices extends Services<KafkaContext> {
       for (const check of this.#afterStop) check();
       for (const reader of readers) noteArchived(context, reader);
     });
-    for (const flow of this.flows) isolated(flow, () => flow.conclude(isBlocked));
+    const loadUs = context.loads.some(({ preload }) => preload) ? 0 : this.load.beganUs;
+    for (const flow of this.flows) isolated(flow, () => flow.conclude(isBlocked, loadUs));
     this.recovery.check.conclude(
       ({ service, kind }) =>
         this.stuck.has(service) ||

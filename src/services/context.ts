@@ -25,7 +25,11 @@ export interface ServiceContext extends Scene {
   /** Those that have been started, by machine name. */
   readonly dependencies: Map<string, RunningDependency>;
   /** Where each entry of `load` goes. `topic` is empty for requests and rows. */
-  readonly loads: readonly { readonly topic: string; readonly http?: string | undefined }[];
+  readonly loads: readonly {
+    readonly topic: string;
+    readonly http?: string | undefined;
+    readonly preload?: boolean | undefined;
+  }[];
   readonly router: Router;
   readonly messaging: Messaging;
   readonly processes: ServiceProcesses;

@@ -323,7 +323,7 @@ it.runIf(hasSupervisor())('counts no old line that a service writes back to its 
   // No write to a file of the host is recorded, so that trial cannot show a loss.
   expect(onHost.result).toMatchObject({
     verdict: 'inconclusive',
-    reason: expect.stringContaining('remove hostFiles'),
+    reason: expect.stringContaining('Remove hostFiles'),
   });
 });
 

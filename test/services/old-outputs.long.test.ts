@@ -73,6 +73,20 @@ describe('a record that a service writes before its input', () => {
     expect(reason).toContain('ledger wrote o9 to ledger before that input was sent');
   });
 
+  it('passes no service that replays old records as it starts, and reads no input', async () => {
+    const ledger = program(async (api) => {
+      for (let n = 0; n < 3; n++) await api.send('ledger', order(n));
+    });
+    const { reason } = await run(billing(), {
+      phases,
+      topics: topics('orders', 'payments', 'ledger'),
+      load: [{ topic: 'orders', count: 3, record: order }],
+      machines: { ledger: { program: ledger, mayIdle: true } },
+      expect: [...paid(), flow({ from: 'payments', to: 'ledger', id })],
+    });
+    expect(reason).toContain('ledger wrote o0 to ledger before that input was sent');
+  });
+
   it('is no old record if its service gets it from an earlier topic', async () => {
     const ledger = billing(undefined, { groupId: 'ledger', topic: 'payments', to: 'ledger' });
     const outcome = await run(billing(), {

@@ -189,10 +189,14 @@ export class ResultCheck {
           ? compareJoin(declared, observed)
           : compareAggregate(declared, observed);
       // Tables have one result for each key, which a deletion must remove.
-      if (sourcesOf(declared).every(({ isTable }) => isTable)) return found;
+      const deletions = sourcesOf(declared).every(({ isTable }) => isTable)
+        ? inputs.filter(({ record }) => record.value === null)
+        : [];
+      const deleted = new Set(deletions.map(({ key }) => key));
       // A fixture may also hold another window or another joined record of a key with inputs.
       const mismatches = found.mismatches.filter(
-        ({ cause, inputs: own, output }) =>
+        ({ cause, key, inputs: own, output }) =>
+          deleted.has(key) ||
           !(cause === 'unexpected' && own.length === 0 && fixtures.has(output!.record)),
       );
       return { ...found, mismatches };

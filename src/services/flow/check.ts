@@ -127,21 +127,22 @@ export class FlowCheck {
 
   /**
    * `isBlocked`: another violation already explains why this service has no output for a record.
+   * Before `loadUs`, the load had sent nothing.
    */
-  conclude(isBlocked: (service: string, cause: string) => boolean): void {
+  conclude(isBlocked: (service: string, cause: string) => boolean, loadUs: Micros): void {
     this.#problem ??= this.#unreadable;
     this.error = this.#problem;
-    this.#unlessBroken(() => this.#conclude(isBlocked));
+    this.#unlessBroken(() => this.#conclude(isBlocked, loadUs));
     if (this.#problem !== null)
       this.#context.findings.inconclusive.push(`${this.name}: ${this.#problem}`);
   }
 
-  #conclude(isBlocked: (service: string, cause: string) => boolean): void {
+  #conclude(isBlocked: (service: string, cause: string) => boolean, loadUs: Micros): void {
     const ends = this.#ends;
     const { warnings } = this.#context.findings;
     const all = this.#items.at(ends.from);
     const inputs = byId(all.filter((one) => this.#filter.passes(one)));
-    const ages = new Ages(this.#context, all);
+    const ages = new Ages(this.#context, all, loadUs);
     const withoutFixtures = (items: readonly Item[]): Item[] =>
       items.filter((one) => !ages.isFixture(one));
     const allDead = this.#items.at(ends.deadLetter);

@@ -1,7 +1,7 @@
 /**
- * Tells the outputs of a trial from records that only look like them. A `fixture` has been unchanged
- * since before any service ran. An `early` record was written before its input was sent, as by a
- * service that loads an old file. Neither shows that an input of the trial has arrived.
+ * Tells the outputs of a trial from records that only look like them. A `fixture` has been
+ * unchanged since before any service ran. An `early` record was written before its input was sent,
+ * as by a service that loads an old file. Neither shows that an input of the trial has arrived.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -27,17 +27,20 @@ const sinceUsOf = (output: Item): Micros =>
 export class Ages {
   readonly #processes: Context['processes'];
   readonly #startUs: Micros;
+  readonly #loadUs: Micros;
   /** The machines of the services. */
   readonly #own: ReadonlySet<string>;
   readonly #inputs: ById;
   /** The time of the first failed request without an id. A later attempt may give it any id. */
   readonly #unidentifiedUs: Micros;
 
-  constructor({ processes, machines, declared }: Context, inputs: readonly Item[]) {
+  /** Before `loadUs`, the load has sent nothing. */
+  constructor({ processes, machines, declared }: Context, inputs: readonly Item[], loadUs = 0) {
     const own = processes.all.filter(
       ({ service }) => !declared.has(service) && !machines[service]?.setUp,
     );
     this.#processes = processes;
+    this.#loadUs = loadUs;
     this.#startUs = own[0]?.startedUs ?? 0;
     this.#own = new Set(own.map(({ machine }) => machine));
     this.#inputs = byId(inputs);
@@ -59,20 +62,22 @@ export class Ages {
     const atUs = sinceUsOf(output);
     const isLater = (input: Item): boolean =>
       atUs < Math.min(input.sentUs ?? input.origin.atUs, this.#unidentifiedUs) &&
-      (isFromLoad(input) || this.#isPassedOn(input, output)) &&
+      (isFromLoad(input) || this.#mustFollow(output, input)) &&
       !input.end.source.failedWrites?.(id).some(({ origin }) => origin.atUs <= atUs);
     return this.#inputs.get(id)?.every(isLater) ? 'early' : 'new';
   }
 
   /**
-   * Whether the writer of `output` was delivered `input` from another service. Otherwise both may
-   * follow from one earlier record, in either order.
+   * Whether an output must follow an input that a service has written. Two effects of one record
+   * may come in either order. They are no such pair if the load began between them, or if the
+   * output's service consumes the input.
    */
-  #isPassedOn(input: Item, { origin }: Item): boolean {
-    const service = this.#processes.of(origin)?.service;
-    if (service === undefined || service === this.#processes.of(input.origin)?.service)
-      return false;
-    const atEnd = { ...origin, atUs: Infinity };
+  #mustFollow(output: Item, input: Item): boolean {
+    const serviceOf = ({ origin }: Item): string | undefined => this.#processes.of(origin)?.service;
+    const service = serviceOf(output);
+    if (service === undefined || service === serviceOf(input)) return false;
+    if (sinceUsOf(output) < this.#loadUs && this.#loadUs < input.origin.atUs) return true;
+    const atEnd = { ...output.origin, atUs: Infinity };
     return input.end.source.deliveryBefore?.(input, service, atEnd) !== undefined;
   }
 

@@ -62,14 +62,14 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
     entries: () =>
       entries().map((one) => (end.hasDeletions && isDeletion(one) ? tombstoneOf(one) : one)),
     get unread() {
+      if (end.kind === 'file' && hasHostFiles(context) && entries().length === 0)
+        return "writes to the host's files are not recorded. Remove hostFiles, or use { read }";
       return storesOf(context, end).find(({ unread }) => unread)?.unread;
     },
     get problem() {
       const isUnseen = context.processes.all.some(({ isRealTime }) => isRealTime);
       if (end.kind === 'file' && isUnseen && entries().length === 0)
         return 'no simulated service wrote it, and in real time the files of real processes are not seen: use { read }';
-      if (end.kind === 'file' && hasHostFiles(context) && entries().length === 0)
-        return "no write to it was seen, and writes to the host's files are not: remove hostFiles, or use { read }";
       return storesOf(context, end).find(({ problem }) => problem !== null)?.problem ?? null;
     },
   };
