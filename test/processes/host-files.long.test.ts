@@ -327,6 +327,32 @@ it.runIf(hasSupervisor())('counts no old line that a service writes back to its 
   });
 });
 
+describe.runIf(hasSupervisor())('an old line that no control can show', () => {
+  /** The service drops order-0, and writes its old file again after each `size` requests. */
+  async function reasonOf(size, machines) {
+    const source = `const fs = require('fs'), all = [fs.readFileSync('out')]; let count = 0;
+      require('http').createServer(async (request, response) => {
+        const order = await require('stream/consumers').text(request);
+        if (order !== 'order-0') all.push(order + '\\n');
+        if (++count % ${size} === 0) fs.writeFileSync('out', all.join(''));
+        response.end();
+      }).listen(8080)`;
+    const cwd = folderWith({ 'main.cjs': source, out: 'order-0\n' });
+    const flows = [flow({ from: { http }, to: { file: 'out' }, id: ({ value }) => value })];
+    const api = { command: ['node', 'main.cjs'], cwd, catchUpWithinMs: 2_000 };
+    return (await trial(given({ api, ...machines }, { expect: flows }))).result.reason;
+  }
+
+  it('is a gap if the service writes only whole batches', async () => {
+    expect(await reasonOf(4)).toContain("acceptGaps: ['old-records:out']");
+  });
+
+  it('is a gap if another machine has hostFiles', async () => {
+    const idle = { command: ['sleep', '100000'], mayIdle: true, hostFiles: true };
+    expect(await reasonOf(1, { idle })).toContain("acceptGaps: ['old-records:hostFiles']");
+  });
+});
+
 describe.runIf(hasSupervisor())("a flow's read of a SQLite file", () => {
   const orders = [0, 1, 2, 3].map((n) => `order-${n}`);
   const idsIn = (path) => {

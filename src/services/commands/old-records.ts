@@ -66,6 +66,9 @@ export function doubtAbout(ids: readonly string[], controls: readonly ControlIds
   return `That could not be tested, because ${why}. If the files and servers start without outputs`;
 }
 
+export const keepsOutputs =
+  'With hostFiles, each trial finds the outputs of the one before it. If your service deletes them as it starts, or keeps none in files';
+
 export const hasHostFiles = ({ machines }: HasMachines): boolean =>
   Object.values(machines).some(({ hostFiles }) => hostFiles);
 

@@ -21,7 +21,13 @@ import type { ServiceTrial } from '../machines/trial.ts';
 import type { StoryStep } from '../story/steps.ts';
 import type { Story } from '../story/story.ts';
 import type { RealMachine } from './fields.ts';
-import { acceptsOldRecords, hasHostFiles, oldRecords, whyMayBeOld } from './old-records.ts';
+import {
+  acceptsOldRecords,
+  hasHostFiles,
+  keepsOutputs,
+  oldRecords,
+  whyMayBeOld,
+} from './old-records.ts';
 import type { CommandRunner, FilesUsed } from './runner.ts';
 import { timeLimit } from './time-limit.ts';
 
@@ -31,8 +37,6 @@ const mostFailures = 4;
 const readsWithinUs = secondsToMicros(30);
 const tooSlow = 'it did not return within 30 s, or needed over 30,000 round trips: read in batches';
 
-const keepsOutputs =
-  'With hostFiles, each trial finds the outputs of the one before it. If your service deletes them as it starts, or keeps none in files';
 const seesOnlyHost =
   "It read nothing through node:fs or its parameter, and a library sees only the host's files: open a file as in read: ({ api }) => open(api.pathOf('orders.db')). If it needs no file";
 

@@ -17,6 +17,7 @@ import {
   type ControlIds,
   doubtAbout,
   hasHostFiles,
+  keepsOutputs,
   oldId,
   oldRecords,
   undecidedId,
@@ -103,11 +104,12 @@ export async function withOldRecordsControl(
   run: TrialStart['run'],
 ): Promise<FinishedTrial> {
   const accepted = scenario.acceptGaps ?? [];
-  const isOpen = ({ end }: CheckedRead): boolean => !acceptsOldRecords(end.name, accepted);
+  // A control would change the host's files, so none runs with them.
+  const isOnHost = hasHostFiles(scenario);
+  const subjectOf = ({ end }: CheckedRead): string => (isOnHost ? 'hostFiles' : end.name);
+  const isOpen = (read: CheckedRead): boolean => !acceptsOldRecords(subjectOf(read), accepted);
   const reads = readsOf(done);
-  // A control would change the host's files. A `read` end then has a gap, and a `file` end sees
-  // no such file.
-  if (!reads.some(isOpen) || hasHostFiles(scenario)) return done;
+  if (!reads.some(isOpen)) return done;
   const { verdict } = judge(done).result;
   if (verdict === 'inconclusive') return done;
   const trial = { scenario, seed: sharedSeed, options: done.trial.options as KafkaOptions, run };
@@ -126,24 +128,23 @@ export async function withOldRecordsControl(
     // A wrong output that needs an input is the service's bug.
     const inputs = verdict === 'fail' ? [noInput] : scenario.load.length > 0 ? sentInputs : [];
     const controls: ControlIds[] = [];
-    for (const input of inputs)
+    for (const input of isOnHost ? [] : inputs)
       if (oldId(ids, controls) === undefined && undecidedId(ids, controls) !== undefined)
         controls.push((await idsWith(trial, done, input))[at]!);
-    const doubt = doubtAbout(ids, controls);
-    // Only evidence counts against a failure, or against writes that the trial has recorded.
-    const needsEvidence = verdict === 'fail' || isFile;
-    if (doubt === null || (needsEvidence && oldId(ids, controls) === undefined)) continue;
-    const { name } = read.end;
+    const doubt = isOnHost && ids.length > 0 ? keepsOutputs : doubtAbout(ids, controls);
+    // Only evidence overturns a failure.
+    if (doubt === null || (verdict === 'fail' && oldId(ids, controls) === undefined)) continue;
+    const [{ name }, subject] = [read.end, subjectOf(read)];
     const added = new Warnings();
     const properties = [...new Set(doubted.map(({ property }) => property))].join(', ');
     const overturned = properties && `, so a violation of ${properties} does not count`;
-    added.add(oldRecords, name, `${name} may have records from before the trial${overturned}`);
+    added.add(oldRecords, subject, `${name} may have records from before the trial${overturned}`);
     return {
       ...done,
       facts: {
         ...facts,
         violations: (facts.violations ?? []).filter((one) => !doubted.includes(one)),
-        unchecked: `${nameOfEnds([read.end])} ${whyMayBeOld(doubt, name, accepted)}`,
+        unchecked: `${nameOfEnds([read.end])} ${whyMayBeOld(doubt, subject, accepted)}`,
       },
       measured: { ...measured, warnings: [...(measured.warnings ?? []), ...added.all] },
     };
