@@ -78,6 +78,8 @@ export function scenarioWith(service: Variant, checks: readonly Check[]): Scenar
   return scenario({
     ...given,
     name: `${variant}-${service.seed}`,
+    // A service parks a record only after a fault, so no control has a parked file.
+    ...(variant === 'parks' && { acceptGaps: ['old-records:/tmp/*.parked'] }),
     machines: {
       ...given.machines,
       billing: { ...billing, ...program },
