@@ -4,11 +4,11 @@ import type { Observation } from '../src/kafka/observation.ts';
 import { guaranteesOf } from '../src/kafka-suite/config/guarantees-of.ts';
 import { History } from '../src/kafka-suite/history/history.ts';
 import type { Transaction } from '../src/kafka-suite/history/transactions.ts';
-import { Judge } from '../test/kafka-suite/checks/judge.ts';
+import { Check } from '../test/kafka-suite/checks/checks-kit.ts';
 import type { BenchRow } from './row.ts';
 
 /**
- * The judgement of a long history in which all is well: half of its operations are sends, the other
+ * The decision of a long history in which all is well: half of its operations are sends, the other
  * half records that a consumer read. A quarter of it beside the whole shows that it is linear.
  */
 export function benchCheckers(share: number): BenchRow[] {
@@ -73,17 +73,19 @@ function historyOf(operations: number, perTransaction = 0): History {
 /** Seconds of CPU that it takes, the collector's among them. */
 function secondsFor(history: History): number {
   const plan = { faults: [], workload: reference.workload, scenario: 'reference', seed: '1' };
-  const judge = new Judge([1, 2, 3], guaranteesOf(reference, plan));
-  for (const { partition, end } of history.finalReads) judge.observe(held(partition, end), 0);
+  const checks = new Check([1, 2, 3], guaranteesOf(reference, plan));
+  for (const { partition, end } of history.finalReads) checks.observe(held(partition, end), 0);
   const begun = process.cpuUsage();
-  const violations = judge.conclude(history, () => true, history.sends.length * 20 + 1e9);
+  const violations = checks.conclude(history, () => true, history.sends.length * 20 + 1e9);
   const { user, system } = process.cpuUsage(begun);
   if (violations.length > 0)
     throw new Error(`${violations[0]!.property} is broken: ${JSON.stringify(violations[0])}`);
   return (user + system) / 1e6;
 }
 
-/** A log that has all of a partition's records, as one batch: what nodes hold is judged elsewhere. */
+/**
+ * A log that has all of a partition's records, as one batch: what nodes hold is checked elsewhere.
+ */
 const held = (partition: string, end: number): Observation => ({
   kind: 'batch-appended',
   node: 1,

@@ -82,7 +82,7 @@ const parts: Readonly<Record<string, Part>> = {
     run: ({ share }) => benchTransactions(share),
   },
   checkers: {
-    title: `Checkers: the judgement of a long history, half sends and half records read`,
+    title: `Checkers: the decision of a long history, half sends and half records read`,
     run: async ({ share }) => benchCheckers(share),
   },
   reference: {

@@ -23,7 +23,7 @@ export default scenario({
   faults: {
     random: {
       everyMs: 4_000,
-      kinds: ['crash', 'restart', 'pause', 'isolate', 'lost-answer'],
+      kinds: ['crash', 'restart', 'pause', 'isolate', 'lost-response'],
       durationMs: [200, 8_000],
     },
   },

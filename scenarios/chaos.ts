@@ -15,7 +15,7 @@ export default scenario({
   },
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 60_000 },
-  limp: 'drawn',
+  limp: 'random',
   workload: { requestTimeoutMs: 10_000 },
   faults: { random: { everyMs: 5_000, kinds: [...randomFaultKindNames] } },
 });

@@ -8,7 +8,7 @@ export default scenario({
     'time, and their timeouts tolerate the drift.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 40_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     random: { everyMs: 5_000, kinds: ['clock-jump', 'clock-drift'], durationMs: [2_000, 20_000] },
   },

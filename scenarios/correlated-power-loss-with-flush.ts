@@ -8,7 +8,7 @@ export default scenario({
     'ISR. Nothing is lost, at the cost of one sync per append.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2', 'flush.messages': '1' } }],
   phases: { chaosMs: 30_000, calmMs: 5_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     script: [{ kind: 'power-loss', atMs: 12_000, target: 'all nodes', durationMs: 3_000 }],
   },

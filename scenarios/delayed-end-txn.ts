@@ -20,7 +20,7 @@ export default scenario({
   faults: {
     random: {
       everyMs: 1_000,
-      kinds: ['slow-connection', 'lost-answer'],
+      kinds: ['slow-connection', 'lost-response'],
       targets: ['p1', 'p2'],
       durationMs: [500, 3_000],
     },

@@ -19,7 +19,7 @@ export default scenario({
   faults: {
     random: {
       everyMs: 1_000,
-      kinds: ['slow-connection', 'lost-answer', 'crash'],
+      kinds: ['slow-connection', 'lost-response', 'crash'],
       targets: ['transaction coordinator of p1', 'transaction coordinator of p2'],
       durationMs: [500, 3_000],
     },

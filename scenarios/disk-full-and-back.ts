@@ -8,7 +8,7 @@ export default scenario({
     'recovers and catches up.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     random: { everyMs: 12_000, kinds: ['full-disk'], durationMs: [2_000, 15_000] },
   },

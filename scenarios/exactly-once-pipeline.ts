@@ -29,6 +29,6 @@ export default scenario({
   },
   phases: { chaosMs: 30_000 },
   faults: {
-    random: { everyMs: 4_000, kinds: ['crash', 'restart', 'pause', 'isolate', 'lost-answer'] },
+    random: { everyMs: 4_000, kinds: ['crash', 'restart', 'pause', 'isolate', 'lost-response'] },
   },
 });

@@ -43,7 +43,7 @@ export default scenario({
         kind: 'crash',
         target: 'every member of billing',
         atMs: 4_000,
-        when: { seen: 'transaction-ongoing' },
+        when: { event: 'transaction-ongoing' },
         durationMs: 500,
       },
       { kind: 'crash', target: 'm2', atMs: 8_100, durationMs: 500 },

@@ -8,7 +8,7 @@ export default scenario({
     'leaders. Pre-vote stops the returning node from deposing its successor.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     random: {
       everyMs: 8_000,

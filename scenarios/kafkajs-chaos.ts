@@ -24,12 +24,12 @@ export default scenario({
   },
   // A consumer that stops while its fetchers are made anew turns for ever; and one that hears
   // nothing of its coordinator goes on beyond its session, for it never looks at the clock.
-  mayBreak: ['never-spins', 'no-silent-zombie'],
+  mayBreak: ['no-busy-loop', 'no-silent-zombie'],
   phases: { warmUpMs: 8_000, chaosMs: 20_000 },
   faults: {
     random: {
       everyMs: 4_000,
-      kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-answer', 'slow-network'],
+      kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-response', 'slow-network'],
       durationMs: [500, 8_000],
     },
   },

@@ -8,7 +8,7 @@ export default scenario({
     'loses, duplicates or reorders a record.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 40_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     random: {
       everyMs: 6_000,

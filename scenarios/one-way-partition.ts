@@ -8,7 +8,7 @@ export default scenario({
     'a vote or stay controller.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     random: { everyMs: 9_000, kinds: ['one-way-partition'], durationMs: [500, 18_000] },
   },

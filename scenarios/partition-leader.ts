@@ -8,7 +8,7 @@ export default scenario({
     'acknowledged. It truncates them when it follows the new leader.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     random: {
       everyMs: 10_000,

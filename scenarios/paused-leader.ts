@@ -8,7 +8,7 @@ export default scenario({
     'acknowledge records that its successor lacks.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     random: {
       everyMs: 7_000,

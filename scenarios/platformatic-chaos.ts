@@ -29,7 +29,7 @@ export default scenario({
   faults: {
     random: {
       everyMs: 4_000,
-      kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-answer', 'slow-network'],
+      kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-response', 'slow-network'],
       durationMs: [500, 8_000],
     },
   },

@@ -8,7 +8,7 @@ export default scenario({
     'lost. The next power loss waits until it has caught up.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 60_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     random: { everyMs: 14_000, kinds: ['power-loss'], durationMs: [500, 10_000] },
   },

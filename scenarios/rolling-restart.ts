@@ -8,7 +8,7 @@ export default scenario({
     'is lost, duplicated or reordered.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
-  limp: 'drawn',
+  limp: 'random',
   faults: {
     script: [
       { kind: 'restart', atMs: 1_000, target: 'b1', durationMs: 1_000 },

@@ -8,7 +8,7 @@ export default scenario({
     'determines which faults are allowed and which properties apply, so any violation is a ' +
     'bug.',
   swarm: true,
-  limp: 'drawn',
+  limp: 'random',
   activities: { random: { everyMs: 2_000, kinds: [...activityKindNames] } },
   faults: {
     random: {

@@ -22,7 +22,7 @@ export default scenario({
   faults: {
     random: {
       everyMs: 3_000,
-      kinds: ['crash', 'restart', 'pause', 'isolate', 'one-way-partition', 'lost-answer'],
+      kinds: ['crash', 'restart', 'pause', 'isolate', 'one-way-partition', 'lost-response'],
     },
   },
 });

@@ -29,7 +29,7 @@ export default scenario({
   faults: {
     random: {
       everyMs: 3_000,
-      kinds: ['crash', 'restart', 'lost-answer'],
+      kinds: ['crash', 'restart', 'lost-response'],
       targets: ['transaction coordinator of p1', 'transaction coordinator of p2', 'p3'],
       durationMs: [200, 3_000],
     },

@@ -18,7 +18,7 @@ export default scenario({
   topics: [{ name: 'orders', partitions: 3, configs: { 'min.insync.replicas': '2' } }],
   workload: { recordsPerSecond: 40 },
   phases: { chaosMs: 45_000 },
-  limp: 'drawn',
+  limp: 'random',
   activities: {
     script: (['add', 'add', 'remove', 'remove', 'remove', 'remove', 'add', 'add'] as const).map(
       (which, index) => ({ ...change, atMs: 1_000 + 5_000 * index, change: which }),

@@ -17,22 +17,21 @@ export type {
 export type { Finding, Invariant, Proof, Report } from './kafka-suite/checks/contract.ts';
 export {
   type Evidence,
+  eventEvidence,
   operationEvidence,
   readEvidence,
   recordEvidence,
   reportEvidence,
-  seenEvidence as eventEvidence,
-  seenEvidence,
   sendEvidence,
 } from './kafka-suite/checks/evidence.ts';
 export { type Property, property } from './kafka-suite/checks/property.ts';
 export type { OwnRecord, Poll, Send } from './kafka-suite/history/history.ts';
 export type { Operation } from './kafka-suite/history/operations.ts';
-export type { Seen as ClusterEvent, Seen } from './kafka-suite/model/seen.ts';
+export type { ClusterEvent } from './kafka-suite/model/seen.ts';
 export type { ProcessEvent } from './services/effects/effects.ts';
 export type {
   Case,
   Checker,
-  OwnJudging,
+  OwnChecks,
   Violation,
 } from './trial/checks/contract.ts';

@@ -5,7 +5,7 @@ import * as fastCheck from 'fast-check';
 import { Arbitrary, type Random, type Value } from 'fast-check';
 import { SimRandom } from './sim/random.ts';
 import { checkLibraryVersion } from './sweep/library-version.ts';
-import { drawPlan } from './trial/generate/draw.ts';
+import { generatePlan } from './trial/generate/plan.ts';
 import type { ServiceScenarioInput } from './trial/scenario/no-cluster.ts';
 import type { Plan } from './trial/scenario/plan.ts';
 import type { Scenario, ScenarioInput } from './trial/scenario/scenario.ts';
@@ -39,7 +39,7 @@ class Plans extends Arbitrary<Plan> {
   override generate(random: Random): Value<Plan> {
     const seed = String(random.nextInt(1, mostSeeds));
     const source = new SimRandom(`${this.#scenario.name}/${seed}`, 'plan/');
-    return new fastCheck.Value(drawPlan(this.#scenario, seed, source), undefined);
+    return new fastCheck.Value(generatePlan(this.#scenario, seed, source), undefined);
   }
 
   override canShrinkWithoutContext(value: unknown): value is Plan {

@@ -64,8 +64,8 @@ export { type AnyOutcome, scenario } from './sweep/systems.ts';
 export { type FaultKind, faultKind } from './trial/faults/custom-kind.ts';
 export type { Fault, FaultKindName } from './trial/faults/registry.ts';
 export {
-  drawnKindNames as randomFaultKindNames,
   faultKindNames,
+  generatedKindNames as randomFaultKindNames,
 } from './trial/faults/registry.ts';
 export type { TrialResult, ViolationReport } from './trial/run/result.ts';
 export type { TrialOutcome } from './trial/run/trial.ts';

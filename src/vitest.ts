@@ -60,7 +60,7 @@ async function failure(outcome: AnyOutcome, context: TestContext): Promise<Error
   const again = `npx vitest run ${path} -t "${namePattern(name, seed)}"`;
   const error = new Error(`${describeFailure(outcome.result, again)}  plan saved to ${plan}`);
   error.name = outcome.result.verdict === 'fail' ? 'TrialFailed' : 'TrialInconclusive';
-  // Where a trial was judged is no news.
+  // Where a trial was checked is no news.
   error.stack = `${error.name}: ${error.message}`;
   return error;
 }

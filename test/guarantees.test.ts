@@ -38,7 +38,7 @@ it('a partition has one owner when a member restarts', async () => {
 });
 
 it('a service loses a record in a crash only if it commits first', async () => {
-  const given = { expect: paid(), ...crashAfter('commit', 5) };
+  const given = { expect: paid(), ...crashAfter('offset-commit', 5) };
   const commitsFirst = billing(async (record, { commit, sleep, send }) => {
     await commit();
     await sleep(50);

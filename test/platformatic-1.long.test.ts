@@ -5,7 +5,6 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { propertyLabel } from '../src/report/text/words.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');
@@ -44,6 +43,6 @@ it('each plan breaks the property that its line names', () => {
   const broken = output
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line).map((one) => propertyLabel(one)));
+    .map((line) => JSON.parse(line).map((one) => one));
   expect(broken).toEqual(plans.map(([property]) => expect.arrayContaining([property])));
 });

@@ -4,8 +4,8 @@ import count from '../scenarios/stream-count.ts';
 import joins from '../scenarios/stream-joins.ts';
 import average from '../scenarios/stream-windowed-average.ts';
 import { runTrial } from '../src/explain/explained-trial.ts';
-import { swapped } from '../src/kafka-suite/bugs/exhibit.ts';
-import { exhibitOf } from '../src/kafka-suite/bugs/registry.ts';
+import { swapped } from '../src/kafka-suite/bugs/historical-bug.ts';
+import { historicalBugOf } from '../src/kafka-suite/bugs/registry.ts';
 
 // The search of seeds 1 to 40 starts at one that is known to find the bug.
 it.each([
@@ -17,7 +17,7 @@ it.each([
     const seed = ((first - 1 + tried) % 40) + 1;
     const scenario = [count, joins, average][seed % 3];
     const { result } = await runTrial(scenario, String(seed), {
-      clientRules: swapped(exhibitOf(id).rules).clients,
+      clientRules: swapped(historicalBugOf(id).rules).clients,
     });
     if (result.verdict === 'pass') continue;
     expect(result.violations[0].property).toMatch(/^(aggregate|join)-result$/);

@@ -5,7 +5,9 @@ import { describe, expect, it } from 'vitest';
 
 const root = resolve(import.meta.dirname, '..');
 
-/** The one import rule: a layer imports only the layers below it. docs/architecture.md draws it. */
+/**
+ * The one import rule: a layer imports only the layers below it. docs/architecture.md generates it.
+ */
 const directlyBelow: Record<string, readonly string[]> = {
   cli: ['audit', 'init', 'live'],
   init: ['sweep'],
@@ -21,7 +23,8 @@ const directlyBelow: Record<string, readonly string[]> = {
   confluent: ['kafka', 'node-runtime'],
   dependencies: ['services'],
   services: ['harness', 'node-runtime'],
-  harness: ['sim'],
+  harness: ['sim', 'stored'],
+  stored: ['base'],
   kafka: ['host', 'formats'],
   'node-runtime': ['host'],
   sim: ['host'],
@@ -125,8 +128,8 @@ describe('tidiness', () => {
 
   it('docs/architecture.md has the same layers', () => {
     const rows = read('docs/architecture.md').matchAll(/^\| `([\w-]+)` \| ([^|]*)\|[^|]*\|$/gm);
-    const drawn = [...rows].map(([, layer, next]) => [layer, next!.match(/[\w-]+/g) ?? []]);
-    expect(Object.fromEntries(drawn)).toEqual(directlyBelow);
+    const generated = [...rows].map(([, layer, next]) => [layer, next!.match(/[\w-]+/g) ?? []]);
+    expect(Object.fromEntries(generated)).toEqual(directlyBelow);
     const folders = new Set(sources.map(wingOf).filter((layer) => layer !== ''));
     expect([...folders].sort()).toEqual(Object.keys(directlyBelow).sort());
   });

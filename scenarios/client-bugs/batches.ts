@@ -44,10 +44,10 @@ export const batchesOf = (name: string, PLACED: string) =>
     faults: {
       random: {
         everyMs: 2_000,
-        kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-answer'],
+        kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-response'],
         durationMs: [200, 5_000],
         targets: ['leader of orders-0', 'leader of orders-1', 'controller'],
       },
     },
-    judge: { properties: [wholeBatch, once], checkers: [checkBatches] },
+    checks: { properties: [wholeBatch, once], checkers: [checkBatches] },
   }) satisfies ScenarioInput;

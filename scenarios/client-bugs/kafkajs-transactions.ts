@@ -59,10 +59,10 @@ export default scenario({
   faults: {
     random: {
       everyMs: 2_000,
-      kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-answer'],
+      kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-response'],
       durationMs: [200, 5_000],
       targets: ['leader of orders-0', 'leader of orders-1', 'transaction coordinator of bank'],
     },
   },
-  judge: { properties: [wholeTransfer, goesOn], checkers: [checkTransfers] },
+  checks: { properties: [wholeTransfer, goesOn], checkers: [checkTransfers] },
 });

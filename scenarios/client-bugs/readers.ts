@@ -63,10 +63,10 @@ export const readersOf = (name: string, env: { CLIENT: string }) =>
     faults: {
       random: {
         everyMs: 3_000,
-        kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-answer'],
+        kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-response'],
         durationMs: [200, 8_000],
         targets: ['reader1', 'reader2', 'leader of orders-0', 'leader of orders-1', 'controller'],
       },
     },
-    judge: { properties: [skipsNothing, readsOn], checkers: [checkReaders] },
+    checks: { properties: [skipsNothing, readsOn], checkers: [checkReaders] },
   }) satisfies ScenarioInput;

@@ -99,12 +99,12 @@ export const workersOf = (HABIT: string) =>
     faults: {
       random: {
         everyMs: 2_500,
-        kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-answer', 'one-way-partition'],
+        kinds: ['crash', 'pause', 'isolate', 'restart', 'lost-response', 'one-way-partition'],
         durationMs: [200, 14_000],
         targets: ['worker1', 'worker2', 'leader of orders-0', 'controller', 'all brokers'],
       },
     },
     // It breaks whatever the habit is, and would hide what comes of that.
     mayBreak: HABIT === 'plain' ? [] : ['keeps-its-progress'],
-    judge: { properties: Object.values(promises), checkers: [checkWorkers] },
+    checks: { properties: Object.values(promises), checkers: [checkWorkers] },
   }) satisfies ScenarioInput;

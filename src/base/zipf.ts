@@ -1,4 +1,4 @@
-/** Draws ranks from a Zipf distribution: rank k, from 0, has the weight 1 / (k + 1)^skew. */
+/** Choices ranks from a Zipf distribution: rank k, from 0, has the weight 1 / (k + 1)^skew. */
 
 /** Uses only operations that IEEE 754 defines exactly, so all engines get the same result. */
 function power(base: number, exponent: number): number {
@@ -26,7 +26,7 @@ export class Zipf {
     }
   }
 
-  draw(random: { next(): number }): number {
+  generate(random: { next(): number }): number {
     const sums = this.#sums;
     const point = random.next() * sums[sums.length - 1]!;
     let [low, high] = [0, sums.length - 1];

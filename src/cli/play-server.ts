@@ -13,9 +13,9 @@ import { faultSchema } from '../trial/faults/registry.ts';
 const moveSchema = z.union([
   z.strictObject({
     onMs: z.int().min(0).max(60_000),
-    strike: faultSchema.nullable(),
+    inject: faultSchema.nullable(),
   }),
-  z.strictObject({ judge: z.literal(true) }),
+  z.strictObject({ checks: z.literal(true) }),
 ]);
 
 export type PageMove = z.output<typeof moveSchema>;

@@ -19,10 +19,10 @@ export function faultsIn(
 ): Disturbance[] {
   const all = reports
     .filter(({ tookEffect }) => tookEffect)
-    .flatMap(({ kind, at, beganAt = at, struck }) =>
+    .flatMap(({ kind, at, beganAt = at, affected }) =>
       [...new Set([beganAt, at])].map((ms): Disturbance => {
         const fromUs = kind === 'late-start' ? 0 : msToMicros(ms);
-        const machines = struck.map(({ machine }) => machine);
+        const machines = affected.map(({ machine }) => machine);
         const known = disturbances.findLast(
           (one) =>
             (fromUs === 0 ? one.kind === kind : microsToMs(one.fromUs) === ms) &&

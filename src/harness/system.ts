@@ -34,8 +34,6 @@ export interface System<S extends BaseScenario = BaseScenario, P extends BasePla
   readonly builtInProperties: readonly string[];
   /** Whether the scenario defines this property, although a built-in one has its name. */
   isOwn?(scenario: BaseScenario, property: { readonly sentence: string }): boolean;
-  /** The name to print for a property. */
-  labelOf?(property: string): string;
   createCoverage(): BaseCoverage;
   readonly search: SearchRules;
 }

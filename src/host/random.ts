@@ -1,4 +1,6 @@
-/** One named stream of random numbers. Streams are independent: a draw from one shifts no other. */
+/**
+ * One named stream of random numbers. Streams are independent: a generate from one shifts no other.
+ */
 export interface RandomStream {
   /** A float in [0, 1). */
   next(): number;

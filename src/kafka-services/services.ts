@@ -65,7 +65,7 @@ const fencedWithinUs = secondsToMicros(10);
 /** A server often listens before its clients of Kafka and of databases have connected. */
 const settlesWithinUs = secondsToMicros(5);
 
-/** The checks that have no state. The judge disables one that throws. */
+/** The checks that have no state. The check disables one that throws. */
 export const serviceChecks = {
   works: { name: 'services/works', properties: [serviceRuns] },
   progress: { name: 'services/progress', properties: [serviceMakesProgress] },
@@ -85,10 +85,10 @@ export class KafkaServices extends Services<KafkaContext> {
   /** The last of `flows`: a loss that a flow has reported needs no control. */
   handled: readonly HandledCheck[] = [];
   readonly recovery: Recovery = new Recovery(this);
-  /** The services whose lag grew without a fault, even if the load was too short to judge that. */
+  /** The services whose lag grew without a fault, even if the load was too short to check that. */
   readonly lagged = new Set<string>();
   readonly #expected: readonly Expectation[];
-  readonly #judged = new Set<ObservedTransaction>();
+  readonly #checked = new Set<ObservedTransaction>();
   readonly #expectedToBreak: string | undefined;
   /** The checks of the logs before the shutdown, which need the commits of the shutdown. */
   readonly #afterStop: (() => void)[] = [];
@@ -206,15 +206,15 @@ export class KafkaServices extends Services<KafkaContext> {
     const { observer, now } = this.context;
     const orphans = observer.transactions.open.filter((one) => {
       const end = observer.processes.of(one.begin)?.end ?? null;
-      return end !== null && now() - end.atUs >= fencedWithinUs && !this.#judged.has(one);
+      return end !== null && now() - end.atUs >= fencedWithinUs && !this.#checked.has(one);
     });
     for (const orphan of orphans) this.unended(orphan);
     return orphans;
   }
 
   unended(transaction: ObservedTransaction): void {
-    if (this.#judged.has(transaction)) return;
-    this.#judged.add(transaction);
+    if (this.#checked.has(transaction)) return;
+    this.#checked.add(transaction);
     if (
       this.context.isolated(serviceChecks.transactions, () =>
         checkUnended(this.context, transaction),

@@ -171,7 +171,7 @@ export type LogObservation =
   | (Replica & { readonly kind: 'log-compacting'; readonly to: Offset })
   /**
    * What lies from `from` up to `to` was replaced by its compaction; `nowMs`: by which the node
-   * judged what may go.
+   * checked what may go.
    */
   | (Replica & {
       readonly kind: 'log-compacted';
@@ -432,7 +432,7 @@ export type OffsetRemoval =
   | { readonly why: 'asked' | 'topic-deleted' }
   | { readonly why: 'expired'; readonly age: OffsetAge };
 
-/** By what a coordinator judged that an offset has expired, on its own clock. */
+/** By what a coordinator checked that an offset has expired, on its own clock. */
 export interface OffsetAge {
   readonly nowMs: WallMs;
   readonly retentionMs: number;

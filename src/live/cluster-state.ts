@@ -6,7 +6,7 @@ import type { BrokerEpoch, NodeId, Offset } from '../base/ids.ts';
 import type { Observation } from '../kafka/observation.ts';
 import { coordinatorOf } from '../kafka-suite/faults/targets/group-roles.ts';
 import { ClusterView } from '../kafka-suite/model/cluster-view.ts';
-import type { Roster } from '../kafka-suite/model/roster.ts';
+import type { ClusterTopology } from '../kafka-suite/model/topology.ts';
 import { addressText } from './addresses.ts';
 import { GroupsView } from './groups-view.ts';
 import {
@@ -46,7 +46,7 @@ export class StateOfCluster {
   }
 
   /** As fault targets are resolved by. */
-  get roster(): Roster {
+  get topology(): ClusterTopology {
     const layout = this.#layout();
     const nodes = nodeIds(layout).map(machineOf);
     return {
@@ -86,7 +86,6 @@ export class StateOfCluster {
       bootstrap: brokers.map(({ address }) => address).join(','),
       controller: nameOrNull(view.controller),
       isHealthy,
-      isWhole: isHealthy,
       brokers,
       partitions: [...view.partitions.values()].map(({ partition, leader, replicas, isr }) => ({
         name: partition,
@@ -111,7 +110,7 @@ export class StateOfCluster {
   }
 
   #coordinatorOf(group: string): string | null {
-    const stage = { roster: this.roster, view: this.view, lastStruck: [], seen: [] };
+    const stage = { topology: this.topology, view: this.view, previousTarget: [], seen: [] };
     return coordinatorOf.resolve(group, stage)[0] ?? null;
   }
 

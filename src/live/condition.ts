@@ -11,8 +11,6 @@ const whoever = { is: brokerName.optional(), not: brokerName.optional() };
 export const conditionSchema = z
   .strictObject({
     isHealthy: z.literal(true).optional(),
-    /** @deprecated Use `isHealthy`. */
-    isWhole: z.literal(true).optional().meta({ deprecated: true }),
     leader: z.strictObject({ of: partition, ...whoever }).optional(),
     coordinator: z.strictObject({ of: z.string().min(1).max(300), ...whoever }).optional(),
     controller: z.strictObject(whoever).optional(),
@@ -34,10 +32,10 @@ interface Whoever {
 
 /** What keeps the condition from holding, in words; null when it holds. */
 export function missing(condition: Condition, state: ClusterState): string | null {
-  const { isHealthy, isWhole, leader, coordinator, controller, isr, broker, group } = condition;
+  const { isHealthy, leader, coordinator, controller, isr, broker, group } = condition;
   const groupNamed = (name: string) => state.groups.find((one) => one.name === name);
   const partitionNamed = (name: string) => state.partitions.find((one) => one.name === name);
-  if ((isHealthy || isWhole) && !state.isHealthy) return 'the cluster is not healthy';
+  if (isHealthy && !state.isHealthy) return 'the cluster is not healthy';
   if (leader !== undefined) {
     const now = partitionNamed(leader.of)?.leader ?? null;
     if (!isMeant(now, leader)) return `the leader of ${leader.of} is ${now ?? 'none'}`;

@@ -1,5 +1,5 @@
 /**
- * A cluster on this computer that faults can strike: machines, the keeper that restarts them, the
+ * A cluster on this computer that faults can inject: machines, the keeper that restarts them, the
  * state they show, and who waits for it. The same wherever its nodes run, each in a process of its
  * own or all in this one.
  */
@@ -16,7 +16,8 @@ import { realHost } from '../real/host.ts';
 import { StateOfCluster } from './cluster-state.ts';
 import { type Condition, missing } from './condition.ts';
 import { storeNodes } from './data/cluster-file.ts';
-import type { FaultContext } from './faults/arena.ts';
+import type { FaultContext } from './faults/context.ts';
+import { Injections } from './injections.ts';
 import { Keeper } from './keeper.ts';
 import { brokerIds, type Layout, type LocalNode, machineOf, nodeIds } from './layout.ts';
 import type { LiveMachine, MachineEvents } from './machines/machine.ts';
@@ -26,7 +27,6 @@ import type { NodeSample } from './metrics/node-meter.ts';
 import { type Counts, controlClientId, type Order } from './node/orders.ts';
 import { ownClient } from './own-client.ts';
 import type { ClusterState } from './state.ts';
-import { Strikes } from './strikes.ts';
 
 export interface NewTopic {
   readonly name: string;
@@ -51,7 +51,7 @@ export class NotInTime extends Error {
 const idOf = (machine: string): NodeId => Number(machine.slice(1));
 
 export class LiveCluster {
-  readonly strikes: Strikes;
+  readonly injections: Injections;
   readonly membership: Membership;
   readonly #machines = new Map<NodeId, LiveMachine>();
   readonly #keeper: Keeper;
@@ -73,7 +73,7 @@ export class LiveCluster {
     this.#state = new StateOfCluster(() => this.#layout, this.#machines);
     this.#keeper = new Keeper((started) => this.#state.begins(idOf(started.name)));
     for (const id of nodeIds(layout)) this.#machines.set(id, machine(id, this.#events(id)));
-    this.strikes = new Strikes(this.#arena(), this.#state);
+    this.injections = new Injections(this.#faultContext(), this.#state);
     this.membership = new Membership(this.#members());
   }
 
@@ -93,7 +93,7 @@ export class LiveCluster {
   async stop(): Promise<void> {
     const isSecond = this.#onAllEnded !== null;
     this.#keeper.end();
-    this.strikes.endAll();
+    this.injections.endAll();
     const ended = new Promise<void>((resolve) => {
       const first = this.#onAllEnded;
       this.#onAllEnded = () => {
@@ -216,7 +216,7 @@ export class LiveCluster {
 
   #observe(observation: Observation): void {
     this.#state.observe(observation);
-    this.strikes.observe(observation);
+    this.injections.observe(observation);
     this.#look();
   }
 
@@ -239,7 +239,7 @@ export class LiveCluster {
     if ([...this.#machines.values()].every(({ state }) => state === 'dead')) this.#onAllEnded?.();
   }
 
-  #arena(): FaultContext {
+  #faultContext(): FaultContext {
     const names = (): string[] => nodeIds(this.#layout).map(machineOf);
     return {
       keeper: this.#keeper,

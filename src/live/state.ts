@@ -36,8 +36,6 @@ export const stateSchema = z.strictObject({
   isHealthy: z
     .boolean()
     .describe('Every broker is serving, and every partition has a leader and a full ISR'),
-  /** @deprecated Use `isHealthy`. */
-  isWhole: z.boolean().meta({ description: 'The former name of isHealthy', deprecated: true }),
   brokers: z.array(brokerSchema),
   partitions: z.array(partitionSchema),
   groups: z.array(groupSchema),

@@ -10,7 +10,6 @@ import type { AnomalySum, Checked } from './checked.ts';
 import { acceptedNote } from './checked-note.ts';
 import { counted, firstFew, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
-import { propertyLabel } from './text/words.ts';
 
 /** The first list is what replicas lack, and the second what consumers miss: the same writes. */
 const lossProperties: readonly (readonly string[])[] = [
@@ -111,7 +110,7 @@ export const exercisedHeader = [
 export const exercisedRows = ({ exercised }: Checked): string[][] =>
   Object.entries(exercised)
     .map(([name, { times, guaranteed, trials, skipped = {} }]) => [
-      propertyLabel(name),
+      name,
       ...[times, guaranteed, trials].map(grouped),
       Object.entries(skipped)
         .map(([excuse, count]) => printable(`${excuse}: ${grouped(count)}`))
@@ -123,7 +122,7 @@ export const exercisedRows = ({ exercised }: Checked): string[][] =>
 export function anomalyTable({ anomalies }: Checked): string {
   if (anomalies.length === 0) return '';
   const rows = anomalies.map((one) => [
-    propertyLabel(one.property),
+    one.property,
     printable(`${one.kind}: ${one.rule}`),
     grouped(one.count),
     grouped(one.trials),

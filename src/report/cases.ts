@@ -7,7 +7,7 @@ import { mutedIn, problemsOf } from './outcome.ts';
 import { withoutSecrets } from './printable.ts';
 import { type Reproduce, runKey, type SweepEnd } from './reporter.ts';
 import { snapshotNotices } from './snapshots.ts';
-import { evidenceLine, propertyLabel, violationInWords } from './text/words.ts';
+import { evidenceLine, violationInWords } from './text/words.ts';
 
 export interface TestCase {
   /** The scenario, or `ordeal` for a problem of the whole sweep. */
@@ -75,7 +75,7 @@ const plain = (message: string): Finding => ({ message: withoutSecrets(message),
 function findingsOf({ verdict, violations, reason }: RunRecord): Finding[] {
   if (verdict === 'pass') return [];
   const violated = violations.map((one) => ({
-    message: withoutSecrets(`${propertyLabel(one.property)}: ${violationInWords(one)}`),
+    message: withoutSecrets(`${one.property}: ${violationInWords(one)}`),
     evidence: one.evidence.map(evidenceLine).map(withoutSecrets),
   }));
   const why = reason === null ? [] : [plain(reason)];

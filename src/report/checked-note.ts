@@ -7,7 +7,7 @@ import type { TrialResult } from '../trial/run/result.ts';
 import { firstFew } from './format.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';
-import { propertyLabel, violationInWords } from './text/words.ts';
+import { violationInWords } from './text/words.ts';
 
 const ofOutputs = [
   ...services.flowProperties,
@@ -48,7 +48,7 @@ export function notCheckedLines(runs: readonly TrialResult[], listsAll = false):
     const left = first!.notChecked!.filter((one) =>
       rest.every((run) => run.notChecked!.includes(one)),
     );
-    return left.length === 0 ? [] : { name, left: left.map(propertyLabel) };
+    return left.length === 0 ? [] : { name, left: left };
   });
   const all = [...new Set(scenarios.flatMap(({ left }) => left))];
   const isAlone = runs.every(({ scenario }) => scenario === runs[0]!.scenario);
@@ -99,20 +99,18 @@ export function toleratedNote(runs: readonly TrialResult[]): string | null {
   const violated = runs.flatMap(({ violations }) =>
     violations.flatMap((one) => [one.property, ...one.brokeWith]),
   );
-  const names = [...new Set(violated)].map(propertyLabel);
+  const names = [...new Set(violated)];
   return names.length === 0 ? null : printable(`mayBreak allowed ${firstFew(names, 3)}`);
 }
 
 /** The diagnostics that threw in a trial that passed. */
 export const failedDiagnostics = ({ verdict, failedChecks = [] }: TrialResult): string[] =>
-  verdict === 'pass' ? failedChecks.map((one) => describeFailedCheck(one, propertyLabel)) : [];
+  verdict === 'pass' ? failedChecks.map((one) => describeFailedCheck(one)) : [];
 
 /** One line for each. */
 export const suspicionLines = (run: TrialResult): string[] =>
   [
-    ...(run.suspicions ?? []).map(
-      (one) => `${propertyLabel(one.property)}: ${violationInWords(one)}`,
-    ),
+    ...(run.suspicions ?? []).map((one) => `${one.property}: ${violationInWords(one)}`),
     ...failedDiagnostics(run),
   ].map((line) => `suspicion: ${line}`);
 

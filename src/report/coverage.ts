@@ -4,7 +4,6 @@ import type { CoverageSum, Row, SortSum } from '../harness/search/coverage/tally
 import { anomalyTable, exercisedHeader, exercisedRows } from './anomalies.ts';
 import type { Checked } from './checked.ts';
 import { counted, grouped, table } from './format.ts';
-import { propertyLabel } from './text/words.ts';
 
 /** Ends with a line feed; one table for each sort that has members, and one of anomalies. */
 export function coverageTables({ trials, sorts }: CoverageSum, checked?: Checked): string {
@@ -41,7 +40,7 @@ export const isOnlyInLcov = ({ sort }: SortSum): boolean =>
 export function withLabels(sum: SortSum): SortSum {
   if (sum.sort !== 'risk') return sum;
   const labelled = <T extends { name: string }>(rows: readonly T[]): T[] =>
-    rows.map((row) => ({ ...row, name: propertyLabel(row.name) }));
+    rows.map((row) => ({ ...row, name: row.name }));
   return {
     ...sum,
     reached: labelled(sum.reached),
@@ -59,9 +58,9 @@ const plainTable = (title: string, rows: readonly Row[]): string =>
     rows.map(({ name, times, trials }) => [name, grouped(times), grouped(trials)]),
   );
 
-const outcomes = ['struck', 'missed', 'withheld'] as const;
+const outcomes = ['affected', 'missed', 'skipped'] as const;
 
-/** `crash on controller: struck` and the like, a row for each kind and target. */
+/** `crash on controller: hit` and the like, a row for each kind and target. */
 function faultTable(title: string, rows: readonly Row[]): string {
   const byPair = new Map<string, Map<string, Row>>();
   for (const row of rows) {
@@ -76,7 +75,7 @@ function faultTable(title: string, rows: readonly Row[]): string {
     [...byPair].map(([pair, ofPair]) => [
       pair,
       ...outcomes.map((outcome) => timesOf(ofPair.get(outcome))),
-      grouped(ofPair.get('struck')?.trials ?? 0),
+      grouped(ofPair.get('affected')?.trials ?? 0),
     ]),
   );
 }

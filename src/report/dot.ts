@@ -7,7 +7,7 @@ const perLine = 80;
 
 /**
  * A sign for each run; what did not pass is told at the end: a line for each failure, and what
- * could not be judged.
+ * could not be checked.
  */
 export function dotReporter(reproduce: Reproduce, commandFor?: CommandFor): Reporter {
   const terminal = terminalReporter({ verbose: false, reproduce, commandFor });

@@ -10,10 +10,9 @@ import type {
 } from '../harness/search/explain/explanation.ts';
 import type { FaultReport } from '../trial/run/result.ts';
 import { atSecond } from './format.ts';
-import { currentName } from './text/fault-words.ts';
 import { spaced } from './text/observation-words.ts';
 
-/** `reports` tells whom the same faults struck. */
+/** `reports` tells whom the same faults hit. */
 export function explanationInWords(
   { faults, settings, futures, unfinished = [] }: Explanation,
   reports: readonly FaultReport[],
@@ -58,13 +57,11 @@ function neededInWords(faults: readonly FaultNeed[], reports: readonly FaultRepo
 
 function faultInWords(need: FaultNeed, report: FaultReport | undefined): string[] {
   const { kind, target, lasting, parameters } = need;
-  const { at = -1, struck = [] } = report ?? {};
-  const names = struck.map(({ machine }) => machine).join(', ');
+  const { at = -1, affected = [] } = report ?? {};
+  const names = affected.map(({ machine }) => machine).join(', ');
   const place = at < 0 ? '' : ` at ${atSecond(at)}`;
   const whom = names === '' || names === target ? '' : ` (${names})`;
-  const lines = [
-    `Without "${currentName(kind)} ${currentName(target)}"${whom}${place}, the failure does not occur.`,
-  ];
+  const lines = [`Without "${kind} ${target}"${whom}${place}, the failure does not occur.`];
   if (lasting !== null)
     lines.push(
       `The fault lasted ${ms(need.durationMs)}. The failure occurs with ${ms(lasting.breaksMs)}, ` +

@@ -6,7 +6,7 @@ import { printable } from './printable.ts';
 import type { Difference, Reporter, Reproduce } from './reporter.ts';
 import { stepsOf } from './services.ts';
 import { snapshotNotices } from './snapshots.ts';
-import { evidenceLine, propertyLabel, violationInWords } from './text/words.ts';
+import { evidenceLine, violationInWords } from './text/words.ts';
 
 /**
  * GitHub workflow commands: an annotation for each thing that went wrong or was not the same.
@@ -29,7 +29,7 @@ export function githubReporter(reproduce: Reproduce): Reporter {
         ({ property }, index, all) => all.findIndex((one) => one.property === property) === index,
       );
       const messages = firsts.map((violation) => [
-        propertyLabel(violation.property),
+        violation.property,
         violationInWords(violation),
         ...violation.evidence.map(evidenceLine),
         again,

@@ -4,13 +4,7 @@ import { hasSuspicions } from './checked-note.ts';
 import { outcomeOf, problemsOf } from './outcome.ts';
 import type { Reporter, Reproduce } from './reporter.ts';
 import { documentReporter } from './reporter.ts';
-import {
-  evidenceLine,
-  faultEffectInWords,
-  propertyLabel,
-  targetInWords,
-  violationInWords,
-} from './text/words.ts';
+import { evidenceLine, faultEffectInWords, targetInWords, violationInWords } from './text/words.ts';
 
 /** The format of `result.json`, `results.json` and the JSON reporter. */
 export const resultVersion = 3;
@@ -60,7 +54,7 @@ function nextOf(record: RunRecord, reproduce: Reproduce): object {
 /** What others may rely on of a record; the reason stands only where there is one. */
 function runOf(record: RunRecord) {
   const { scenario, seed, verdict, reason, digest, virtualMs, wallMs, events } = record;
-  const { operations, points, strikes, expected } = record;
+  const { operations, points, injections, expected } = record;
   return {
     scenario,
     seed,
@@ -72,7 +66,7 @@ function runOf(record: RunRecord) {
     events,
     operations,
     points,
-    strikes,
+    injections,
     ...withTexts(record),
     expected,
     strict: record.strict,
@@ -119,8 +113,6 @@ const withText = (one: ViolationReport): object => ({
   message: violationInWords(one),
   evidenceText: [
     ...one.evidence.map(evidenceLine),
-    ...(one.brokeWith.length === 0
-      ? []
-      : [`with it broke: ${one.brokeWith.map(propertyLabel).join(', ')}`]),
+    ...(one.brokeWith.length === 0 ? [] : [`with it broke: ${one.brokeWith.join(', ')}`]),
   ],
 });

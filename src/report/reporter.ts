@@ -109,7 +109,7 @@ export interface SweepEnd {
   readonly failures: readonly DistinctFailure[];
   /** Known failures whose plans ran again. */
   readonly replayed: readonly Replayed[];
-  /** Kinds of fault that struck again and again, and never took effect. */
+  /** Kinds of fault that hit again and again, and never took effect. */
   readonly idle: readonly string[];
   /** What was reached; null when nobody asked. */
   readonly coverage: CoverageSum | null;
@@ -131,7 +131,9 @@ export interface Reporter {
   begin(start: SweepStart): string;
   /** Before anything else runs; only where the store knows of failures. */
   replayed?(known: readonly Replayed[]): string;
-  /** `like`: the seed that went wrong in the same way before; null for the first, and who passed. */
+  /**
+   * `like`: the seed that went wrong in the same way before; null for the first, and who passed.
+   */
   record(record: RunRecord, like: string | null): string;
   end(end: SweepEnd): string;
 }

@@ -26,8 +26,8 @@ const fault = z
       .optional()
       .describe('for a pair that ends a process, the time of its first fault; `at` is the second'),
     target: z.string(),
-    struck: z.array(z.looseObject({ machine: z.string(), effect: z.record(z.string(), count) })),
-    withheld: z.string().nullable().describe('why the fault was skipped'),
+    affected: z.array(z.looseObject({ machine: z.string(), effect: z.record(z.string(), count) })),
+    skipped: z.string().nullable().describe('why the fault was skipped'),
     tookEffect: z.boolean(),
     mixPart: z.string().optional().describe('its part of the service mix'),
     effect: z.string().describe('description of the effect; starts with `none: ` if it had none'),
@@ -85,8 +85,8 @@ const run = z.looseObject({
   events: count,
   operations: z.looseObject({ produced: count, acknowledged: count, consumed: count }),
   points: z.record(z.string(), count),
-  strikes: z
-    .record(z.string(), z.object({ planned: count, struck: count, effective: count }))
+  injections: z
+    .record(z.string(), z.object({ planned: count, affected: count, effective: count }))
     .describe('fault counts by kind'),
   faults: z
     .array(fault)

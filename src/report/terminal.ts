@@ -3,7 +3,7 @@
 import { microsToMs } from '../base/time.ts';
 import type { Warning } from '../services/checks/warnings.ts';
 import { propertyOf } from '../trial/checks/registry.ts';
-import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../trial/run/result.ts';
+import type { Injections, RunRecord, TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { anomalyLine, lossNote } from './anomalies.ts';
 import { checkedOf } from './checked.ts';
 import {
@@ -62,7 +62,6 @@ import {
   evidenceInWords,
   faultInWords,
   propertyInWords,
-  propertyLabel,
   timeOf,
   violationInWords,
 } from './text/words.ts';
@@ -211,7 +210,7 @@ function describeProperty(
   const fix = heading === undefined ? '' : `  how to fix: ${printable(linkTo(heading))}\n`;
   const { knownFinding: id } = violation;
   const known = id === undefined ? '' : `  known finding: ${id} (${printable(findingPage(id))})\n`;
-  const label = propertyLabel(property);
+  const label = property;
   const isAllowed = record.verdict === 'pass';
   const prefix = property === record.expected ? 'expected' : isAllowed ? 'allowed' : null;
   const title = prefix === null ? label : `${prefix} violation: ${label}`;
@@ -240,7 +239,7 @@ function timelineOf(record: TrialResult, { at, evidence, brokeWith }: ViolationR
     .map(({ ms, text }) => (ms === Infinity ? text : `${atSecond(ms)}  ${text}`));
   return brokeWith.length === 0
     ? lines
-    : [...lines, `also violated as a consequence: ${brokeWith.map(propertyLabel).join(', ')}`];
+    : [...lines, `also violated as a consequence: ${brokeWith.join(', ')}`];
 }
 
 function timeInMs(evidence: ViolationReport['evidence'][number]): number | null {
@@ -248,7 +247,7 @@ function timeInMs(evidence: ViolationReport['evidence'][number]): number | null 
   return atUs === null ? null : microsToMs(atUs);
 }
 
-/** What was acknowledged after all took until then: what struck on the way belongs to it. */
+/** What was acknowledged after all took until then: what hit on the way belongs to it. */
 function endInMs(evidence: ViolationReport['evidence'][number]): number | null {
   if (evidence.is !== 'send' || evidence.outcome !== 'ok') return timeInMs(evidence);
   return microsToMs(evidence.completedUs);
@@ -335,8 +334,8 @@ function scenarioRow(name: string, runs: readonly RunRecord[]): string[] {
   const total = (pick: (run: RunRecord) => number): number =>
     runs.reduce((sum, run) => sum + pick(run), 0);
   const [virtualMs, wallMs] = [total((run) => run.virtualMs), total((run) => run.wallMs)];
-  const struck = (pick: (of: Strikes) => number): number =>
-    total(({ strikes }) => Object.values(strikes).reduce((sum, of) => sum + pick(of), 0));
+  const affected = (pick: (of: Injections) => number): number =>
+    total(({ injections }) => Object.values(injections).reduce((sum, of) => sum + pick(of), 0));
   return [
     name,
     String(runs.length),
@@ -345,7 +344,7 @@ function scenarioRow(name: string, runs: readonly RunRecord[]): string[] {
     duration(wallMs),
     `${grouped(virtualMs / Math.max(wallMs, 0.001))}×`,
     grouped(total((run) => run.operations.acknowledged)),
-    `${struck((of) => of.effective)}/${struck((of) => of.planned)}`,
+    `${affected((of) => of.effective)}/${affected((of) => of.planned)}`,
   ];
 }
 
@@ -364,7 +363,7 @@ function passNote(runs: readonly RunRecord[]): string | null {
   const notes =
     expected === null
       ? [lossNote(runs), toleratedNote(runs), checkedNote(runs), leftOutNote(runs)]
-      : [`expected violation: ${propertyLabel(expected)}`];
+      : [`expected violation: ${expected}`];
   return [...notes, acceptedNote(runs)].filter((note) => note !== null).join('; ') || null;
 }
 

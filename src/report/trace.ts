@@ -2,7 +2,6 @@
 
 import type { TraceRecord } from '../harness/trace/record.ts';
 import { printable } from './printable.ts';
-import { currentName } from './text/fault-words.ts';
 import { observationInWords } from './text/observation-words.ts';
 
 /** Event, virtual seconds, machine and what happened, with tabs between them. */
@@ -82,10 +81,10 @@ function faultInWords({
   target,
   machines,
   durationMs,
-  withheld,
+  skipped,
 }: Of<'fault'>): string {
   const whom = machines === undefined ? '' : ` (${machines.join(', ')})`;
   const howLong = durationMs === undefined ? '' : ` for ${durationMs} ms`;
-  const why = withheld === undefined ? '' : `: ${withheld}`;
-  return `fault ${step}: ${action ?? currentName(kind)} on ${currentName(target)}${whom}${howLong}${why}`;
+  const why = skipped === undefined ? '' : `: ${skipped}`;
+  return `fault ${step}: ${action ?? kind} on ${target}${whom}${howLong}${why}`;
 }

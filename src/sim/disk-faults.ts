@@ -9,7 +9,7 @@ import type { SimRandomStream } from './random.ts';
 /**
  * What a disk can be made to do wrong, and what came of it. Some faults hold until they are taken
  * back (full, slow, stalled, a failed directory), some wait for the next calls (failing syncs and
- * reads, misdirected writes), some strike at once (rot, unreadable sectors) and stay in the file
+ * reads, misdirected writes), some inject at once (rot, unreadable sectors) and stay in the file
  * until it is overwritten there.
  */
 export interface DiskEffects {
@@ -215,7 +215,7 @@ export class DiskFaults {
    * found.
    */
   rot(count: number, path: (path: string) => boolean = () => true): number {
-    return this.#strikeSynced(count, path, (file, position) => {
+    return this.#injectSynced(count, path, (file, position) => {
       file.flip(position, 1 << this.#stream.int(8));
       this.effects.bytesFlipped++;
     });
@@ -223,14 +223,14 @@ export class DiskFaults {
 
   /** As `rot`, but whole sectors cannot be read until they are overwritten. */
   breakSectors(count: number, path: (path: string) => boolean = () => true): number {
-    return this.#strikeSynced(count, path, (file, position) => this.#break(file, position));
+    return this.#injectSynced(count, path, (file, position) => this.#break(file, position));
   }
 
-  /** At `count` places drawn among the synced bytes of the files that `path` matches. */
-  #strikeSynced(
+  /** At `count` places generated among the synced bytes of the files that `path` matches. */
+  #injectSynced(
     count: number,
     path: (path: string) => boolean,
-    strike: (file: FileContent, position: number) => void,
+    inject: (file: FileContent, position: number) => void,
   ): number {
     const targets = [...this.#disk.tree.files()].filter(
       ([file, name]) => path(name) && syncedSize(file) > 0,
@@ -239,7 +239,7 @@ export class DiskFaults {
     for (let i = 0; i < count; i++) {
       const [file, name] = targets[this.#stream.int(targets.length)]!;
       this.damagedPaths.push(name);
-      strike(file, this.#stream.int(syncedSize(file)));
+      inject(file, this.#stream.int(syncedSize(file)));
     }
     return count;
   }

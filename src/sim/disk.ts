@@ -7,7 +7,7 @@ import { Directory, type TreeNode } from './disk-journal.ts';
 import { DiskTree, filesOf } from './disk-tree.ts';
 import type { SimProcess } from './incarnation.ts';
 import type { EventKind, Kernel, KernelEvent } from './kernel.ts';
-import { constantLatency, drawLatency, type LatencyModel, scaledLatency } from './latency.ts';
+import { constantLatency, generateLatency, type LatencyModel, scaledLatency } from './latency.ts';
 import type { SimRandomStream } from './random.ts';
 
 /**
@@ -45,7 +45,7 @@ const defaultSyncLatency: LatencyModel = {
 };
 
 /**
- * Two syncs of a device do not overlap; they queue. How long one takes is drawn when its turn
+ * Two syncs of a device do not overlap; they queue. How long one takes is generated when its turn
  * comes: a device that is slow no more is done with what waits as fast as ever.
  */
 export class SimDisk {
@@ -179,7 +179,7 @@ export class SimDisk {
     const model =
       syncFactor === 1 ? this.#syncLatency : scaledLatency(this.#syncLatency, syncFactor);
     if (syncFactor !== 1) this.effects.syncsSlowed++;
-    return drawLatency(model, this.#stream);
+    return generateLatency(model, this.#stream);
   }
 
   onStalled(): void {
@@ -284,9 +284,9 @@ export class SimDisk {
   /** How many bytes of an unsynced write survive. */
   #fate(isWrite: boolean, position: number, length: number): number {
     const stream = this.#stream;
-    const draw = stream.int(3);
-    if (draw === 0) return isWrite ? length : 1;
-    if (draw === 2 && isWrite) {
+    const generate = stream.int(3);
+    if (generate === 0) return isWrite ? length : 1;
+    if (generate === 2 && isWrite) {
       const firstCut = this.#sectorBytes - (position % this.#sectorBytes);
       const cuts = Math.ceil((length - firstCut) / this.#sectorBytes);
       if (cuts > 0) {

@@ -45,8 +45,8 @@ export const meanLatencyUs = ({ baseUs, jitterUs, tailUs, tailPerMille }: Latenc
 export const longestTailUs = ({ tailUs, tailPerMille }: LatencyModel): Micros =>
   tailPerMille === 0 ? 0 : (tailUs * Math.max(...pareto)) / 1024;
 
-/** A whole number of microseconds. At most one draw. */
-export function drawLatency(model: LatencyModel, stream: SimRandomStream): Micros {
+/** A whole number of microseconds. At most one generate. */
+export function generateLatency(model: LatencyModel, stream: SimRandomStream): Micros {
   if (model.jitterUs === 0 && model.tailPerMille === 0) return model.baseUs;
   const bits = stream.int32();
   const jitter = (model.jitterUs * (exponential[bits & 63] as number)) / 1024;

@@ -1,5 +1,5 @@
 import type { Micros } from '../base/ids.ts';
-import { drawLatency, type LatencyModel } from './latency.ts';
+import { generateLatency, type LatencyModel } from './latency.ts';
 import type { SimRandomStream } from './random.ts';
 
 /**
@@ -113,7 +113,7 @@ export class Link {
       this.#busyUntil = start + (length * 1_000_000) / this.bytesPerSecond;
       left = Math.ceil(this.#busyUntil);
     }
-    return left + drawLatency(this.latency, this.#stream);
+    return left + generateLatency(this.latency, this.#stream);
   }
 
   #open(bit: number): void {

@@ -72,7 +72,7 @@ class Queue {
 }
 
 /** How long the next pass is held; 0: not at all. */
-function drawHoldUs({ setting, stream }: ActivePoint): Micros {
+function generateHoldUs({ setting, stream }: ActivePoint): Micros {
   if (stream.int(1000) >= setting.perMille) return 0;
   return setting.minUs + stream.int(setting.maxUs - setting.minUs + 1);
 }
@@ -114,7 +114,7 @@ export class SimPoints implements Points {
 
   #passOrHold(name: string, point: ActivePoint | null, then: () => void): void {
     const owner = this.#owner;
-    const delayUs = point === null ? 0 : drawHoldUs(point);
+    const delayUs = point === null ? 0 : generateHoldUs(point);
     const known = this.#queues.get(name);
     if (delayUs === 0 && (known === undefined || known.held.length === 0)) {
       then();

@@ -3,8 +3,8 @@ import { assert } from '../base/assert.ts';
 import type { RandomSource, RandomStream } from '../host/random.ts';
 
 /**
- * Named streams of chance, each derived from the seed and its whole name, so that a draw from one
- * shifts no other. The generator is xorwow; all that is done to its 32-bit integers is exact on
+ * Named streams of chance, each derived from the seed and its whole name, so that a generate from
+ * one shifts no other. The generator is xorwow; all that is done to its 32-bit integers is exact on
  * every engine.
  */
 export class SimRandomStream implements RandomStream {
@@ -18,7 +18,7 @@ export class SimRandomStream implements RandomStream {
     this.int32 = generator.int32;
   }
 
-  /** From now on it draws as if it had begun with this seed. */
+  /** From now on it generates as if it had begun with this seed. */
   reseed(seed: string, name: string): void {
     const generator = generatorOf(seed, name);
     this.#generator = generator;
@@ -57,7 +57,7 @@ export class SimRandom implements RandomSource {
     return stream;
   }
 
-  /** All its streams, those to come too, draw from another seed from now on. */
+  /** All its streams, those to come too, generate from another seed from now on. */
   reseed(seed: string): void {
     this.#seed = seed;
     for (const [name, stream] of this.#streams) stream.reseed(seed, this.#prefix + name);

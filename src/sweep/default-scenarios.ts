@@ -48,7 +48,7 @@ function scenariosIn(folder: string): string[] {
   return scenarios;
 }
 
-/** Judged by its text: a helper may be a service, which must not run outside the simulation. */
+/** Checked by its text: a helper may be a service, which must not run outside the simulation. */
 function isScenario(file: string): boolean {
   const text = readFileSync(file, 'utf8')
     .replace(/["`]/g, "'")

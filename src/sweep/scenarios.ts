@@ -66,7 +66,9 @@ function defaultExportOf({ default: exported }: { readonly default?: unknown }):
   return compiled?.__esModule === true ? compiled.default : exported;
 }
 
-/** Loads under the guard: what a module draws or asks of a clock would differ in each process. */
+/**
+ * Loads under the guard: what a module generates or asks of a clock would differ in each process.
+ */
 async function moduleOf(file: string): Promise<{ readonly default?: unknown }> {
   const isStock = dirname(file) === stockFolder;
   const { href } = pathToFileURL(isStock ? stockModule(file) : file);

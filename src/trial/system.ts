@@ -2,11 +2,10 @@
 
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { System } from '../harness/system.ts';
-import { propertyLabel } from '../kafka-suite/checks/names.ts';
 import { checkClient } from '../kafka-suite/run/foreign-clients.ts';
 import { checkEntries } from '../services/machines/lifecycle.ts';
 import { propertyNames } from './checks/registry.ts';
-import { drawPlan } from './generate/draw.ts';
+import { generatePlan } from './generate/plan.ts';
 import { ApacheRunning } from './run/apache-running.ts';
 import type { KafkaOptions } from './run/experiment.ts';
 import { KafkaRunning } from './run/running.ts';
@@ -24,7 +23,7 @@ export const kafka: System<Scenario, Plan> = {
   planSchema,
   validate: checkScenario,
   generatePlan: (scenario, seed, random, options?: KafkaOptions) =>
-    drawPlan(scenario, seed, random, false, options?.apache?.version),
+    generatePlan(scenario, seed, random, false, options?.apache?.version),
   configure(scenario, plan) {
     if ('system' in plan)
       throw new InvalidInputError(`system: the plan is for "${plan.system}", not for Kafka`);
@@ -45,8 +44,7 @@ export const kafka: System<Scenario, Plan> = {
   },
   builtInProperties: propertyNames,
   isOwn: (scenario, property) =>
-    (scenario as Scenario).judge.properties.some(({ sentence }) => sentence === property.sentence),
-  labelOf: propertyLabel,
+    (scenario as Scenario).checks.properties.some(({ sentence }) => sentence === property.sentence),
   createCoverage: () => new Coverage(),
   search: kafkaSearch,
 };

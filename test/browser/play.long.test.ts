@@ -23,7 +23,7 @@ describe.skipIf(!hasBrowser)('ordeal play, in a browser (needs Chromium)', () =>
       });
     });
 
-  it('strikes by a click, and keeps a plan that gives the same digest again', async () => {
+  it('hits by a click, and keeps a plan that gives the same digest again', async () => {
     const played = folder.start(...folder.named(['play', 'calm', '--seed', '3']));
     const named = address(played);
     browser = await openBrowser();
@@ -35,7 +35,7 @@ describe.skipIf(!hasBrowser)('ordeal play, in a browser (needs Chromium)', () =>
     await page.locator('.map .down').waitFor();
     await page.getByRole('region', { name: 'News' }).getByText('b2 is down').waitFor();
     await page.getByRole('button', { name: 'Heal and check' }).click();
-    const said = await page.locator('.judgement').textContent({ timeout: 120_000 });
+    const said = await page.locator('.decision').textContent({ timeout: 120_000 });
     const digest = /digest (\w{16})/.exec(said!)![1]!;
     const plan = folder.file('reports/calm/3/play/plan.json');
     const { faults } = JSON.parse(readFileSync(plan, 'utf8'));
@@ -47,7 +47,7 @@ describe.skipIf(!hasBrowser)('ordeal play, in a browser (needs Chromium)', () =>
   });
 
   it('lets no other page move', async () => {
-    const { status } = await fetch(url, { method: 'POST', body: '{"judge":true}' });
+    const { status } = await fetch(url, { method: 'POST', body: '{"checks":true}' });
     expect(status).toBe(403);
   });
 });

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { request as httpRequest } from 'node:http';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { FaultReport } from '../../src/live/injections.ts';
 import type { ClusterState } from '../../src/live/state.ts';
-import type { FaultReport } from '../../src/live/strikes.ts';
 import { findKcat, ServedCluster } from './served-cluster.ts';
 
 const run = promisify(execFile);
@@ -38,9 +38,9 @@ describe('the control door of serve', () => {
     const pidOf = ({ brokers }: ClusterState): number => brokers[1]!.pid!;
     const before = pidOf(await state());
     const fault = { kind: 'crash', target: 'b2', durationMs: 500 };
-    const struck = await ask<FaultReport>('POST', '/faults', fault);
-    expect(struck).toMatchObject({ status: 200, body: { struck: ['b2'], phase: 'in force' } });
-    const { body } = await waitFor({ isWhole: true, broker: { name: 'b2', isServing: true } });
+    const affected = await ask<FaultReport>('POST', '/faults', fault);
+    expect(affected).toMatchObject({ status: 200, body: { affected: ['b2'], phase: 'in force' } });
+    const { body } = await waitFor({ isHealthy: true, broker: { name: 'b2', isServing: true } });
     expect(pidOf(body)).not.toBe(before);
     expect(() => process.kill(before, 0)).toThrow();
   });
@@ -65,7 +65,7 @@ describe('the control door of serve', () => {
     expect(body.brokers[2]!.process).toBe('paused');
     const { body: ended } = await ask<FaultReport[]>('DELETE', '/faults');
     expect(ended).toMatchObject([{ phase: 'over', effect: { frozen: 1 } }]);
-    await waitFor({ isWhole: true });
+    await waitFor({ isHealthy: true });
   });
 
   it('describes itself, and says what is wrong with a request', async () => {
@@ -89,11 +89,11 @@ describe('the control door of serve', () => {
       [
         'POST',
         '/plans',
-        { faults: [{ kind: 'crash', target: 'b1', when: { seen: 'appended' } }] },
+        { faults: [{ kind: 'crash', target: 'b1', when: { event: 'appended' } }] },
         400,
         'only in a simulated',
       ],
-      ['POST', '/wait', { until: { isWhole: true }, timeoutMs: -1 }, 400, 'timeoutMs: '],
+      ['POST', '/wait', { until: { isHealthy: true }, timeoutMs: -1 }, 400, 'timeoutMs: '],
       ['DELETE', '/faults/999', undefined, 409, 'there is no fault 999'],
       ['GET', '/fault', undefined, 404, 'POST /faults'],
     ];

@@ -30,8 +30,8 @@ const hopeful = folder.write(
     sometimes: [
       'something is rounded',
       'pigs fly',
-      { name: 'a leader', seen: 'leader-elected', of: 'orders-0' },
-      { name: 'a hundredth leader', seen: 'leader-elected', nth: 100 },
+      { name: 'a leader', event: 'leader-elected', of: 'orders-0' },
+      { name: 'a hundredth leader', event: 'leader-elected', nth: 100 },
     ],
     ...${JSON.stringify(fields)},
   });\n`,

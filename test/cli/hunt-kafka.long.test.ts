@@ -77,8 +77,8 @@ it.each([
 
 it('pins a role and a trigger to what they were', () => {
   const fault = { kind: 'crash', atMs: 0, target: 'controller', durationMs: 5 };
-  const plan = { seed: '1', faults: [{ ...fault, when: { seen: 'vote-granted' } }] };
-  const [, pinned] = variantsOf(plan, [{ id: 0, at: 1_700, struck: [{ machine: 'b2' }] }], 1_000);
+  const plan = { seed: '1', faults: [{ ...fault, when: { event: 'vote-granted' } }] };
+  const [, pinned] = variantsOf(plan, [{ id: 0, at: 1_700, affected: [{ machine: 'b2' }] }], 1_000);
   expect(pinned.plan.faults).toEqual([{ ...fault, atMs: 700, target: 'b2' }]);
 });
 

@@ -1,7 +1,7 @@
 // @slowest
 /**
- * Brokers are killed at random moments while a producer writes; `KILLS=50 npm run test:kills` is the
- * long form of what CI runs.
+ * Brokers are killed at random moments while a producer writes; `KILLS=50 npm run test:kills` is
+ * the long form of what CI runs.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -55,7 +55,7 @@ it(
       const durationMs = random.int(1_000);
       await ask('/faults', { kind: 'crash', target, durationMs });
     }
-    await ask('/wait', { until: { isWhole: true }, timeoutMs: 120_000 });
+    await ask('/wait', { until: { isHealthy: true }, timeoutMs: 120_000 });
     await writing.stop();
     const total = acknowledged.reduce((sum, values) => sum + values.length, 0);
     expect(total).toBeGreaterThan(100 * kills);

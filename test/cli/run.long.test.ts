@@ -49,7 +49,7 @@ describe('ordeal run', () => {
       ...['run', 'calm', 'undecided', '--seed', '0x10', '-j', '1', '--keep', 'all'],
       ...['--reporter', 'default', '--reporter', 'junit'],
     );
-    // Nothing broke, but something could not be judged.
+    // Nothing broke, but something could not be checked.
     expect(code).toBe(2);
     expect(folder.read('reports/latest/junit.xml')).toContain('the topics were not created');
     expect(stderr).toMatch(/^1\/2 runs, 0 failed, \d+\.\d runs\/s, \d+\.\d virtual hours\/min/m);

@@ -17,7 +17,7 @@ export const scenarios = {
   calm: { phases },
   /** A property breaks: nobody recovers from a crash within a second. */
   unhealed: { phases: { ...phases, healWithinMs: 1_000 }, faults: { script: [crash] } },
-  /** Nothing can be judged: messages take longer than anybody waits for them. */
+  /** Nothing can be checked: messages take longer than anybody waits for them. */
   undecided: { phases, network: { latencyUs: 10_000_000 } },
   /** Asks for what no cluster has, which only a trial finds. */
   'wrong-target': { phases, faults: { script: [{ ...crash, target: 'b9' }] } },
@@ -57,7 +57,9 @@ export class ScenarioFolder {
     return this.write(`${name}.ts`, `${code}\nexport default ${JSON.stringify(value)};\n`);
   }
 
-  /** A scenario whose trials never end: they say so, run `before`, and then loop without a pause. */
+  /**
+   * A scenario whose trials never end: they say so, run `before`, and then loop without a pause.
+   */
   writeEndless(name: string, before = ''): string {
     return this.writeModule(
       name,

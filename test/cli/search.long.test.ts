@@ -1,7 +1,7 @@
 // @slowest
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
+import { historicalBugs } from '../../src/kafka-suite/bugs/registry.ts';
 import { parseBudget } from '../../src/sweep/budget.ts';
 import { UsageError } from '../../src/sweep/exit.ts';
 import { parsePlan } from '../../src/trial/scenario/plan.ts';
@@ -75,17 +75,17 @@ describe('ordeal hunt', () => {
 });
 
 describe('ordeal bugs', () => {
-  it('lists every exhibit with its sentence', async () => {
+  it('lists every bug with its sentence', async () => {
     const { code, stdout } = await captured('bugs');
     expect(code).toBe(0);
-    for (const { id, sentence } of exhibits) {
+    for (const { id, sentence } of historicalBugs) {
       expect(stdout).toContain(id);
       expect(stdout).toContain(sentence);
     }
   });
 
   it('searches for one blind, and writes its page', async () => {
-    const page = folder.file('museum.md');
+    const page = folder.file('catalogue.md');
     const flags = ['--hunt', '--trials', '2', '-j', '1', '--no-shrink', '--page', page];
     const { code, stdout } = await captured('bugs', 'kip-101', ...flags);
     expect(code).toBe(0);
@@ -94,7 +94,7 @@ describe('ordeal bugs', () => {
     expect(readFileSync(page, 'utf8')).toContain('| KIP-101 | 0.11 |');
   });
 
-  it('knows only what is in the museum', async () => {
+  it('knows only what is in the catalogue', async () => {
     expect(await captured('bugs', 'KAFKA-1')).toMatchObject({ code: 64 });
     const words = ['replay', folder.file('calm.ts'), '--seed', '1', '--bug', 'KAFKA-1'];
     expect(await captured(...words, '--output-dir', folder.file('none'))).toMatchObject({
@@ -103,9 +103,9 @@ describe('ordeal bugs', () => {
   });
 });
 
-describe('the museum', () => {
-  it('has each exhibit once, each with a rule that differs', () => {
-    expect(new Set(exhibits.map(({ id }) => id)).size).toBe(exhibits.length);
-    for (const { rules } of exhibits) expect(Object.values(rules).length).toBeGreaterThan(0);
+describe('the catalogue', () => {
+  it('has each bug once, each with a rule that differs', () => {
+    expect(new Set(historicalBugs.map(({ id }) => id)).size).toBe(historicalBugs.length);
+    for (const { rules } of historicalBugs) expect(Object.values(rules).length).toBeGreaterThan(0);
   });
 });

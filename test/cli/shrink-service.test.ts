@@ -42,7 +42,7 @@ async function shrunk(evidence, fails, mayCrash = false, fields = {}) {
       faults: plan.faults.map(({ atMs: at, target: machine }, id) => ({
         id,
         at,
-        struck: [{ machine }],
+        affected: [{ machine }],
         tookEffect: true,
       })),
     },
@@ -65,7 +65,11 @@ async function shrunk(evidence, fails, mayCrash = false, fields = {}) {
 }
 
 const withAnyFault = (plan) => plan.faults.length > 0;
-const afterCommit = { kind: 'crash', target: 'app1', when: { seen: 'commit-answered', nth: 1 } };
+const afterCommit = {
+  kind: 'crash',
+  target: 'app1',
+  when: { event: 'offset-commit-response', nth: 1 },
+};
 
 it('aims one crash at the request that the story names, in three short trials', async () => {
   expect(await shrunk(crashed, withAnyFault)).toMatchObject({

@@ -24,7 +24,7 @@ describe('ordeal trace', () => {
     expect(all.length).toBe(folder.read('trace.jsonl').trimEnd().split('\n').length - 1);
   });
 
-  it('tells who asked whom what, on both sides, and what was answered', async () => {
+  it('tells trigger client whom what, on both sides, and what was answered', async () => {
     const asked = await lines('--only', 'rpc');
     const answered = /\t(p1)\treceives a response from b\d:\d+ Produce v\d+ #(\d+)$/;
     const [, client, number] = asked.map((line) => answered.exec(line)).find(Boolean)!;
@@ -41,7 +41,7 @@ describe('ordeal trace', () => {
 
   it('narrows to sorts, a machine and a time', async () => {
     expect(await lines('--only', 'process,fault', '--machine', 'b1', '--from', '1')).toEqual([
-      expect.stringMatching(/\t1\.\d{6}\t\tfault strikes: crash on b1 \(b1\) for 300 ms$/),
+      expect.stringMatching(/\t1\.\d{6}\t\tfault injections: crash on b1 \(b1\) for 300 ms$/),
       expect.stringMatching(/\t1\.\d{6}\tb1\tcrash$/),
       expect.stringMatching(/\t1\.\d{6}\t\tfault ends: crash on b1 \(b1\)$/),
       expect.stringMatching(/\t1\.\d{6}\tb1\tstart$/),

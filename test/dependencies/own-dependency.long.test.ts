@@ -5,9 +5,9 @@ import { runTrial } from '../../src/explain/explained-trial.ts';
 import { scenario, trial } from '../../src/index.ts';
 import { causeOf } from '../../src/kafka-services/steps.ts';
 import { SimRandom } from '../../src/sim/random.ts';
-import { drawPlan } from '../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../src/trial/generate/plan.ts';
 
-const crash = { kind: 'crash', target: 'api', when: { seen: 'http-response' }, durationMs: 100 };
+const crash = { kind: 'crash', target: 'api', when: { event: 'http-response' }, durationMs: 100 };
 
 it('passes a flow that ends in the dependency, and finds the lost mail at its line', async () => {
   expect((await trial(welcome, { complete: true })).result).toMatchObject({
@@ -57,7 +57,7 @@ it('isolates a check that throws, and runs the others', async () => {
 it('is cut off from its service by the default mix, also beside a cluster', async () => {
   const given = scenario({ ...welcome, cluster: {}, topics: undefined });
   const cut = Array.from({ length: 100 }, (_, at) => String(at + 1))
-    .flatMap((seed) => drawPlan(given, seed, new SimRandom(seed)).faults)
+    .flatMap((seed) => generatePlan(given, seed, new SimRandom(seed)).faults)
     .find(({ kind, target }) => kind === 'isolate' && target === 'mail');
   const script = [{ ...cut, atMs: 0, durationMs: 4_000 }];
   const { result } = await trial({ ...given, faults: { script }, phases: { chaosMs: 4_000 } });

@@ -2,16 +2,10 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { generalGapNames } from '../../src/harness/run/gaps.ts';
-import { propertyLabel, renamedProperties } from '../../src/kafka-suite/checks/names.ts';
-import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
 import { builtInWarnings } from '../../src/services/checks/warning-rules.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
-import { anchorsOf, fencesOf, filesIn, guides, pages, read, root, withoutFences } from './pages.ts';
-
-const written = pages.filter(
-  (page) => !page.startsWith('docs/reference/') || guides.includes(page),
-);
+import { anchorsOf, fencesOf, filesIn, pages, read, root, withoutFences } from './pages.ts';
 
 /** Links to files of the repository, with paths from its root. */
 const linksOf = (page: string): { path: string; anchor: string | undefined }[] =>
@@ -41,7 +35,7 @@ describe('the manual', () => {
   it('names a real property, or none, for each guarantee', () => {
     const tables = read('docs/guides/cluster-guarantees.md').split('## What a client may')[1]!;
     const rows = tables.match(/^\| (?!API ).*/gm)!;
-    const labels = propertyNames.map(propertyLabel);
+    const labels = propertyNames;
     for (const cell of rows.map((row) => row.split('|').at(-2)!.trim())) {
       const names = [...cell.replace(/\(.*/, '').matchAll(/`(.+?)`/g)].map(([, name]) => name);
       expect(names.length).toBeGreaterThan(0);
@@ -63,24 +57,13 @@ describe('the manual', () => {
     );
   });
 
-  it('uses no old name outside the reference', () => {
-    const old = [...renamedProperties.keys(), ...Object.keys(faultAliases)];
-    const names = [...old, 'isWhole', '.strike(', 'judge:', 'seenEvidence', "'drawn'"];
-    const uses = written.flatMap((page) =>
-      names
-        .filter((name) => read(page).replaceAll(`-${name}`, '').includes(name))
-        .map((name) => `${page}: ${name}`),
-    );
-    expect(uses).toEqual([]);
-  });
-
   it('follows a trial through files that exist, among them all that use the verdict', () => {
     const section = read('docs/architecture.md').split('## One trial')[1]!.split('###')[0]!;
     const named = section.match(/(?<=`)[\w/-]+\.ts(?=`)/g)!.map((file) => `src/${file}`);
     const sources = filesIn('src');
     expect(named.filter((file) => !sources.includes(file))).toEqual([]);
     const users = sources.filter((file) =>
-      /import \{[^}]*\b(judge|verdictOf)\b[^}]*\} from '.*\/(execute|verdict)\.ts'/.test(
+      /import \{[^}]*\b(checks|verdictOf)\b[^}]*\} from '.*\/(execute|verdict)\.ts'/.test(
         read(file),
       ),
     );

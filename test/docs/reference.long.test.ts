@@ -1,7 +1,6 @@
 /** Holds docs/reference to the code. `npm run docs` rewrites what is between markers. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { read } from './pages.ts';
-import { aliasesParts } from './reference/aliases.ts';
 import { apiParts } from './reference/api.ts';
 import { bugsPage } from './reference/bugs.ts';
 import { cliParts } from './reference/cli.ts';
@@ -33,7 +32,6 @@ it('has the bug catalogue that `ordeal bugs --page` writes', async () => {
 
 describe('a page with tables from registries', () => {
   it.each([
-    ['aliases', aliasesParts],
     ['cli', cliParts],
     ['deno-and-bun', denoAndBunParts],
     ['explore', exploreParts],

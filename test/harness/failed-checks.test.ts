@@ -20,14 +20,14 @@ const base = {
 describe('a check that throws', () => {
   it('is disabled, and the checks before and after it see every event', () => {
     const events = new Channel<{ tick: number }>();
-    const judge = new CheckRunner(events);
+    const checks = new CheckRunner(events);
     const seen: string[] = [];
     for (const name of ['a', 'b', 'c']) {
       const see = (what: unknown): void => {
         seen.push(`${name}${what}`);
         if (name === 'b') broken();
       };
-      judge.add({
+      checks.add({
         name,
         properties: [{ name: `of-${name}` }],
         on: { tick: see },
@@ -35,9 +35,9 @@ describe('a check that throws', () => {
       });
     }
     for (const tick of [1, 2]) events.emit('tick', tick);
-    judge.finish();
+    checks.finish();
     expect(seen.join(' ')).toBe('a1 b1 c1 a2 c2 a. c.');
-    expect(judge.failedChecks).toEqual([
+    expect(checks.failedChecks).toEqual([
       { check: 'b', properties: ['of-b'], error: 'TypeError: a bug in the check' },
     ]);
   });

@@ -51,8 +51,8 @@ describe('a system without Kafka', () => {
       ),
     );
     expect(result.faults).toMatchObject([
-      { struck: [{ machine: 'n2' }], tookEffect: true },
-      { withheld: 'its trigger never fired: stored of reader' },
+      { affected: [{ machine: 'n2' }], tookEffect: true },
+      { skipped: 'its trigger never fired: stored of reader' },
     ]);
   });
 
@@ -82,8 +82,8 @@ describe('a system without Kafka', () => {
     const own = changed({ whoIs: () => ['n3'], whyUnsafe });
     const { result } = await trial({ ...short, system: own, faults: { script } });
     expect(result.faults.toSorted((a, b) => a.id - b.id)).toMatchObject([
-      { struck: [{ machine: 'n3' }] },
-      { withheld: 'it keeps no backup' },
+      { affected: [{ machine: 'n3' }] },
+      { skipped: 'it keeps no backup' },
     ]);
   });
 

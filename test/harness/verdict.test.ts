@@ -48,29 +48,32 @@ describe('exemptions', () => {
 });
 
 describe('a trial that is not strict', () => {
-  const judged = (violations, more = {}) => {
+  const checked = (violations, more = {}) => {
     const { suspicions, ...rest } = verdictOf({ violations }, { isStrict: false, ...more });
     return [short(rest), ...suspicions.map(({ property }) => property)];
   };
 
   it('passes with a violated diagnostic as a suspicion', () => {
-    expect(judged([found('log-matching')])).toEqual(['pass', 'log-matching']);
+    expect(checked([found('log-matching')])).toEqual(['pass', 'log-matching']);
   });
 
   it('fails on a guarantee that follows from a diagnostic', () => {
     const violations = [found('acked-not-lost'), found('lost-write')];
-    expect(judged(violations)).toEqual(['fail lost-write', 'acked-not-lost']);
+    expect(checked(violations)).toEqual(['fail lost-write', 'acked-not-lost']);
   });
 
   it('fails on what never happened, and not on what was late', () => {
-    expect(judged([found('sends-complete')])).toEqual(['fail sends-complete']);
-    expect(judged([found('sends-complete', { isLate: true })])).toEqual(['pass', 'sends-complete']);
+    expect(checked([found('sends-complete')])).toEqual(['fail sends-complete']);
+    expect(checked([found('sends-complete', { isLate: true })])).toEqual([
+      'pass',
+      'sends-complete',
+    ]);
   });
 
   it('still expects the diagnostic that breaks names', () => {
     const breaks = 'log-matching';
-    expect(judged([found(breaks)], { breaks })).toEqual(['pass log-matching']);
-    expect(judged([], { breaks })).toEqual(['fail']);
+    expect(checked([found(breaks)], { breaks })).toEqual(['pass log-matching']);
+    expect(checked([], { breaks })).toEqual(['fail']);
     const failedChecks = [{ check: 'logs', properties: [breaks], error: '', isDiagnostic: true }];
     expect(verdictOf({ failedChecks }, { breaks, isStrict: false }).verdict).toBe('inconclusive');
   });
@@ -80,10 +83,10 @@ describe.each(['busy', 'behind'])('a host that is %s', (level) => {
   const on = (...violations) => verdictOf({ violations, strain: { level, reason: 'late' } });
 
   it.each(['converges', 'service-stops', 'flow-at-least-once'])('excuses %s', (name) => {
-    const judged = on(found(name));
-    expect(short(judged)).toBe(`inconclusive slow-host:${name}`);
-    expect(judged.excused[0].rule).toBe('slow-host');
-    expect(judged.reason).toMatch(
+    const checked = on(found(name));
+    expect(short(checked)).toBe(`inconclusive slow-host:${name}`);
+    expect(checked.excused[0].rule).toBe('slow-host');
+    expect(checked.reason).toMatch(
       `too slow for real time: late. That may explain the violation of ${name}`,
     );
   });
@@ -155,19 +158,19 @@ it('passes on the expected violation, however little else was checked', () => {
 });
 
 it('fails a strict trial on Apache Kafka for everything but a built-in diagnostic', () => {
-  const judged = (one) =>
+  const checked = (one) =>
     verdictOf({ violations: [one] }, { isStrict: true, doubted: builtInDiagnostics });
-  expect(judged(found('wakes-waiting-requests'))).toMatchObject({
+  expect(checked(found('wakes-waiting-requests'))).toMatchObject({
     verdict: 'pass',
     suspicions: [{ property: 'wakes-waiting-requests' }],
   });
   const definition = { ...found('wakes-waiting-requests').definition, name: 'own' };
   const own = { ...found('wakes-waiting-requests'), property: 'own', definition };
-  expect(judged(own).verdict).toBe('fail');
+  expect(checked(own).verdict).toBe('fail');
   expect(isChecked(definition, true)).toBe(true);
   expect(isChecked({ name: 'wakes-waiting-requests' }, true)).toBe(false);
-  expect(judged(found('lost-write')).verdict).toBe('fail');
-  expect(judged(found('converges', { isLate: true })).verdict).toBe('fail');
+  expect(checked(found('lost-write')).verdict).toBe('fail');
+  expect(checked(found('converges', { isLate: true })).verdict).toBe('fail');
 });
 
 describe('gaps', () => {

@@ -4,7 +4,7 @@ import { billing, id, paid, passes, run, script, topics } from './kit.ts';
 
 const bad = (content, more = {}) =>
   script({ kind: 'bad-record', target: 'load', content, records: 2, ...more });
-const effectOf = ({ result }) => result.faults[0].struck[0].effect;
+const effectOf = ({ result }) => result.faults[0].affected[0].effect;
 const isBad = ({ n }) => Number.isNaN(n);
 
 describe('bad-record', () => {

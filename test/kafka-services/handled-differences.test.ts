@@ -65,7 +65,7 @@ it.each([
   ['by another process', { machine: 'b' }, 'x', undefined],
   ['at a known line', { site: {} }, 'x', undefined],
   ['beside writes that name their inputs', {}, 'order1', undefined],
-])('judges a write without an input that was made %s', (_, change, text, excuse) => {
+])('checks a write without an input that was made %s', (_, change, text, excuse) => {
   const all = { a: { service: 's' }, b: { service: 's' } };
   const trial = inputs('cw').map((one, at) => ({
     ...one,

@@ -142,7 +142,7 @@ describe('handled', () => {
     ],
     ['keeps it encoded', "fs.appendFileSync('parked', value.toString('hex'));", 'gap'],
     ['forwards it encoded', "await post('errors', value.toString('hex'));", 'gap'],
-  ])('judges a service that cannot write a record, and %s', async (_, onError, note) => {
+  ])('checks a service that cannot write a record, and %s', async (_, onError, note) => {
     const fault = {
       kind: 'at-effect',
       target: 'billing',
@@ -183,7 +183,7 @@ describe('handled', () => {
       "if (n % 9 === 0) await send('payments'); await commit();",
       { verdict: 'pass' },
     ],
-  ])('judges a service that %s after SIGTERM', async (_, each, expected) => {
+  ])('checks a service that %s after SIGTERM', async (_, each, expected) => {
     const before = `let isStopping = false;
       process.once('SIGTERM', () => { isStopping = true; setTimeout(() => consumer.disconnect().then(() => process.exit(0)), 2000); });`;
     const faults = {
@@ -230,7 +230,7 @@ describe('handled', () => {
   it.skipIf(lacks(mongodb())).each([
     ['aborted', 'abortTransaction', lost('collection payments')],
     ['committed', 'commitTransaction', { verdict: 'pass' }],
-  ])('judges an update whose transaction is %s after an error', async (_, end, expected) => {
+  ])('checks an update whose transaction is %s after an error', async (_, end, expected) => {
     const each = `const session = mongo.startSession();
       session.startTransaction();
       await mongo.db().collection('payments').updateOne({ _id: 'o' + n }, { $set: { n } }, { upsert: true, session });

@@ -104,7 +104,7 @@ describe('an HTTP load', () => {
 });
 
 describe('a fault after a response', () => {
-  const when = { seen: 'http-response', of: 'api' };
+  const when = { event: 'http-response', of: 'api' };
   const crash = { ...script({ kind: 'crash', target: 'api', atMs: 0, when }), body: slow };
 
   it.each(['orders', 'payments'])('finds the line that responds early: %s', async (to) => {

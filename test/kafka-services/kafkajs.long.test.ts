@@ -27,7 +27,7 @@ function short(variant, faults = [], { delivery, catchUpWithinMs = 2_000 } = {})
 const crash = (api, afterMs = 0) => ({
   kind: 'crash',
   target: 'billing',
-  when: { seen: `${api}-answered`, of: 'billing', afterMs },
+  when: { event: `${api}-response`, of: 'billing', afterMs },
 });
 /** The next process waits for the session of the last to expire. */
 const rejoins = { catchUpWithinMs: 8_000 };

@@ -111,7 +111,7 @@ export const crashAfter = (api, afterMs = 0) =>
   script({
     kind: 'crash',
     target: 'billing',
-    when: { seen: `${api}-answered`, of: 'billing', afterMs },
+    when: { event: `${api}-response`, of: 'billing', afterMs },
   });
 
 export const passes = { verdict: 'pass', found: [] };

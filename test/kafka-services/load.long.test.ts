@@ -46,14 +46,14 @@ describe('load', () => {
     expect(again.records).toEqual(one.records);
   });
 
-  it('draws skewed keys, and reports the load per partition', async () => {
+  it('generates skewed keys, and reports the load per partition', async () => {
     const record = (n, { key }) => ({ value: key, ...(n === 0 ? { key: 'own' } : {}) });
     const keys = { count: 1_000, skew: 2 };
     const { records, result } = await written({ perSecond: 100, count: 500, keys, record });
-    const drawn = records.filter(({ key }) => key !== 'own');
-    expect(drawn).toHaveLength(499);
-    expect(drawn.every(({ key, value }) => key === value)).toBe(true);
-    const hot = drawn.filter(({ key }) => key === '0').length;
+    const generated = records.filter(({ key }) => key !== 'own');
+    expect(generated).toHaveLength(499);
+    expect(generated.every(({ key, value }) => key === value)).toBe(true);
+    const hot = generated.filter(({ key }) => key === '0').length;
     expect(hot / 500).toBeCloseTo(0.61, 1);
     const load = result.partitionLoad.find(({ topic }) => topic === 'orders');
     expect([load.skewed, load.records.reduce((a, b) => a + b)]).toEqual([true, 500]);

@@ -210,7 +210,7 @@ describe('an instance that is missing when the load has ended', () => {
 it('sends a scripted backlog that is larger than the planned inputs', async () => {
   const burst = { kind: 'burst', target: 'load', inputs: 100, durationMs: 0 };
   const { result } = await run(billing(), { ...small, ...script(burst) });
-  expect(result.faults[0].struck[0].effect).toEqual({ inputs: 100 });
+  expect(result.faults[0].affected[0].effect).toEqual({ inputs: 100 });
 });
 
 it('reports an id that throws for a row, and not the loss of that row', async () => {

@@ -75,7 +75,7 @@ describe('at-effect', () => {
     });
     const facts = entries.filter((one) => one.includes('"is":"fault"'));
     expect(facts).toEqual([
-      expect.stringMatching(/"strikes".*"machines":\["billing\d"\],"durationMs":500/),
+      expect.stringMatching(/"injections".*"machines":\["billing\d"\],"durationMs":500/),
       expect.stringContaining('"ends"'),
     ]);
   });
@@ -111,8 +111,8 @@ describe('operations', () => {
     [{ sameKey: true }, 5],
   ])('a burst with %o sends %i inputs at once', async (more, inputs) => {
     const outcome = await run(billing(), script({ kind: 'burst', target: 'load', ...more }));
-    const [{ at, struck }] = outcome.result.faults;
-    expect(struck[0].effect).toEqual({ inputs });
+    const [{ at, affected }] = outcome.result.faults;
+    expect(affected[0].effect).toEqual({ inputs });
     const soon = written(outcome).filter(({ atUs }) => Math.abs(atUs / 1000 - at - 25) < 25);
     expect(soon.reduce((sum, { count }) => sum + count, 0)).toBeGreaterThanOrEqual(inputs);
   });

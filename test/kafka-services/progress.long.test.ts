@@ -45,7 +45,9 @@ describe('service-makes-progress', () => {
     let starts = 0;
     const once = (host, told) =>
       starts++ === 0 ? billing()(host, told) : { stop: () => host.exit(0, '') };
-    expect((await run(once, crashAfter('commit'))).found[0]).toMatch(/^service-makes-progress/);
+    expect((await run(once, crashAfter('offset-commit'))).found[0]).toMatch(
+      /^service-makes-progress/,
+    );
   });
 
   it('sees a stuck handler behind a client that keeps fetching', async () => {
@@ -104,7 +106,7 @@ describe('service-makes-progress', () => {
   it('does not wait for the random group of an earlier process', async () => {
     let starts = 0;
     const random = (host, told) => billing(undefined, { groupId: `g${starts++}` })(host, told);
-    expect(await run(random, crashAfter('commit'))).toMatchObject({
+    expect(await run(random, crashAfter('offset-commit'))).toMatchObject({
       ...passes,
       warned: ['group-replaced', 'loss-not-checked'],
     });
@@ -116,7 +118,7 @@ describe('service-makes-progress', () => {
       const later = program((api) => api.consume({ topic: 'payments', groupId: 'g1' }, () => {}));
       return (starts++ === 0 ? billing(undefined, { groupId: 'g0' }) : later)(host, told);
     };
-    expect(await run(moving, crashAfter('commit'))).toMatchObject({
+    expect(await run(moving, crashAfter('offset-commit'))).toMatchObject({
       verdict: 'fail',
       about: { reader: 'group g0' },
     });

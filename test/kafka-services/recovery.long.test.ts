@@ -24,7 +24,7 @@ describe('a consumer', () => {
   it('is reported as stuck before a later restart cures it', async () => {
     const { found, result } = await run(stuck(), { ...small, ...script(pause, restart) });
     expect(found).toEqual(['service-makes-progress stopped-reading']);
-    expect(result.faults[1].withheld).toMatch(/had not recovered/);
+    expect(result.faults[1].skipped).toMatch(/had not recovered/);
   });
 
   it.each([
@@ -351,7 +351,7 @@ describe('per-key order', () => {
 it.each([
   ['only restores from it', 0, []],
   ['consumes it, and then stops', 15, ['service-makes-progress stopped-reading']],
-])("judges a group's own compacted topic if the service %s", async (_, consumed, found) => {
+])("checks a group's own compacted topic if the service %s", async (_, consumed, found) => {
   const service = program(async (api) => {
     const consumer = api.client.groupConsumer({
       groupId: 'billing',

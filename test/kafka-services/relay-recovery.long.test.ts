@@ -7,7 +7,8 @@ import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 /**
  * Runs a service that commits each record into an outbox, from which a loop sends it. The outbox
- * outlasts a restart. `afterPause` runs once in that loop. `outputOf` may return null for no output.
+ * outlasts a restart. `afterPause` runs once in that loop. `outputOf` may return null for no
+ * output.
  */
 function relay(afterPause, expected, outputOf = (record) => record) {
   const [outbox, seen, sent] = [[], new Set(), []];
@@ -54,7 +55,7 @@ describe('a relay behind an aggregate', () => {
   it('fails if it is stuck, before a restart cures it', async () => {
     const { result } = await relay(stops, counts(), countOf);
     expect(result.violations.map(({ property }) => property)).toEqual(['aggregate-result']);
-    expect(result.faults[1].withheld).toMatch(/had not recovered/);
+    expect(result.faults[1].skipped).toMatch(/had not recovered/);
   });
 
   it('may back off for a minute', async () => {

@@ -16,7 +16,7 @@ beforeAll(async () => {
 });
 afterEach(async () => {
   await running.endFaults();
-  await running.waitFor({ isWhole: true });
+  await running.waitFor({ isHealthy: true });
 });
 afterAll(() => running.close());
 
@@ -69,8 +69,8 @@ async function values(topic = 'orders'): Promise<string[]> {
 
 describe('a cluster for a test', () => {
   it('is whole, has the topics it was asked for, and serves kafkajs', async () => {
-    const { isWhole, partitions } = await running.state();
-    expect(isWhole).toBe(true);
+    const { isHealthy, partitions } = await running.state();
+    expect(isHealthy).toBe(true);
     expect(partitions.map(({ name }) => name).sort()).toEqual([
       'orders-0',
       'payments-0',
@@ -83,18 +83,18 @@ describe('a cluster for a test', () => {
 
   it('lets another broker lead when the leader is killed, and the dead one return', async () => {
     const before = (await running.state()).partitions.find(({ name }) => name === 'orders-0')!;
-    const crash = await running.strike({ kind: 'crash', target: 'leader of orders-0' });
-    expect(crash).toMatchObject({ struck: [before.leader], effect: { killed: 1 } });
+    const crash = await running.inject({ kind: 'crash', target: 'leader of orders-0' });
+    expect(crash).toMatchObject({ affected: [before.leader], effect: { killed: 1 } });
     await running.waitFor({ leader: { of: 'orders-0', not: before.leader! } });
     await producing('shop', (producer) => send(producer, 'while one is dead'));
     await crash.end();
-    await running.waitFor({ isWhole: true });
+    await running.waitFor({ isHealthy: true });
     expect(await values()).toContain('while one is dead');
   });
 
   it('loses an answer after the work was done: a client that tries again writes twice', async () => {
-    await using loss = await running.strike({
-      kind: 'lost-answer',
+    await using loss = await running.inject({
+      kind: 'lost-response',
       target: 'client shop',
       api: 'Produce',
     });
@@ -104,7 +104,7 @@ describe('a cluster for a test', () => {
   });
 
   it('answers an API with an error code without doing the work', async () => {
-    const { end } = await running.strike({
+    const { end } = await running.inject({
       kind: 'error-answer',
       target: 'client shop',
       api: 'Produce',
@@ -144,14 +144,13 @@ describe('a cluster for a test', () => {
     }
     expect(await running.waitFor({ isHealthy: true })).toMatchObject({
       isHealthy: true,
-      isWhole: true,
     });
   });
 
   it('holds one client off while others are served', async () => {
     await producing('cut-off', async (producer) => {
       await send(producer, 'before');
-      const isolation = await running.strike({ kind: 'isolate', target: 'client cut-off' });
+      const isolation = await running.inject({ kind: 'isolate', target: 'client cut-off' });
       let isSent = false;
       const sent = send(producer, 'held').then(() => {
         isSent = true;
@@ -165,36 +164,39 @@ describe('a cluster for a test', () => {
 
   it('fences a broker that is frozen, and one that the others do not hear', async () => {
     for (const fault of [{ kind: 'pause' }, { kind: 'isolate', from: 'nodes' }] as const) {
-      const { end, struck } = await running.strike({ ...fault, target: 'a follower of orders-0' });
+      const { end, affected } = await running.inject({
+        ...fault,
+        target: 'a follower of orders-0',
+      });
       await running.waitFor({ isr: { of: 'orders-0', size: 2 } });
       await end();
-      await running.waitFor({ isWhole: true, broker: { name: struck[0]!, isServing: true } });
+      await running.waitFor({ isHealthy: true, broker: { name: affected[0]!, isServing: true } });
     }
   });
 
   it('plays a fault when its trigger is seen', async () => {
     const faults = [
-      { kind: 'pause', target: 'b2', when: { seen: 'log-opened', of: 'b1' }, durationMs: 100 },
+      { kind: 'pause', target: 'b2', when: { event: 'log-opened', of: 'b1' }, durationMs: 100 },
     ] as const;
     await running.play({ faults });
     expect((await running.faults()).at(-1)).toMatchObject({ phase: 'waiting' });
-    await running.strike({ kind: 'crash', target: 'b1', durationMs: 0 });
-    await running.waitFor({ isWhole: true });
+    await running.inject({ kind: 'crash', target: 'b1', durationMs: 0 });
+    await running.waitFor({ isHealthy: true });
     const paused = (await running.faults()).find(({ kind, target }) => kind + target === 'pauseb2');
     expect(paused).toMatchObject({ effect: { frozen: 1 } });
   });
 
   it('is not whole while a broker is restarted', async () => {
     const restart = { kind: 'restart', target: 'b1', durationMs: 0 } as const;
-    await running.strike(restart);
-    expect((await running.state()).isWhole).toBe(false);
-    await running.waitFor({ isWhole: true });
+    await running.inject(restart);
+    expect((await running.state()).isHealthy).toBe(false);
+    await running.waitFor({ isHealthy: true });
     expect((await running.faults()).at(-1)).toMatchObject({ effect: { stopped: 1 } });
   });
 
   it('moves a leader while all live', async () => {
     const before = (await running.state()).partitions.find(({ name }) => name === 'orders-0')!;
-    await running.strike({ kind: 'move-leader', target: 'leader of orders-0' });
+    await running.inject({ kind: 'move-leader', target: 'leader of orders-0' });
     const { partitions } = await running.state();
     const after = partitions.find(({ name }) => name === 'orders-0')!;
     expect(after.leader).not.toBe(before.leader);
@@ -208,16 +210,16 @@ describe('a cluster for a test', () => {
     await producer.disconnect();
     const target = 'transaction coordinator of transfer';
     const coordinator = async (): Promise<readonly string[]> =>
-      (await running.strike({ kind: 'lag', target, lagMs: 0, durationMs: 0 })).struck;
+      (await running.inject({ kind: 'lag', target, lagMs: 0, durationMs: 0 })).affected;
     const before = await coordinator();
-    await running.strike({ kind: 'move-leader', target });
+    await running.inject({ kind: 'move-leader', target });
     expect(await coordinator()).not.toEqual(before);
   });
 
   it('gives a client so many bytes a second', async () => {
     const slow = { kind: 'lag', target: 'client far', lagMs: 0, bytesPerSecond: 20_000 } as const;
     await producing('far', async (producer) => {
-      await running.strike(slow);
+      await running.inject(slow);
       const begun = performance.now();
       await send(producer, 'x'.repeat(10_000));
       expect(performance.now() - begun).toBeGreaterThan(490);
@@ -225,8 +227,8 @@ describe('a cluster for a test', () => {
   });
 
   it('ends a broker whose disk is full, and starts it again when there is room', async () => {
-    const full = await running.strike({ kind: 'full-disk', target: 'leader of orders-0' });
-    const [name] = full.struck as [string];
+    const full = await running.inject({ kind: 'full-disk', target: 'leader of orders-0' });
+    const [name] = full.affected as [string];
     await producing('shop', (producer) => send(producer, 'where there is room'));
     await running.waitFor({ broker: { name, isServing: false } });
     expect((await full.end()).effect.writesRefused).toBeGreaterThan(0);
@@ -234,7 +236,7 @@ describe('a cluster for a test', () => {
   });
 
   it('says what it cannot do', async () => {
-    const refused = (fault: object) => running.strike(fault as never);
+    const refused = (fault: object) => running.inject(fault as never);
     await expect(refused({ kind: 'power-loss', target: 'b1' })).rejects.toThrow(
       'power-loss is available only in a simulated cluster',
     );

@@ -19,7 +19,7 @@ while True:
 it.runIf(hasSupervisor()).each([
   ['150', 'pass'],
   ['3600', 'fail'],
-])('judges a real process that forwards an order after %s s: %s', async (seconds, verdict) => {
+])('checks a real process that forwards an order after %s s: %s', async (seconds, verdict) => {
   const [from, to] = [{ http: 'http://api:3000/orders' }, { http: 'http://ledger/orders' }];
   const { result } = await trial({
     name: 'api',

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import { signalNode } from '../../src/cli/serve/node-process.ts';
 import { writeText } from '../../src/kafka/log/durable-file.ts';
-import type { FaultContext } from '../../src/live/faults/arena.ts';
+import type { FaultContext } from '../../src/live/faults/context.ts';
 import { pause } from '../../src/live/faults/processes.ts';
 import { ChildMachine } from '../../src/live/machines/child-process.ts';
 import { realDisk } from '../../src/real/disk.ts';
@@ -92,7 +92,7 @@ it('stops a node by closing its channel, because SIGTERM would kill it', () => {
 it('rejects the pause of a process, because there is no SIGSTOP', () => {
   const events = { observe() {}, effect() {}, ended() {} };
   const machine = new ChildMachine(1, { fork: vi.fn(), signal: vi.fn() }, events);
-  const arena = { machine: () => machine } as unknown as FaultContext;
-  const struck = { machines: ['b1'], client: null };
-  expect(() => pause.strike({} as never, struck as never, arena)).toThrow('needs SIGSTOP');
+  const faultContext = { machine: () => machine } as unknown as FaultContext;
+  const affected = { machines: ['b1'], client: null };
+  expect(() => pause.inject({} as never, affected as never, faultContext)).toThrow('needs SIGSTOP');
 });

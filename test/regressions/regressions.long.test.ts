@@ -2,8 +2,8 @@
 /**
  * Plans that once broke a promise, why, and what must recur in each: a plan in which the old
  * situation does not come about any more has proved nothing, and fails. They are kept as plans, not
- * as seeds: a change of the code shifts what a seed draws. New ones go into `plans/` and get a line
- * here; a scenario keeps its name, which seeds the world together with the number.
+ * as seeds: a change of the code shifts what a seed generates. New ones go into `plans/` and get a
+ * line here; a scenario keeps its name, which seeds the world together with the number.
  */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import chaos from '../../scenarios/chaos.ts';
@@ -358,7 +358,7 @@ const regressions: readonly Regression[] = [
   {
     plan: 'two-topics-of-one-name-on-one-broker',
     scenario: swarm,
-    cause: 'a flush was judged by the files of a former topic of that name, in another directory',
+    cause: 'a flush was checked by the files of a former topic of that name, in another directory',
     recurs: 'replica-set-aside',
   },
   {

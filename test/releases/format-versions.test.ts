@@ -126,7 +126,7 @@ const formatsByRelease: Readonly<Record<string, readonly string[]>> = {
     'formatVersion 1',
     'historyVersion 3',
     'noteVersion 6',
-    'planVersion 5',
+    'planVersion 6',
     'resultVersion 3',
     'traceVersion 1',
     'version 1',

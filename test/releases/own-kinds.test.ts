@@ -13,6 +13,6 @@ it("keeps a scenario's own fault kind when a later release has one of that name"
   const script = [{ kind: 'http-error', target: 'b1', code: 3, durationMs: 1 }];
   const random = { everyMs: 1_000, kinds: ['http-error'], targets: ['b1'] };
   const { result } = await run(billing(), { faults: { kinds: [own], script, random } });
-  const codes = result.faults.flatMap(({ struck }) => struck.map(({ effect }) => effect.code));
+  const codes = result.faults.flatMap(({ affected }) => affected.map(({ effect }) => effect.code));
   expect(new Set(codes)).toEqual(new Set([3, 7]));
 });

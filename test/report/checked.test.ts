@@ -24,7 +24,7 @@ const run = (seed: number): RunRecord => ({
   seed: String(seed),
   exercised: {
     'lost-write': { times: 9, guaranteed: 0 },
-    'answers-in-epoch': { times: 3, guaranteed: 3 },
+    'responds-in-current-epoch': { times: 3, guaranteed: 3 },
   },
   anomalies: [
     anomaly('acked-not-lost', 'acks=1', 5),
@@ -55,7 +55,7 @@ describe('allowed and excused anomalies', () => {
   });
 
   it('are listed with their reasons by --coverage', () => {
-    const reached = [{ name: 'answers-in-epoch', times: 3, trials: 1 }];
+    const reached = [{ name: 'responds-in-current-epoch', times: 3, trials: 1 }];
     const risk = {
       sort: 'risk',
       title: 'properties exercised',

@@ -25,7 +25,7 @@ const committed = (atUs: number, offset: number): TraceRecord =>
 
 const crashed = (atUs: number, machine: string): TraceRecord[] => [
   {
-    ...{ event: atUs, atUs, machine: '', is: 'fault', step: 'strikes', id: 0, kind: 'crash' },
+    ...{ event: atUs, atUs, machine: '', is: 'fault', step: 'begins', id: 0, kind: 'crash' },
     ...{ target: 'somebody', machines: [machine], durationMs: 0 },
   },
   { event: atUs, atUs, machine, is: 'process', change: 'crash' },

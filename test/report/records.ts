@@ -20,7 +20,7 @@ export const passed: RunRecord = {
   violations: [],
   expected: null,
   wallMs: 250,
-  strikes: {},
+  injections: {},
 };
 
 export const failed: RunRecord = {
@@ -31,9 +31,9 @@ export const failed: RunRecord = {
   digest: 'a0a1a2a3a4a5a6a7',
   virtualMs: 120_250,
   wallMs: 1_000,
-  strikes: {
-    crash: { planned: 1, struck: 1, effective: 1 },
-    clog: { planned: 1, struck: 1, effective: 0 },
+  injections: {
+    crash: { planned: 1, affected: 1, effective: 1 },
+    clog: { planned: 1, affected: 1, effective: 0 },
   },
   faults: [
     {
@@ -41,8 +41,8 @@ export const failed: RunRecord = {
       kind: 'crash',
       at: 4_000,
       target: 'leader of orders-0',
-      struck: [{ machine: 'b2', effect: { killed: 1, connectionsReset: 9 } }],
-      withheld: null,
+      affected: [{ machine: 'b2', effect: { killed: 1, connectionsReset: 9 } }],
+      skipped: null,
       tookEffect: true,
     },
     {
@@ -50,8 +50,8 @@ export const failed: RunRecord = {
       kind: 'clog',
       at: 5_000,
       target: 'b1',
-      struck: [{ machine: 'b1', effect: {} }],
-      withheld: null,
+      affected: [{ machine: 'b1', effect: {} }],
+      skipped: null,
       tookEffect: false,
     },
   ],

@@ -56,7 +56,7 @@ describe('the default reporter', () => {
     ]);
   });
 
-  it('tells what struck while a record was on its way', () => {
+  it('tells what hit while a record was on its way', () => {
     const { violations, ...rest } = failed;
     const [{ evidence, ...lost }] = violations as [(typeof violations)[0]];
     const late = { ...evidence[0]!, completedUs: 9_000_000 } as (typeof evidence)[0];
@@ -289,7 +289,7 @@ describe('the GitHub reporter', () => {
     ]);
   });
 
-  it('annotates what could not be judged and what differed, and nothing else', () => {
+  it('annotates what could not be checked and what differed, and nothing else', () => {
     expect(reporter.record(failed, '3')).toBe('');
     expect(reporter.record(passed, null)).toBe('');
     expect(reporter.record(undecided, null)).toBe(

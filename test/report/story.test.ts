@@ -27,7 +27,7 @@ const appended = (atUs: number, node: number, offset: number, epoch: number, crc
     crc,
   });
 
-const fault = (atUs: number, step: 'strikes' | 'ends'): TraceRecord => ({
+const fault = (atUs: number, step: 'begins' | 'ends'): TraceRecord => ({
   event: atUs,
   atUs,
   machine: '',
@@ -45,7 +45,7 @@ const trace: TraceRecord[] = [
   seen(10, 1, 'leader-started', { leaderEpoch: 0, epochStart: 0, highWatermark: 0, isr: [1, 2] }),
   appended(20, 1, 0, 0, 111),
   appended(30, 2, 0, 0, 111),
-  fault(1_000, 'strikes'),
+  fault(1_000, 'begins'),
   appended(1_500, 1, 1, 0, 222),
   seen(3_000, 2, 'leader-started', { leaderEpoch: 1, epochStart: 1, highWatermark: 1, isr: [2] }),
   appended(4_000, 2, 1, 1, 333),
@@ -97,7 +97,7 @@ describe('the story of a lost write', () => {
     );
     expect(bars).toEqual([
       'b1 leads 10 to 6000',
-      'b1 struck 1000 to 5000',
+      'b1 affected 1000 to 5000',
       'b1 has 1500 to 6100',
       'b2 leads 3000 to Infinity',
     ]);

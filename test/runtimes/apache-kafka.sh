@@ -20,13 +20,13 @@ The results are written to reports/apache-kafka."
 # KAFKA- | affected | fixed | the property's id in results.json
 pairs="\
 16814 3.7.0 3.7.1 converges
-19233 4.1.2 4.2.0 fences-the-stale
+19233 4.1.2 4.2.0 stale-requests-fenced
 19446 4.1.2 4.2.0 lost-write
-19522 4.0.0 4.1.0 in-sync-lives
+19522 4.0.0 4.1.0 no-fenced-broker-in-isr
 20634 4.3.0 4.3.1 committed-offset-durable"
 
 # A trial with a suspicion still passes, so its verdict does not show that a diagnostic holds.
-judge='
+checks='
 const [file, version, wanted, property] = process.argv.slice(1);
 const { runs } = require(file);
 const has = ({ violations, suspicions = [] }) =>
@@ -50,7 +50,7 @@ expect() {
   # A real bug also raises suspicions beside the property that its scenario expects.
   if ! ORDEAL_STRICT=0 node bin/ordeal.js run "$1" --kafka "$2" "${@:5}" --workers 1 --no-shrink \
     --output-dir "$folder" >"$folder/output" 2>&1 ||
-    ! node -e "$judge" "$folder/latest/results.json" "$2" "$3" "$4"; then
+    ! node -e "$checks" "$folder/latest/results.json" "$2" "$3" "$4"; then
     cat "$folder/output"
     result=FAILED status=1
   fi

@@ -142,10 +142,10 @@ test('a cluster survives the crash of a leader', async () => {
   const begun = performance.now();
   const kafka = await cluster({ topics: ['orders'] });
   console.log('a cluster was ready after', Math.round(performance.now() - begun), 'ms');
-  const crash = await kafka.strike({ kind: 'crash', target: 'leader of orders-0' });
-  await kafka.waitFor({ leader: { of: 'orders-0', not: crash.struck[0] } });
+  const crash = await kafka.inject({ kind: 'crash', target: 'leader of orders-0' });
+  await kafka.waitFor({ leader: { of: 'orders-0', not: crash.affected[0] } });
   assert.deepEqual((await crash.end()).effect, { killed: 1 });
-  await kafka.waitFor({ isWhole: true });
+  await kafka.waitFor({ isHealthy: true });
   await kafka.close();
 });
 END

@@ -127,7 +127,7 @@ describe('no cause is proven', () => {
   });
 
   it('by a crash in the commit that ends the handling, which the story leaves out', async () => {
-    const when = { seen: 'commit-answered', of: 'billing' };
+    const when = { event: 'offset-commit-response', of: 'billing' };
     const load = [{ topic: 'orders', perSecond: 2, record: (n) => order(n + 4) }];
     const fault = { kind: 'crash', target: 'billing', atMs: 0, when };
     const loss = await lose('each commitLast', { load, ...script(fault) });

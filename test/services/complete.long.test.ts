@@ -29,7 +29,7 @@ it.each([
     'fault-without-effect',
     {
       ...checked,
-      ...script({ kind: 'crash', target: 'billing', when: { seen: 'http-response' } }),
+      ...script({ kind: 'crash', target: 'billing', when: { event: 'http-response' } }),
     },
   ],
 ])('changes only the verdict of a trial with the gap %s', async (name, given) => {
@@ -96,7 +96,7 @@ it('finds a scripted fault without effect in a custom system', async () => {
   const crash = { kind: 'crash', target: 'n1' };
   expect(await verdictAndGaps({ ...given, ...script(crash) })).toEqual(['pass']);
   expect(
-    await verdictAndGaps({ ...given, ...script({ ...crash, target: 'last struck' }) }),
+    await verdictAndGaps({ ...given, ...script({ ...crash, target: 'previous target' }) }),
   ).toEqual(['inconclusive', 'fault-without-effect']);
 });
 
@@ -107,7 +107,7 @@ it('shrinks a failure with a gap, and passes its regression after the fix', asyn
     await send('payments', record);
     return true;
   });
-  const fixed = { ...checked, ...crashAfter('commit', 10), load: longLoad };
+  const fixed = { ...checked, ...crashAfter('offset-commit', 10), load: longLoad };
   const { plan, result } = await shrink(
     { ...fixed, machines: machinesOf(commitsFirst) },
     { runs: 20 },

@@ -6,7 +6,7 @@ import { postgres } from '../../src/postgres.ts';
 import { redis } from '../../src/redis.ts';
 import { effectLines } from '../../src/report/effects.ts';
 import { SimRandom } from '../../src/sim/random.ts';
-import { drawPlan } from '../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../src/trial/generate/plan.ts';
 import { base, billing, paid, topics } from '../kafka-services/kit.ts';
 import { fixture, steps } from '../kafka-services/steps-kit.ts';
 
@@ -19,7 +19,8 @@ const given = (service, more = {}) => ({
   ...more,
 });
 const correct = { program: billing() };
-const planOf = (seed, more) => drawPlan(scenario(given(correct, more)), seed, new SimRandom(seed));
+const planOf = (seed, more) =>
+  generatePlan(scenario(given(correct, more)), seed, new SimRandom(seed));
 
 it('finds an early commit with the first seed, and reports each turn', async () => {
   const early = billing(async (record, { commit, send }) => {
@@ -135,7 +136,7 @@ describe('the plan', () => {
 it('cuts the power of each durable dependency in seed 8, and of no other', () => {
   const machines = { db: postgres(), cache: redis(), billing: { program: billing() } };
   const all = scenario({ ...plain, machines, phases: { chaosMs: 30_000 } });
-  const cut = drawPlan(all, '8', new SimRandom('8')).faults.filter(
+  const cut = generatePlan(all, '8', new SimRandom('8')).faults.filter(
     ({ kind }) => kind === 'power-loss',
   );
   expect(new Set(cut.map(({ target }) => target))).toEqual(new Set(['db']));

@@ -171,7 +171,7 @@ describe('handled', () => {
       `if (Date.now() - timestamp < 1500) ${retried(5000)}`,
       { incomplete: true, reason: expect.stringContaining('write-unexplained:') },
     ],
-  ])('judges a service that skips records %s', async (_, each, expected) => {
+  ])('checks a service that skips records %s', async (_, each, expected) => {
     const billing = service(each, 'let untilMs = 0;');
     const more = {
       ...check,
@@ -185,7 +185,7 @@ describe('handled', () => {
   it.each([
     ['before', `${mark} await post(value);`, unhandled],
     ['after', `await post(value); ${mark}`, { verdict: 'pass' }],
-  ])('judges an empty file that marks a record %s its write', async (_, each, expected) => {
+  ])('checks an empty file that marks a record %s its write', async (_, each, expected) => {
     const billing = service(`if (fs.existsSync('o' + n)) return; ${each}`);
     expect(
       await run({ billing }, { ...check, ...at('POST bank/pay', 'crash-before') }),

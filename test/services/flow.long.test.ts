@@ -52,7 +52,7 @@ describe('delivery', () => {
   });
 
   it('follows a lost record from its write to the resumed consumer', async () => {
-    const outcome = await run(commitFirst, { ...crashAfter('commit'), expect: paid() });
+    const outcome = await run(commitFirst, { ...crashAfter('offset-commit'), expect: paid() });
     expect(outcome.found).toEqual(['flow-at-least-once dropped']);
     expect(outcome.steps).toEqual([
       'produce',
@@ -66,14 +66,14 @@ describe('delivery', () => {
 
   it('at-most-once allows that loss, and counts it', async () => {
     const outcome = await run(commitFirst, {
-      ...crashAfter('commit'),
+      ...crashAfter('offset-commit'),
       expect: paid({ delivery: 'at-most-once' }),
     });
     expect(outcome).toMatchObject({ ...passes, warned: ['lost-at-most-once'] });
   });
 
   it('puts only a proven cause into the signature of a loss', async () => {
-    const given = { ...crashAfter('commit'), expect: paid() };
+    const given = { ...crashAfter('offset-commit'), expect: paid() };
     const latest = billing((record, { send }) => send('payments', record), {
       autoOffsetReset: 'latest',
     });

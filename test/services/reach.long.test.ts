@@ -31,7 +31,7 @@ describe('a service that exits three times', () => {
 it.each([
   ['other', ['service-stops keeps-consuming']],
   ['b1', []],
-])('judges a process that ignores SIGTERM once, after a pause of %s', async (target, expected) => {
+])('checks a process that ignores SIGTERM once, after a pause of %s', async (target, expected) => {
   let starts = 0;
   const deaf = (host, told) => {
     const running = billing()(host, told);

@@ -11,7 +11,10 @@ const commitsFirst = (waitMs) =>
     return true;
   });
 
-const { plan } = await run(commitsFirst(20), { ...crashAfter('commit', 10), expect: paid() });
+const { plan } = await run(commitsFirst(20), {
+  ...crashAfter('offset-commit', 10),
+  expect: paid(),
+});
 
 const regression = (program, more = {}) => ({
   ...base,
@@ -43,7 +46,7 @@ it('passes with the fix, and says how often the situation occurred', async () =>
 it('is inconclusive if its trigger never comes', async () => {
   const faults = plan.faults.map((one) => ({
     ...one,
-    when: { ...one.when, seen: 'http-response' },
+    when: { ...one.when, event: 'http-response' },
   }));
   expect((await trial(regression(billing(), { faults }))).result).toMatchObject({
     verdict: 'inconclusive',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { scenario } from '../../src/index.ts';
 import { startOrderOf } from '../../src/services/machines/order.ts';
 import { SimRandom } from '../../src/sim/random.ts';
-import { drawPlan } from '../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../src/trial/generate/plan.ts';
 
 const service = (...dependsOn) => ({ command: ['true'], dependsOn });
 const server = (...dependsOn) => ({ ...service(...dependsOn), server: { port: 80 } });
@@ -23,11 +23,11 @@ it('starts servers, set-up programs and services, each after its dependsOn', () 
   expect(startOrderOf(of(machines)).join(' ')).toBe('db pool migrate seed api web last');
 });
 
-it('draws no late start for services that have an order', () => {
+it('generates no late start for services that have an order', () => {
   const lateStarts = (...dependsOn) => {
     const given = of({ api: service(), web: service(...dependsOn) }, { faults: { service: {} } });
     return Array.from({ length: 40 }, (_, seed) =>
-      drawPlan(given, `${seed}`, new SimRandom(`${seed}`, 'plan/')),
+      generatePlan(given, `${seed}`, new SimRandom(`${seed}`, 'plan/')),
     )
       .flatMap(({ faults }) => faults)
       .filter(({ kind }) => kind === 'late-start').length;

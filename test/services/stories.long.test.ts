@@ -74,7 +74,7 @@ describe('in a chain of two services', () => {
     const crash = script({
       kind: 'crash',
       target: 'last',
-      when: { seen: 'commit-answered', of: 'last' },
+      when: { event: 'offset-commit-response', of: 'last' },
     });
     const { about, steps } = await chain(correct, commitsFirst('payments'), crash);
     expect([about.service, steps.includes('killed')]).toEqual(['last', true]);
@@ -110,7 +110,7 @@ it('shows a fault only if the fault came before the next output', async () => {
     ['produce', 'receive', 'commit', 'no-output'],
   ]);
   const hit = await run(billing(commitsFirst('payments')), {
-    ...crashAfter('commit'),
+    ...crashAfter('offset-commit'),
     expect: paid(),
   });
   expect(hit.steps).toContain('killed');

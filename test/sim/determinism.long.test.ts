@@ -10,7 +10,7 @@ import { cases } from '../seed.ts';
 const names = ['a', 'b', 'c'];
 
 /**
- * Each machine greets the others over and over, keeps what it hears in a synced file, and draws
+ * Each machine greets the others over and over, keeps what it hears in a synced file, and generates
  * chance.
  */
 const gossip: Program = (host) => {

@@ -96,11 +96,11 @@ const step: fc.Arbitrary<Step> = fc
 describe('directories', () => {
   it('have each file once after a power loss, all that were durable, and what was synced', async () => {
     await fc.assert(
-      fc.property(fc.array(step, { maxLength: 16 }), fc.nat(), (steps, draw) => {
+      fc.property(fc.array(step, { maxLength: 16 }), fc.nat(), (steps, generate) => {
         const scene = new Scene();
         for (const step of steps) scene.do(step);
         const { tree, owed, synced } = scene;
-        tree.lose(draw % (tree.pending + 1));
+        tree.lose(generate % (tree.pending + 1));
         const left = nodesOf(tree.root, 'entries');
         expect(new Set(left).size).toBe(left.length);
         for (const node of owed) expect(left.includes(node)).toBe(true);

@@ -108,7 +108,7 @@ describe('the guard', () => {
   it('holds libraries too in an event, and lets them live outside of one', async () => {
     expect(() => seedrandom()).not.toThrow();
     const world = new World({ seed: '1' });
-    world.schedule(1, 'a library draws', () => void seedrandom());
+    world.schedule(1, 'a library generates', () => void seedrandom());
     await world.runUntil(10);
     expect(world.failure).toBeInstanceOf(EscapeError);
     expect((world.failure as EscapeError).site).toMatch(/node_modules\/seedrandom\/.*:\d+:\d+$/);

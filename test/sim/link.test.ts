@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
-  drawLatency,
+  generateLatency,
   type LatencyModel,
   mostSlowness,
   scaledLatency,
@@ -163,14 +163,14 @@ describe('latency', () => {
 
   it('has its base as minimum, its jitter as mean, and a rare heavy tail', () => {
     const stream = new SimRandomStream('1', 'latency');
-    const draws = Array.from({ length: 20_000 }, () => drawLatency(model, stream));
-    const usual = draws.filter((us) => us < 2000);
-    expect(Math.min(...draws)).toBeGreaterThanOrEqual(1000);
+    const generates = Array.from({ length: 20_000 }, () => generateLatency(model, stream));
+    const usual = generates.filter((us) => us < 2000);
+    expect(Math.min(...generates)).toBeGreaterThanOrEqual(1000);
     expect(usual.reduce((sum, us) => sum + us, 0) / usual.length).toBeCloseTo(1098, -1);
-    expect(draws.length - usual.length).toBeGreaterThan(200);
-    expect(draws.length - usual.length).toBeLessThan(400);
-    expect(Math.max(...draws)).toBeGreaterThan(20_000);
-    expect(draws.every(Number.isInteger)).toBe(true);
+    expect(generates.length - usual.length).toBeGreaterThan(200);
+    expect(generates.length - usual.length).toBeLessThan(400);
+    expect(Math.max(...generates)).toBeGreaterThan(20_000);
+    expect(generates.every(Number.isInteger)).toBe(true);
   });
 
   it('that a link is given slows what is sent from then on', async () => {

@@ -51,23 +51,23 @@ describe('a machine', () => {
   });
 
   it('gives each incarnation chance of its own, which the seed decides', async () => {
-    const draws = async (seed: string): Promise<number[]> => {
+    const generates = async (seed: string): Promise<number[]> => {
       const world = plainWorld({ seed });
       const machine = world.addMachine('a');
-      const drawn: number[] = [];
+      const generated: number[] = [];
       machine.start((host) => {
         expect(host.random.stream('election')).toBe(host.random.stream('election'));
-        drawn.push(host.random.stream('election').next());
+        generated.push(host.random.stream('election').next());
         return { stop() {} };
       });
       await elapse(world, 1);
       machine.restart();
       await elapse(world, 1);
-      return drawn;
+      return generated;
     };
-    const [first, second] = [await draws('1'), await draws('1')];
+    const [first, second] = [await generates('1'), await generates('1')];
     expect(first).toEqual(second);
-    expect(new Set([...first, ...(await draws('2'))]).size).toBe(4);
+    expect(new Set([...first, ...(await generates('2'))]).size).toBe(4);
   });
 
   it('stops also a process that was started in the same moment', async () => {

@@ -1,23 +1,23 @@
-/** The pure parts of `npm run mutate`: which edits there are, which are drawn, what is told. */
+/** The pure parts of `npm run mutate`: which edits there are, which are generated, what is told. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runtime } from '../../src/sweep/self.ts';
 import { run } from '../../tools/mutation/child.ts';
-import { drawn, isSetAside, rooms, type SetAside } from '../../tools/mutation/draw.ts';
-import { hasFound, huntVerdict, isMisfire, unitVerdict } from '../../tools/mutation/judge.ts';
 import { applied, type Mutant, mutantsOf } from '../../tools/mutation/mutants.ts';
-import { type Judged, Records } from '../../tools/mutation/records.ts';
+import { type Checked, Records } from '../../tools/mutation/records.ts';
 import { scoreOf, told } from '../../tools/mutation/report.ts';
+import { generated, isSetAside, rooms, type SetAside } from '../../tools/mutation/sample.ts';
+import { hasFound, huntVerdict, isMisfire, unitVerdict } from '../../tools/mutation/verdict.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const scratch = mkdtempSync(join(tmpdir(), 'ordeal-mutation-test-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 /**
- * On Bun Stryker's instrumenter fails: a default import of a CommonJS module is something else there
- * than on Node. `npm run mutate` runs on Node.
+ * On Bun Stryker's instrumenter fails: a default import of a CommonJS module is something else
+ * there than on Node. `npm run mutate` runs on Node.
  */
 const instruments = runtime !== 'bun';
 
@@ -78,12 +78,12 @@ describe.runIf(instruments)('edits of a file', () => {
   });
 });
 
-describe('the draw', () => {
+describe('the generate', () => {
   const content = 'export const f = (a: number, b: number) => (a < b ? a + 1 : b - 1) * 2;\n';
 
   it.runIf(instruments)('is the same for a seed, and another for another', async () => {
     const mutants = await mutantsIn(content);
-    const keys = (seed: string, of: readonly Mutant[]) => drawn(of, seed).map(({ key }) => key);
+    const keys = (seed: string, of: readonly Mutant[]) => generated(of, seed).map(({ key }) => key);
     expect(keys('1', [...mutants].reverse())).toEqual(keys('1', mutants));
     expect(keys('2', mutants)).not.toEqual(keys('1', mutants));
     expect(keys('2', mutants).sort()).toEqual(keys('1', mutants).sort());
@@ -162,7 +162,7 @@ describe('what tests and hunts say', () => {
   });
 });
 
-const judged = (key: string, unit: boolean | null, hunt: boolean | null): Judged => ({
+const checked = (key: string, unit: boolean | null, hunt: boolean | null): Checked => ({
   key,
   file: 'src/kafka/log/log.ts',
   line: 7,
@@ -180,11 +180,11 @@ describe('the score', () => {
 
   it('counts each way of looking for what it looked at, invalid edits for neither', () => {
     const all = [
-      judged('1', true, false),
-      judged('2', false, true),
-      judged('3', false, false),
-      judged('4', true, null),
-      judged('5', null, null),
+      checked('1', true, false),
+      checked('2', false, true),
+      checked('3', false, false),
+      checked('4', true, null),
+      checked('5', null, null),
     ];
     const score = scoreOf(all, facts);
     expect(score).toEqual({
@@ -195,7 +195,7 @@ describe('the score', () => {
       either: { noticed: 3, of: 4 },
     });
     const text = told(all, score);
-    expect(text).toContain('4 edits judged, 1 invalid, 2 set aside');
+    expect(text).toContain('4 edits checked, 1 invalid, 2 set aside');
     expect(text).toContain('unit and hunt: src/kafka/log/log.ts:7  a < b  →  a <= b');
   });
 });
@@ -204,12 +204,12 @@ describe('records', () => {
   it('outlive their process, and the last one of an edit stands', () => {
     const file = join(scratch, 'out.jsonl');
     const records = new Records(file);
-    records.add(judged('1', false, null));
-    records.add(judged('2', true, true));
-    records.add(judged('1', false, true));
+    records.add(checked('1', false, null));
+    records.add(checked('2', true, true));
+    records.add(checked('1', false, true));
     const again = new Records(file);
-    expect(again.get('1')).toEqual(judged('1', false, true));
-    expect(again.get('2')).toEqual(judged('2', true, true));
+    expect(again.get('1')).toEqual(checked('1', false, true));
+    expect(again.get('2')).toEqual(checked('2', true, true));
     expect(again.get('3')).toBeUndefined();
   });
 });

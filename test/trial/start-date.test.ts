@@ -13,22 +13,18 @@ const given = {
 };
 
 it.each([
-  [undefined, '2026-01-01T00', 3],
-  ['1971-01-01', '1971-01-01T00', 4],
-  ['2090-12-31T12:00:00+02:00', '2090-12-31T10', 4],
-])(
-  'startDate %s sets the clocks, and a saved plan repeats that',
-  async (startDate, hour, version) => {
-    const { result, history, plan } = await trial({ ...given, startDate });
-    const record = history.records[0]!;
-    expect(result.verdict).toBe('pass');
-    expect(new Date(record.timestamp).toISOString()).toContain(hour);
-    expect(Math.abs(recordEvidence(record).atUs)).toBeLessThan(result.virtualMs * 1000);
-    const saved = JSON.parse(planText(plan));
-    expect(saved.version).toBe(version);
-    expect((await trial(given, { plan: saved })).result.digest).toBe(result.digest);
-  },
-);
+  [undefined, '2026-01-01T00'],
+  ['1971-01-01', '1971-01-01T00'],
+  ['2090-12-31T12:00:00+02:00', '2090-12-31T10'],
+])('startDate %s sets the clocks, and a saved plan repeats that', async (startDate, hour) => {
+  const { result, history, plan } = await trial({ ...given, startDate });
+  const record = history.records[0]!;
+  expect(result.verdict).toBe('pass');
+  expect(new Date(record.timestamp).toISOString()).toContain(hour);
+  expect(Math.abs(recordEvidence(record).atUs)).toBeLessThan(result.virtualMs * 1000);
+  const saved = JSON.parse(planText(plan));
+  expect((await trial(given, { plan: saved })).result.digest).toBe(result.digest);
+});
 
 it.each(['1970-12-31', '2091-01-01', '2027-02-29', '2027-01-01T10:00:00', 'today'])(
   'rejects startDate %s',
@@ -50,10 +46,10 @@ it.each([
       },
     ],
   },
-])('reads %j in a plan of version 3, and saves it as version 4', (fields) => {
+])('reads %j in a plan of version 3, and saves it in the newest', (fields) => {
   const plan = parsePlan(
     JSON.stringify({ version: 3, scenario: 'a', seed: '1', ...fields }),
     'old',
   );
-  expect(JSON.parse(planText(plan))).toMatchObject({ version: 4, ...fields });
+  expect(JSON.parse(planText(plan))).toMatchObject({ version: 6, ...fields });
 });

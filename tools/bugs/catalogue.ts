@@ -3,10 +3,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BasePlan } from '../../src/harness/scenario/plan.ts';
-import type { Exhibit } from '../../src/kafka-suite/bugs/exhibit.ts';
-import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
+import type { HistoricalBug } from '../../src/kafka-suite/bugs/historical-bug.ts';
+import { historicalBugs } from '../../src/kafka-suite/bugs/registry.ts';
 import { counted } from '../../src/report/format.ts';
-import { propertyLabel } from '../../src/report/text/words.ts';
 import { about } from '../../src/sweep/about.ts';
 import { writeAside } from '../../src/sweep/files/write-aside.ts';
 import { readCorpus, stockCorpus } from '../../src/sweep/hunt/corpus.ts';
@@ -47,8 +46,9 @@ export class Catalogue {
     this.#place = place;
   }
 
-  async searchFor(chosen: readonly Exhibit[]): Promise<void> {
-    const scenariosOf = ({ scenarios = usualSearch }: Exhibit): readonly string[] => scenarios;
+  async searchFor(chosen: readonly HistoricalBug[]): Promise<void> {
+    const scenariosOf = ({ scenarios = usualSearch }: HistoricalBug): readonly string[] =>
+      scenarios;
     for (const names of new Set(chosen.map(scenariosOf)))
       await this.#searchIn(
         names,
@@ -56,7 +56,7 @@ export class Catalogue {
       );
   }
 
-  async #searchIn(names: readonly string[], chosen: readonly Exhibit[]): Promise<void> {
+  async #searchIn(names: readonly string[], chosen: readonly HistoricalBug[]): Promise<void> {
     const { searched } = this.#findings;
     const scenarios: DescribedScenario[] = [];
     for (const name of names) scenarios.push(await describe(this.#search.workers, name));
@@ -66,8 +66,8 @@ export class Catalogue {
       if (unseen === undefined) ids.push(id);
       else say(`${id}: no trial can detect it, because ${unseen.why}; see ${unseen.test}`);
     }
-    for (const id of ids) searched[id] ??= { drawn: unsearched, hunted: unsearched };
-    for (const way of ['drawn', 'hunted'] as const) {
+    for (const id of ids) searched[id] ??= { generated: unsearched, hunted: unsearched };
+    for (const way of ['generated', 'hunted'] as const) {
       const known = new Map(ids.map((id) => [id, searched[id]![way]]));
       await searchFor(known, way === 'hunted', search, this.#finder(way));
       this.#search.interrupted.throwIfAborted();
@@ -78,7 +78,7 @@ export class Catalogue {
     }
   }
 
-  #finder(way: 'drawn' | 'hunted'): Finder {
+  #finder(way: 'generated' | 'hunted'): Finder {
     const { searched } = this.#findings;
     return {
       onProgress: (byBug) => {
@@ -87,10 +87,10 @@ export class Catalogue {
       },
       onFound: (id, { trial, property, varied }, plan) => {
         // The seed does not generate a plan that a hunt has mutated.
-        if (varied && searched[id]!.drawn.trial === null) this.#keepPlan(id, plan);
+        if (varied && searched[id]!.generated.trial === null) this.#keepPlan(id, plan);
         say(
-          `${id}: ${way === 'drawn' ? 'random seeds' : 'guided search'}, trial ${trial} ` +
-            `(${propertyLabel(property ?? '')})`,
+          `${id}: ${way === 'generated' ? 'random seeds' : 'guided search'}, trial ${trial} ` +
+            `(${property ?? ''})`,
         );
       },
       onAlarm: ({ candidate: { number, scenario, seed }, plan }) => {
@@ -110,7 +110,7 @@ export class Catalogue {
   }
 
   /** Each failure gets one worker, because several would try many needless plans. */
-  shrink(chosen: readonly Exhibit[]): Promise<void> {
+  shrink(chosen: readonly HistoricalBug[]): Promise<void> {
     return share(
       this.#search.workers,
       chosen,
@@ -124,7 +124,7 @@ export class Catalogue {
     return new Shrinker({ count: 1, run: workers.run }, this.#place.folder, interrupted);
   }
 
-  async #shrink({ id }: Exhibit): Promise<void> {
+  async #shrink({ id }: HistoricalBug): Promise<void> {
     const { searched: byBug, shrunk } = this.#findings;
     const progress = Object.values(byBug[id] ?? {}).find(({ trial }) => trial !== null);
     if (progress === undefined || id in shrunk) return;
@@ -158,7 +158,7 @@ export class Catalogue {
       if (shrunk === null) return;
       this.#findings.shrunk[id] = shrunk;
       const { property, faults, runs, again } = shrunk;
-      const left = `${propertyLabel(property)} with ${faults.after} of ${counted(faults.before, 'fault')}`;
+      const left = `${property} with ${faults.after} of ${counted(faults.before, 'fault')}`;
       say(`${id}: ${left}, after ${counted(runs, 'run')}\n  ${again}`);
     } catch (error) {
       if (this.#search.interrupted.aborted) throw error;
@@ -173,11 +173,11 @@ export class Catalogue {
     if (page === null) return;
     const { seed, searched: byBug, shrunk } = this.#findings;
     keepFindings(folder, this.#findings);
-    const shown = exhibits.flatMap((bug) => {
+    const shown = historicalBugs.flatMap((bug) => {
       const known = byBug[bug.id];
       return known === undefined ? [] : [{ bug, ...known }];
     });
-    const ids = [...exhibits.map(({ id }) => id), ...stockScenarioNames()];
+    const ids = [...historicalBugs.map(({ id }) => id), ...stockScenarioNames()];
     const left = ids.flatMap((id) => shrunk[id] ?? []);
     const facts = { folder, release: about().version, trials, seed, mutation, shrunk: left };
     writeFileSync(page, cataloguePage(shown, facts));

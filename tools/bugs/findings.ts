@@ -40,7 +40,10 @@ const shrunkSchema = z.strictObject({
 
 const findingsSchema = z.strictObject({
   seed: count,
-  searched: z.record(z.string(), z.strictObject({ drawn: progressSchema, hunted: progressSchema })),
+  searched: z.record(
+    z.string(),
+    z.strictObject({ generated: progressSchema, hunted: progressSchema }),
+  ),
   shrunk: z.record(z.string(), shrunkSchema),
 });
 

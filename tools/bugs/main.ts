@@ -1,7 +1,7 @@
 /** `ordeal bugs --hunt`. The command loads this file on demand, and the package bundles it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Exhibit } from '../../src/kafka-suite/bugs/exhibit.ts';
+import type { HistoricalBug } from '../../src/kafka-suite/bugs/historical-bug.ts';
 import { exitCode, UsageError } from '../../src/sweep/exit.ts';
 import { withWorkers } from '../../src/sweep/workers/with-workers.ts';
 import { Workers } from '../../src/sweep/workers/workers.ts';
@@ -10,7 +10,7 @@ import { type Findings, readFindings } from './findings.ts';
 import type { MutationScore } from './page.ts';
 
 export interface HuntOptions {
-  readonly chosen: readonly Exhibit[];
+  readonly chosen: readonly HistoricalBug[];
   /** Whether the user named the bugs. Their earlier findings are then discarded. */
   readonly areNamed: boolean;
   readonly trials: number;

@@ -2,9 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { currentBugs } from '../../src/kafka-suite/bugs/current.ts';
-import type { Exhibit } from '../../src/kafka-suite/bugs/exhibit.ts';
-import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
-import { propertyLabel } from '../../src/report/text/words.ts';
+import type { HistoricalBug } from '../../src/kafka-suite/bugs/historical-bug.ts';
+import { historicalBugs } from '../../src/kafka-suite/bugs/registry.ts';
 import type { Progress, ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
 import { shrunkSection } from './shrunk-table.ts';
@@ -14,7 +13,7 @@ export interface MutationScore {
   readonly seed: string;
   readonly sample: number;
   readonly huntBudgetMs: number;
-  /** Edits without meaning that were drawn, and others in their place. */
+  /** Edits without meaning that were generated, and others in their place. */
   readonly setAside?: number;
   readonly unit: Share;
   readonly hunt: Share;
@@ -27,8 +26,8 @@ export interface Share {
 }
 
 export interface Shown {
-  readonly bug: Exhibit;
-  readonly drawn: Progress;
+  readonly bug: HistoricalBug;
+  readonly generated: Progress;
   readonly hunted: Progress;
 }
 
@@ -47,7 +46,7 @@ export function cataloguePage(shown: readonly Shown[], facts: PageFacts): string
   const { trials, seed } = facts;
   const open = shown.filter(({ bug }) => bug.coveredBy === undefined);
   const covered = shown.filter(({ bug }) => bug.coveredBy !== undefined);
-  const unseen = exhibits.filter((bug) => bug.unseen !== undefined);
+  const unseen = historicalBugs.filter((bug) => bug.unseen !== undefined);
   return `# Bug catalogue
 
 Most entries are bugs that Kafka, one of its clients or another broker once had. Ordeal
@@ -140,17 +139,19 @@ function summary(shown: readonly Shown[], trials: number): string {
     const seconds = median(byBug.map((one) => (one.trial === null ? Infinity : one.wallMs)));
     return `${name}: ${share}, median at trial ${middle}, after ${secondsOf(seconds)}.\n`;
   };
-  const drawn = told('Random', (one) => one.drawn);
-  return `${drawn}${told('Guided', (one) => one.hunted)}${ratios(shown)}`;
+  const generated = told('Random', (one) => one.generated);
+  return `${generated}${told('Guided', (one) => one.hunted)}${ratios(shown)}`;
 }
 
 /** How many times as long plain drawing takes, where both find. */
 function ratios(shown: readonly Shown[]): string {
-  const both = shown.filter(({ drawn, hunted }) => drawn.trial !== null && hunted.trial !== null);
+  const both = shown.filter(
+    ({ generated, hunted }) => generated.trial !== null && hunted.trial !== null,
+  );
   if (both.length === 0) return '';
-  const trials = geometricMean(both.map((one) => one.drawn.trial! / one.hunted.trial!));
+  const trials = geometricMean(both.map((one) => one.generated.trial! / one.hunted.trial!));
   const seconds = geometricMean(
-    both.map(({ drawn, hunted }) => Math.max(1, drawn.wallMs) / Math.max(1, hunted.wallMs)),
+    both.map(({ generated, hunted }) => Math.max(1, generated.wallMs) / Math.max(1, hunted.wallMs)),
   );
   const times = `${trials.toFixed(2)} times as many trials and ${seconds.toFixed(2)} times as long`;
   return `Where both find the bug (${both.length}), random seeds take ${times} as guided search (geometric mean).\n`;
@@ -164,19 +165,19 @@ const percent = (part: number, of: number): string =>
 
 const secondsOf = (ms: number): string => `${Math.round(ms / 1000)} s`;
 
-function row({ bug, drawn, hunted }: Shown, facts: PageFacts): string {
+function row({ bug, generated, hunted }: Shown, facts: PageFacts): string {
   const { id, until, sentence, coveredBy, together } = bug;
   const what = [
     sentence,
     ...(coveredBy === undefined ? [] : [`Partly masked by the fix for ${coveredBy}.`]),
     ...(together === undefined ? [] : [`(${together.join(' and ')} at once)`]),
   ].join(' ');
-  const broken = [...new Set([drawn.property, hunted.property])]
+  const broken = [...new Set([generated.property, hunted.property])]
     .filter((property) => property !== null)
-    .map((property) => `\`${propertyLabel(property)}\``)
+    .map((property) => `\`${property}\``)
     .join(', ');
-  const cells = [id, until, what, cell(drawn), cell(hunted), broken];
-  return `| ${cells.join(' | ')} | ${again(bug, drawn, hunted, facts)} |\n`;
+  const cells = [id, until, what, cell(generated), cell(hunted), broken];
+  return `| ${cells.join(' | ')} | ${again(bug, generated, hunted, facts)} |\n`;
 }
 
 const cell = (progress: Progress): string =>
@@ -187,8 +188,13 @@ export const missed = ({ trials, decided }: Progress): string =>
   `not in ${trials} (changed a decision in ${decided})`;
 
 /** The seed is enough unless a hunt varied the plan. */
-function again({ id }: Exhibit, drawn: Progress, hunted: Progress, { folder }: PageFacts): string {
-  const plain = [drawn, hunted].find((progress) => progress.trial !== null && !progress.varied);
+function again(
+  { id }: HistoricalBug,
+  generated: Progress,
+  hunted: Progress,
+  { folder }: PageFacts,
+): string {
+  const plain = [generated, hunted].find((progress) => progress.trial !== null && !progress.varied);
   const { trial, scenario, seed } = plain ?? hunted;
   if (trial === null) return '';
   const plan = plain === undefined ? ` --plan ${folder}/${id}.json` : '';
@@ -206,7 +212,7 @@ These rows do not count towards the rates.
 ${head}${covered.map((one) => row(one, facts)).join('')}`;
 }
 
-function proof({ id, until, sentence, coveredBy, unseen }: Exhibit): string {
+function proof({ id, until, sentence, coveredBy, unseen }: HistoricalBug): string {
   const covered =
     coveredBy === undefined ? '' : ` With ${coveredBy} also injected, it is detectable.`;
   return (

@@ -1,5 +1,4 @@
 import { counted, grouped } from '../../src/report/format.ts';
-import { propertyLabel } from '../../src/report/text/words.ts';
 import type { ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
 import { mostRuns } from './shrunk.ts';
@@ -25,7 +24,7 @@ function row({ id, property, faults, records, runs, wallMs, again }: ShrunkFailu
   const left = records.after === null ? 'all' : grouped(records.after);
   const cells = [
     id,
-    `\`${propertyLabel(property)}\``,
+    `\`${property}\``,
     `${faults.before} → ${faults.after}`,
     `${grouped(records.before)} → ${left}`,
     String(runs),

@@ -4,12 +4,12 @@ import { chooseCorpus } from '../../src/harness/search/hunt/corpus.ts';
 import { groupsOf } from '../../src/kafka-suite/config/group.ts';
 import { hasTransactions } from '../../src/kafka-suite/config/workload.ts';
 import { SimRandom } from '../../src/sim/random.ts';
-import { drawPlan } from '../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../src/trial/generate/plan.ts';
 import { type Plan, planSchema } from '../../src/trial/scenario/plan.ts';
 
 /** Parsing orders the fields as in a plan that was read from the corpus. */
 export const planOfSeed = (seed: number): Plan =>
-  planSchema.parse(drawPlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/')));
+  planSchema.parse(generatePlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/')));
 
 /** The `count` plans that contain the most for their estimated cost. */
 export function preselect(plans: readonly Plan[], count: number): Plan[] {
@@ -42,7 +42,7 @@ function contentsOf({ activities = [], cluster, faults, workload }: Plan): Map<s
     ),
     ...activities.flatMap((one) => ('isolation' in one ? `mark ${one.kind} read_committed` : [])),
     ...faults.flatMap(({ kind, when }) =>
-      when?.seen === 'voter-change-appended' ? `mark ${kind} at a voter change` : [],
+      when?.event === 'voter-change-appended' ? `mark ${kind} at a voter change` : [],
     ),
     ...(workload.each ?? []).flatMap((one) =>
       !one.idempotent && one.acks === 'all' ? `mark ${one.maxInFlight} in flight` : [],

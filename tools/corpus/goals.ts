@@ -31,7 +31,7 @@ const goalMarks = [
   'subscription-changed-in-rebalance',
   'partitions-wait-for-heartbeat',
 ];
-const generatedKinds = faultKindNames.filter((kind) => kindOf({ kind }).notDrawn === undefined);
+const generatedKinds = faultKindNames.filter((kind) => kindOf({ kind }).notGenerated === undefined);
 
 export const goals: readonly string[] = [
   ...generatedKinds.map((kind) => `kind ${kind}`),

@@ -108,7 +108,7 @@ class FuzzRun {
       if (batch % 20 === 19) this.#options.say(this.#progress((batch + 1) * framesPerBatch));
       if (this.#problems.size >= mostProblems) break;
     }
-    this.#judgeMemory(batches);
+    this.#checkMemory(batches);
     return {
       frames,
       outcomes: this.#outcomes,
@@ -236,7 +236,7 @@ class FuzzRun {
   }
 
   /** A short run ends before a collector has seen a reason to work. */
-  #judgeMemory(batches: number): void {
+  #checkMemory(batches: number): void {
     if (batches < 20) return;
     for (const [index, [early, , last]] of this.#memory.entries()) {
       if (last > early * 1.5 + 100) {

@@ -1,14 +1,14 @@
 /**
  * `npm run mutate -- --seed S --sample N`: how many small wrong edits of the cluster's code are
- * noticed, by the unit tests of their room and by a blind hunt. It draws edits by seed
- * (`draw.ts`), puts each into a scratch copy of the repository, and tells both scores and each
- * edit that nothing noticed. An edit that cannot be loaded is invalid, and another is drawn.
+ * noticed, by the unit tests of their room and by a blind hunt. It generates edits by seed
+ * (`generate.ts`), puts each into a scratch copy of the repository, and tells both scores and each
+ * edit that nothing noticed. An edit that cannot be loaded is invalid, and another is generated.
  *
  *   --seed S           which edits, 1 by default
  *   --sample N         how many, 100 by default
  *   --hunt-budget T    how long a hunt looks, 60s by default
  *   --skip-unit, --skip-hunt
- *   --out FILE         JSON lines; what stands there is not judged again
+ *   --out FILE         JSON lines; what stands there is not checked again
  *   --score FILE       the score as JSON, for docs/reference/bugs.md
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -16,10 +16,10 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseBudget } from '../../src/sweep/budget.ts';
 import { endAll } from './child.ts';
-import { allMutants, drawn, type SetAside } from './draw.ts';
 import { Records } from './records.ts';
 import { scoreOf, told } from './report.ts';
-import { judgeAll } from './run.ts';
+import { checkAll } from './run.ts';
+import { allMutants, generated, type SetAside } from './sample.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -71,9 +71,9 @@ async function main(flags: Flags): Promise<void> {
   }
   const list = readFileSync(join(import.meta.dirname, 'set-aside.json'), 'utf8');
   const records = new Records(flags.out);
-  const mutants = drawn(await allMutants(root), seed);
-  say(`${mutants.length} edits to draw from`);
-  const { judged, setAside } = await judgeAll({
+  const mutants = generated(await allMutants(root), seed);
+  say(`${mutants.length} edits to generate from`);
+  const { checked, setAside } = await checkAll({
     root,
     mutants,
     sample: flags.sample,
@@ -84,8 +84,8 @@ async function main(flags: Flags): Promise<void> {
     interrupted: interruption.signal,
     say,
   });
-  const score = scoreOf(judged, { seed, huntBudgetMs, setAside });
-  say(told(judged, score));
+  const score = scoreOf(checked, { seed, huntBudgetMs, setAside });
+  say(told(checked, score));
   if (interruption.signal.aborted) process.exitCode = 130;
   else if (flags.score !== null) {
     writeFileSync(flags.score, `${JSON.stringify(score, null, 2)}\n`);

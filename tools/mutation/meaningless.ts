@@ -1,6 +1,6 @@
 /**
  * Edits that cannot mean anything by construction, since no decision of the cluster reads what
- * they change, and that are therefore never drawn:
+ * they change, and that are therefore never generated:
  *  - calls of `log(…)`: lines for an operator, which nothing else reads;
  *  - calls of `mark(…)`: names that only a search counts;
  *  - texts in an error's constructor, a `throw`, the message of `assert` and `unreachable`: words

@@ -1,8 +1,8 @@
-/** What has been judged, one JSON line each, so that a run goes on where another ended. */
+/** What has been checked, one JSON line each, so that a run goes on where another ended. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import type { Look } from './judge.ts';
+import type { Look } from './verdict.ts';
 
-export interface Judged {
+export interface Checked {
   readonly key: string;
   readonly file: string;
   readonly line: number;
@@ -19,7 +19,7 @@ export interface Judged {
 
 export class Records {
   readonly #file: string | null;
-  readonly #byKey = new Map<string, Judged>();
+  readonly #byKey = new Map<string, Checked>();
 
   /** Null keeps nothing over the end of the process. */
   constructor(file: string | null) {
@@ -28,21 +28,21 @@ export class Records {
     for (const [index, line] of readFileSync(file, 'utf8').split('\n').entries()) {
       if (line === '') continue;
       try {
-        const judged = JSON.parse(line) as Judged;
-        this.#byKey.set(judged.key, judged);
+        const checked = JSON.parse(line) as Checked;
+        this.#byKey.set(checked.key, checked);
       } catch {
         throw new Error(`--out: ${file}:${index + 1} is no JSON; remove the line or the file`);
       }
     }
   }
 
-  get(key: string): Judged | undefined {
+  get(key: string): Checked | undefined {
     return this.#byKey.get(key);
   }
 
   /** A later line of a key stands for the earlier ones. */
-  add(judged: Judged): void {
-    this.#byKey.set(judged.key, judged);
-    if (this.#file !== null) appendFileSync(this.#file, `${JSON.stringify(judged)}\n`);
+  add(checked: Checked): void {
+    this.#byKey.set(checked.key, checked);
+    if (this.#file !== null) appendFileSync(this.#file, `${JSON.stringify(checked)}\n`);
   }
 }

@@ -1,18 +1,18 @@
-/** Scores and survivors of what was judged, for people and as data. */
+/** Scores and survivors of what was checked, for people and as data. */
 import type { MutationScore, Share } from '../bugs/page.ts';
-import { roomOf } from './draw.ts';
-import type { Judged } from './records.ts';
+import type { Checked } from './records.ts';
+import { roomOf } from './sample.ts';
 
 export interface Score extends MutationScore {
   readonly setAside: number;
 }
 
 export function scoreOf(
-  judged: readonly Judged[],
+  checked: readonly Checked[],
   facts: Pick<Score, 'seed' | 'huntBudgetMs' | 'setAside'>,
 ): Score {
-  const valid = judged.filter(({ invalid }) => !invalid);
-  const share = (looks: (one: Judged) => readonly (boolean | undefined)[]): Share => {
+  const valid = checked.filter(({ invalid }) => !invalid);
+  const share = (looks: (one: Checked) => readonly (boolean | undefined)[]): Share => {
     const looked = valid.map(looks).filter((all) => all.some((one) => one !== undefined));
     return { noticed: looked.filter((all) => all.includes(true)).length, of: looked.length };
   };
@@ -25,20 +25,20 @@ export function scoreOf(
   };
 }
 
-export function told(judged: readonly Judged[], score: Score): string {
+export function told(checked: readonly Checked[], score: Score): string {
   const { sample, seed, setAside, huntBudgetMs } = score;
-  const invalid = judged.filter((one) => one.invalid).length;
+  const invalid = checked.filter((one) => one.invalid).length;
   const shares = [
     line('unit tests', score.unit),
     line(`hunts of ${Math.round(huntBudgetMs / 1000)} s`, score.hunt),
     line('either', score.either),
   ];
-  const counts = `seed ${seed}: ${sample} edits judged, ${invalid} invalid, ${setAside} set aside`;
-  const survivors = judged.filter((one) => !one.invalid && survived(one).length > 0);
+  const counts = `seed ${seed}: ${sample} edits checked, ${invalid} invalid, ${setAside} set aside`;
+  const survivors = checked.filter((one) => !one.invalid && survived(one).length > 0);
   const rows = survivors.map((one) => `${survived(one).join(' and ')}: ${editInWords(one)}\n`);
-  const byRoom = [...new Set(judged.map(({ file }) => roomOf(file)))].sort().map((room) => {
+  const byRoom = [...new Set(checked.map(({ file }) => roomOf(file)))].sort().map((room) => {
     const of = scoreOf(
-      judged.filter(({ file }) => roomOf(file) === room),
+      checked.filter(({ file }) => roomOf(file) === room),
       score,
     );
     return `  ${room}: unit ${ratio(of.unit)}, hunt ${ratio(of.hunt)}\n`;
@@ -48,7 +48,7 @@ export function told(judged: readonly Judged[], score: Score): string {
 }
 
 /** What looked at the edit and did not notice it. */
-function survived({ unit, hunt }: Judged): string[] {
+function survived({ unit, hunt }: Checked): string[] {
   const names = [];
   if (unit?.noticed === false) names.push('unit');
   if (hunt?.noticed === false) names.push('hunt');

@@ -1,14 +1,14 @@
-/** Judges drawn edits one by one until the sample is full; what has been judged is kept. */
+/** Checks generated edits one by one until the sample is full; what has been checked is kept. */
 import { Copy } from './copy.ts';
-import { isSetAside, roomOf, type SetAside } from './draw.ts';
-import { failsToo, forget, hunt, type Look, loads, unitTests } from './judge.ts';
 import type { Mutant } from './mutants.ts';
-import type { Judged, Records } from './records.ts';
+import type { Checked, Records } from './records.ts';
 import { editInWords } from './report.ts';
+import { isSetAside, roomOf, type SetAside } from './sample.ts';
+import { failsToo, forget, hunt, type Look, loads, unitTests } from './verdict.ts';
 
 export interface Judging {
   readonly root: string;
-  /** In the order of the draw. */
+  /** In the order of the generate. */
   readonly mutants: readonly Mutant[];
   readonly sample: number;
   readonly setAside: readonly SetAside[];
@@ -22,42 +22,42 @@ export interface Judging {
 }
 
 export interface Outcome {
-  readonly judged: readonly Judged[];
+  readonly checked: readonly Checked[];
   readonly setAside: number;
 }
 
 /** Throws where the unchanged code does not pass: then nothing could be told of an edit. */
-export async function judgeAll(judging: Judging): Promise<Outcome> {
-  const { mutants, sample, records, interrupted, say } = judging;
-  const copy = new Copy(judging.root);
-  const baseline = new Baseline(copy, judging);
-  const judged: Judged[] = [];
+export async function checkAll(checking: Judging): Promise<Outcome> {
+  const { mutants, sample, records, interrupted, say } = checking;
+  const copy = new Copy(checking.root);
+  const baseline = new Baseline(copy, checking);
+  const checked: Checked[] = [];
   let [valid, setAside] = [0, 0];
   try {
     for (const mutant of mutants) {
       if (valid === sample || interrupted.aborted) break;
-      if (isSetAside(mutant, judging.setAside)) {
+      if (isSetAside(mutant, checking.setAside)) {
         setAside += 1;
         continue;
       }
       const known = records.get(mutant.key) ?? null;
       let one = known;
-      if (known === null || lacks(known, judging)) {
-        one = await judge(copy, mutant, known, judging, baseline);
+      if (known === null || lacks(known, checking)) {
+        one = await decide(copy, mutant, known, checking, baseline);
         if (interrupted.aborted) break;
         records.add(one);
       }
-      judged.push(one!);
+      checked.push(one!);
       if (!one!.invalid) valid += 1;
       say(`${valid}/${sample} ${inWords(one!)}`);
     }
   } finally {
     copy.remove();
   }
-  return { judged, setAside };
+  return { checked, setAside };
 }
 
-function lacks(known: Judged, { unit, huntBudgetMs }: Judging): boolean {
+function lacks(known: Checked, { unit, huntBudgetMs }: Judging): boolean {
   if (known.invalid) return false;
   if (unit && known.unit === null) return true;
   // What a shorter hunt found, a longer one finds.
@@ -65,24 +65,24 @@ function lacks(known: Judged, { unit, huntBudgetMs }: Judging): boolean {
   return huntBudgetMs !== null && !enough;
 }
 
-async function judge(
+async function decide(
   copy: Copy,
   mutant: Mutant,
-  known: Judged | null,
-  judging: Judging,
+  known: Checked | null,
+  checking: Judging,
   baseline: Baseline,
-): Promise<Judged> {
-  const { huntBudgetMs, interrupted } = judging;
+): Promise<Checked> {
+  const { huntBudgetMs, interrupted } = checking;
   const { start: _, end: __, ...facts } = mutant;
   const room = roomOf(mutant.file);
-  const limitMs = judging.unit ? await baseline.unitLimitMs(room) : 0;
+  const limitMs = checking.unit ? await baseline.unitLimitMs(room) : 0;
   if (huntBudgetMs !== null) await baseline.holdsInHunts(huntBudgetMs);
-  const judged = await copy.with(mutant, async (): Promise<Judged> => {
+  const checked = await copy.with(mutant, async (): Promise<Checked> => {
     if (!(await loads(copy.folder, mutant.file))) {
       return { ...facts, invalid: true, unit: null, hunt: null };
     }
     let unit: Look | null = known?.unit ?? null;
-    if (judging.unit && unit === null && !interrupted.aborted) {
+    if (checking.unit && unit === null && !interrupted.aborted) {
       unit = await unitTests(copy.folder, room, limitMs);
     }
     let hunted = known?.hunt ?? null;
@@ -91,25 +91,25 @@ async function judge(
     }
     return { ...facts, invalid: false, unit, hunt: hunted };
   });
-  const found = judged.hunt;
-  if (found === null || found === known?.hunt || !found.noticed) return judged;
+  const found = checked.hunt;
+  if (found === null || found === known?.hunt || !found.noticed) return checked;
   const isOurs = await failsToo(copy.folder);
   forget(copy.folder);
-  if (!isOurs) return judged;
+  if (!isOurs) return checked;
   const by = `${found.by}, but so it does without the edit`;
-  return { ...judged, hunt: { ...found, noticed: false, by } };
+  return { ...checked, hunt: { ...found, noticed: false, by } };
 }
 
 /** What the unchanged code does, looked at once: it must pass, and tells how long that takes. */
 class Baseline {
   readonly #copy: Copy;
-  readonly #judging: Judging;
+  readonly #checking: Judging;
   readonly #limits = new Map<string, number>();
   #hunted = false;
 
-  constructor(copy: Copy, judging: Judging) {
+  constructor(copy: Copy, checking: Judging) {
     this.#copy = copy;
-    this.#judging = judging;
+    this.#checking = checking;
   }
 
   async unitLimitMs(room: string): Promise<number> {
@@ -118,9 +118,9 @@ class Baseline {
     const { noticed, by, ms } = await unitTests(this.#copy.folder, room, 600_000);
     this.#expect(!noticed, `test/kafka/${room} fails without any edit: ${by}`);
     const limitMs = 60_000 + 4 * ms;
-    if (this.#judging.interrupted.aborted) return limitMs;
+    if (this.#checking.interrupted.aborted) return limitMs;
     this.#limits.set(room, limitMs);
-    this.#judging.say(`test/kafka/${room} takes ${Math.round(ms / 1000)} s`);
+    this.#checking.say(`test/kafka/${room} takes ${Math.round(ms / 1000)} s`);
     return limitMs;
   }
 
@@ -128,17 +128,17 @@ class Baseline {
     if (this.#hunted) return;
     const { noticed, by } = await hunt(this.#copy.folder, budgetMs);
     this.#expect(!noticed, `a hunt fails without any edit: ${by}`);
-    if (this.#judging.interrupted.aborted) return;
+    if (this.#checking.interrupted.aborted) return;
     this.#hunted = true;
-    this.#judging.say(`a hunt without any edit finds nothing in ${by}`);
+    this.#checking.say(`a hunt without any edit finds nothing in ${by}`);
   }
 
   #expect(holds: boolean, message: string): void {
-    if (!holds && !this.#judging.interrupted.aborted) throw new Error(message);
+    if (!holds && !this.#checking.interrupted.aborted) throw new Error(message);
   }
 }
 
-function inWords(one: Judged): string {
+function inWords(one: Checked): string {
   if (one.invalid) return `invalid: ${editInWords(one)}`;
   const look = (name: string, seen: Look | null): string => {
     if (seen === null) return '';

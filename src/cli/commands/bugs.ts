@@ -1,6 +1,6 @@
 /** `ordeal bugs`: lists the historical bugs, or searches for them. */
-import type { Exhibit } from '../../kafka-suite/bugs/exhibit.ts';
-import { exhibitOf, exhibits } from '../../kafka-suite/bugs/registry.ts';
+import type { HistoricalBug } from '../../kafka-suite/bugs/historical-bug.ts';
+import { historicalBugOf, historicalBugs } from '../../kafka-suite/bugs/registry.ts';
 import { table } from '../../report/format.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { parseCount } from '../../sweep/seeds.ts';
@@ -18,7 +18,7 @@ export interface BugsFlags {
 }
 
 export async function bugs(ids: readonly string[], flags: BugsFlags): Promise<number> {
-  const chosen = ids.length === 0 ? exhibits : ids.map(exhibitNamed);
+  const chosen = ids.length === 0 ? historicalBugs : ids.map(bugNamed);
   if (flags.hunt !== true) {
     process.stdout.write(listing(chosen));
     return exitCode.ok;
@@ -36,16 +36,16 @@ export async function bugs(ids: readonly string[], flags: BugsFlags): Promise<nu
   });
 }
 
-function exhibitNamed(id: string): Exhibit {
-  const exhibit = exhibitOf(id);
-  if (exhibit === undefined) {
-    const known = exhibits.map((one) => one.id).join(', ');
+function bugNamed(id: string): HistoricalBug {
+  const historicalBug = historicalBugOf(id);
+  if (historicalBug === undefined) {
+    const known = historicalBugs.map((one) => one.id).join(', ');
     throw new UsageError(`unknown bug "${id}": expected one of ${known}`);
   }
-  return exhibit;
+  return historicalBug;
 }
 
-function listing(chosen: readonly Exhibit[]): string {
+function listing(chosen: readonly HistoricalBug[]): string {
   const rows = chosen.map(({ id, until, sentence, promise }) => [id, until, sentence, promise]);
   return `${table(['id', 'fixed in', 'what the bug does', 'guarantee it breaks'], rows)}\n`;
 }

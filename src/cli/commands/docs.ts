@@ -10,37 +10,6 @@ const ending = '.md';
 /** The comments around a generated table or phrase. */
 const markers = /\n\n<!-- \/?generated[^>]*>$|<!-- \/?generated[^>]*>/gm;
 
-/** The page that now has the content of each page of earlier versions. */
-export const formerPages: ReadonlyMap<string, string> = new Map([
-  ['internals', 'architecture'],
-  ['configs', 'reference/settings'],
-  ['differences', 'reference/kafka-differences'],
-  ['foreign-code', 'reference/node-runtime'],
-  ['museum', 'reference/bugs'],
-  ['scale', 'reference/ci'],
-  ['scenarios', 'reference/scenario'],
-  ['searching', 'guides/search'],
-  ['seeing-why', 'guides/debug'],
-  ['sweeps', 'guides/search'],
-  ['testing-your-app', 'guides/live-cluster'],
-  ['writing', 'reference/custom-checks'],
-  ['performance', 'results'],
-  ['guides/ci', 'reference/ci'],
-  ['guides/ci-service', 'reference/live'],
-  ['guides/custom-checks', 'reference/custom-checks'],
-  ['guides/own-dependency', 'reference/own-dependency'],
-  ['guides/security', 'reference/security'],
-  ['guides/size-and-change', 'reference/size-and-change'],
-  ['reference/node-modules', 'reference/node-runtime'],
-  ['reference/liveness-probes', 'reference/recovery'],
-  ['reference/real-servers', 'reference/mongodb-and-mysql'],
-  ['reference/ci-service', 'reference/live'],
-  ['reference/guarantees', 'guides/cluster-guarantees'],
-  ['reference/image-cache', 'guides/images'],
-  ['reference/linux', 'reference/process-settings'],
-  ['reference/streams', 'guides/streams'],
-]);
-
 /** The pages and folders in the order of the README's table. */
 const readingOrder: readonly string[] = [
   'getting-started',
@@ -83,11 +52,7 @@ export function docs(page: string | undefined): string {
     return `${table(['page', 'about'], rows)}\n`;
   }
   const given = page.replace(/^docs\//, '').replace(/\.md$/, '');
-  const name =
-    formerPages.get(given) ??
-    pages.find((one) => one === given) ??
-    pages.find((one) => one.endsWith(`/${given}`)) ??
-    [...formerPages].find(([former]) => former.endsWith(`/${given}`))?.[1];
+  const name = pages.find((one) => one === given) ?? pages.find((one) => one.endsWith(`/${given}`));
   if (name === undefined) throw new UsageError(`docs: "${page}" is not one of ${pages.join(', ')}`);
   return read(name).replaceAll(markers, '');
 }

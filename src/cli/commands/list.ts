@@ -1,5 +1,4 @@
 import { table } from '../../report/format.ts';
-import { propertyLabel } from '../../report/text/words.ts';
 import { loadScenario, stockScenarioNames, summaryOf } from '../../sweep/scenarios.ts';
 
 /**
@@ -9,7 +8,7 @@ export async function list(): Promise<string> {
   const loaded = await Promise.all(stockScenarioNames().map(loadScenario));
   const rows = loaded.map(({ scenario }) => [
     scenario.name,
-    scenario.breaks === undefined ? 'no violation' : `violates ${propertyLabel(scenario.breaks)}`,
+    scenario.breaks === undefined ? 'no violation' : `violates ${scenario.breaks}`,
     summaryOf(scenario),
   ]);
   return `${table(['scenario', 'expected result', 'description'], rows)}\n`;

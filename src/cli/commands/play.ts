@@ -1,4 +1,4 @@
-/** `ordeal play`: a cluster under virtual time in a browser, to be struck by hand. */
+/** `ordeal play`: a cluster under virtual time in a browser, to be hit by hand. */
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { playPage } from '../../report/html/play-page.ts';
@@ -39,8 +39,8 @@ export async function play(asked: string, flags: PlayFlags): Promise<number> {
     };
     const assets = await pageAssets();
     const move = async (wanted: PageMove): Promise<object> => {
-      if (!('judge' in wanted)) return ask(wanted);
-      const { result, ...news } = await ask({ judge: folder });
+      if (!('checks' in wanted)) return ask(wanted);
+      const { result, ...news } = await ask({ checks: folder });
       const [violation] = result!.violations;
       const said = violation === undefined ? 'No property was violated.' : headlineOf(violation);
       const details = violation === undefined ? '' : violationInWords(violation);

@@ -106,7 +106,7 @@ function wanted({ only, machine, from, until }: TraceFlags): Wanted {
     record.atUs <= toUs;
 }
 
-/** A fault concerns the machines that it strikes. */
+/** A fault concerns the machines that it hits. */
 const isAbout = (record: TraceRecord, machine: string): boolean =>
   record.is === 'fault' && record.machines?.includes(machine) === true;
 

@@ -62,6 +62,6 @@ export async function serveUnderControl(
     process.stdout.write(`control at ${door.url}\n`);
     process.stdout.write(`data in ${cluster.directory}; press Ctrl-C to stop\n`);
     const ever = 2 ** 31 - 1;
-    live.waitFor({ isWhole: true }, ever).then(() => process.stdout.write('ready\n'));
+    live.waitFor({ isHealthy: true }, ever).then(() => process.stdout.write('ready\n'));
   });
 }

@@ -58,10 +58,10 @@ export class Partitioner {
 
   /** Tries a second time if the first partition has no leader. */
   #random(topic: TopicInfo): number {
-    const draw = (): number =>
+    const generate = (): number =>
       this.#host.random.stream('librdkafka/partitioner').int(topic.partitions.length);
-    const first = draw();
-    return hasLeader(topic, first) ? first : draw();
+    const first = generate();
+    return hasLeader(topic, first) ? first : generate();
   }
 }
 

@@ -37,8 +37,8 @@ function addressOf(entry: string): Address {
 }
 
 /** The binding decides which errors are fatal, so our client must stay able to abort. */
-const judgeTransactionError = (code: number): TransactionVerdict =>
-  clientRules.judgeTransactionError(code) === 'passes' ? 'passes' : 'abortable';
+const checkTransactionError = (code: number): TransactionVerdict =>
+  clientRules.checkTransactionError(code) === 'passes' ? 'passes' : 'abortable';
 
 export function clientOptions(settings: Settings, role: Role): Omit<ClientOptions, 'host'> {
   const { global } = settings;
@@ -64,7 +64,7 @@ export function clientOptions(settings: Settings, role: Role): Omit<ClientOption
     allowAutoTopicCreation: global.isGiven('allow.auto.create.topics')
       ? values['allow.auto.create.topics']
       : role === 'producer',
-    rules: { ...clientRules, judgeTransactionError },
+    rules: { ...clientRules, checkTransactionError },
   };
 }
 

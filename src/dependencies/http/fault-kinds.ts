@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { BaseFaultContext } from '../../harness/faults/context.ts';
 import type { ActiveFault, Injection } from '../../harness/faults/kind.ts';
 import type { MachineProfile } from '../../harness/faults/topology.ts';
@@ -29,7 +29,7 @@ export const httpError = kindWith<Shared>()({
   onClients: 'own',
   fields: { ...fields, status: z.int().min(400).max(599).default(503) },
   generate: (random) => ({
-    status: drawOne([429, 500, 502, 503], random),
+    status: pickOne([429, 500, 502, 503], random),
     requests: 1 + random.int(4),
   }),
   unsupported,

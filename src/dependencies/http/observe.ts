@@ -59,8 +59,8 @@ export function recordAttempt(
 /** Fewer failures at the end can be chance. */
 const leastUnserved = 5;
 
-/** `isJudged`: a wait for recovery has run out, and its own check reports the route. */
-export function checkRequests(context: ServiceContext, isJudged = false): void {
+/** `isChecked`: a wait for recovery has run out, and its own check reports the route. */
+export function checkRequests(context: ServiceContext, isChecked = false): void {
   const { loads, effects, findings } = context;
   const faults = context.disturbances(0, context.now());
   const healedUs = faults.length === 0 ? Infinity : Math.max(...faults.map(({ toUs }) => toUs));
@@ -81,7 +81,7 @@ export function checkRequests(context: ServiceContext, isJudged = false): void {
       findings.warnings.add('request-not-accepted', subject, message, failed.length);
       const late = all.filter(({ sentUs }) => sentUs > healedUs);
       if (
-        isJudged ||
+        isChecked ||
         late.length < leastUnserved ||
         late.some(({ response }) => response && response.status < 500)
       )

@@ -4,7 +4,7 @@ import type { Connection, Listener, Network } from '../../host/network.ts';
 import { kindWith } from '../../services/faults/kind.ts';
 import type { ServiceTrial } from '../../services/machines/trial.ts';
 
-export const warmRestart = kindWith<ServiceTrial['arena']>()({
+export const warmRestart = kindWith<ServiceTrial['faultContext']>()({
   name: 'warm-restart',
   description:
     'the Redis stand-in closes its connections, and refuses new ones until the fault ends. ' +

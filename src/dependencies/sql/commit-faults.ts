@@ -14,7 +14,7 @@ function unsupported(
   return `${name} has no SQL commits: target a postgres() or mysql() machine`;
 }
 
-export const lostCommitResponse = kindWith<ServiceTrial['arena']>()({
+export const lostCommitResponse = kindWith<ServiceTrial['faultContext']>()({
   name: 'lost-commit-response',
   description:
     'the next `responses` SQL transactions that write are committed, and their connections are reset before the response. The target is a SQL database, or a service that uses one',
@@ -35,7 +35,7 @@ export const lostCommitResponse = kindWith<ServiceTrial['arena']>()({
   messages: { responsesLost: 'lost the responses to % commits' },
 });
 
-export const slowCommit = kindWith<ServiceTrial['arena']>()({
+export const slowCommit = kindWith<ServiceTrial['faultContext']>()({
   name: 'slow-commit',
   description:
     'one in `oneIn` SQL transactions that write stays open for `holdMs` before it commits, while others continue. The target is a SQL database, or a service that uses one',

@@ -18,8 +18,8 @@ export const unhandledException = {
   say: (c: { machine: string; message: string }) => `${c.machine} threw: ${c.message}`,
 } as const satisfies BaseProperty<never>;
 
-export const neverSpins = {
-  name: 'never-spins',
+export const noBusyLoop = {
+  name: 'no-busy-loop',
   sentence: 'a process ran an endless loop that blocked all its other work',
   risk: 'a process runs Node code from the scenario or from npm',
   say: (c: { machine: string }) =>

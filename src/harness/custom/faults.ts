@@ -1,9 +1,9 @@
 /** The targets of a custom system, and the generation and validation of its faults. */
 
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { BaseFault } from '../faults/fields.ts';
-import { client, lastStruck, node, whoWasSeen } from '../faults/targets/single.ts';
+import { client, node, previousTarget, whoWasSeen } from '../faults/targets/single.ts';
 import type { BaseCast, BaseStage, BaseTarget } from '../faults/targets/target.ts';
 import { plainTarget } from '../faults/targets/target.ts';
 import type { Targets } from '../faults/targets/targets.ts';
@@ -26,14 +26,14 @@ export function targetsOfSystem(
     plainTarget(form, {
       means: form,
       many: true,
-      drawn: true,
+      generated: true,
       resolve,
       candidates: ({ nodes }) => nodes,
     });
   return targetsOf([
     ...roles.map((role) => nodesOf(role, () => whoIs(role))),
-    nodesOf('all nodes', ({ roster }) => roster.nodes),
-    ...[node, client, lastStruck, whoWasSeen],
+    nodesOf('all nodes', ({ topology }) => topology.nodes),
+    ...[node, client, previousTarget, whoWasSeen],
   ]);
 }
 
@@ -57,19 +57,19 @@ export function generateFaults(scenario: SystemScenario, random: RandomStream): 
   const step = (): number => Math.floor(everyMs / 2) + random.int(everyMs);
   const generated: BaseFault[] = [];
   for (let atMs = step(); atMs < phases.chaosMs; atMs += step()) {
-    const kind = generalKinds.get(drawOne(some.length > 0 ? some : kinds, random))!;
+    const kind = generalKinds.get(pickOne(some.length > 0 ? some : kinds, random))!;
     const isTriggered = events.length > 0 && random.int(3) === 0;
     const when = isTriggered
-      ? { seen: drawOne(events, random), nth: 1 + random.int(4) }
+      ? { event: pickOne(events, random), nth: 1 + random.int(4) }
       : undefined;
     const isOnSubject = isTriggered && targets === undefined && random.int(2) === 0;
     const choices = targets ?? [...topologyOf(definition, config).nodes, ...roles];
-    const target = isOnSubject ? whoWasSeen.form : drawOne(choices, random);
+    const target = isOnSubject ? whoWasSeen.form : pickOne(choices, random);
     const durationMs = Math.min(
       shortest + random.int(longest - shortest + 1),
       phases.chaosMs - atMs,
     );
-    const fault = { kind: kind.name, ...kind.draw(random), atMs, target, durationMs };
+    const fault = { kind: kind.name, ...kind.generate(random), atMs, target, durationMs };
     generated.push(generalFaultSchema.parse({ ...fault, ...(when && { when }) }));
   }
   return generated;
@@ -82,15 +82,15 @@ export function faultProblems(
   path: string,
 ): string[] {
   const { definition } = scenario.system;
-  const roster = topologyOf(definition, scenario.config);
-  const machines = [...roster.nodes, ...roster.clients];
+  const topology = topologyOf(definition, scenario.config);
+  const machines = [...topology.nodes, ...topology.clients];
   const { targetProblem } = targetsOfSystem(definition);
   return faults.flatMap(({ target, when, needs }, at) => {
     const problems = {
-      target: targetProblem(target, { roster }),
+      target: targetProblem(target, { topology }),
       needs: needs === 'nothing' ? null : "it applies to Kafka only: use the system's whyUnsafe",
       'when.event':
-        when === undefined || definition.events.includes(when.seen)
+        when === undefined || definition.events.includes(when.event)
           ? null
           : `expected one of ${definition.events.join(', ')}`,
       'when.of':

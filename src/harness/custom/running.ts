@@ -84,7 +84,7 @@ function faultRules(
   instance: SystemInstance<EventFacts>,
   context: BaseFaultContext,
 ): FaultRules {
-  const roster = context.topology;
+  const topology = context.topology;
   const { resolveTarget, formOf } = targetsOfSystem(
     definition,
     (role) => instance.whoIs?.(role) ?? [],
@@ -101,14 +101,14 @@ function faultRules(
     },
     isCustom: () => false,
     complete: (fault) => generalFaultSchema.parse(fault),
-    resolve: (target, stage) => resolveTarget(target, { ...stage, roster }),
-    place: (fault, machines) => place(kindOf(fault), fault, machines, roster),
-    formOf: (target) => formOf(target, roster),
+    resolve: (target, stage) => resolveTarget(target, { ...stage, topology }),
+    place: (fault, machines) => place(kindOf(fault), fault, machines, topology),
+    formOf: (target) => formOf(target, topology),
     canTrigger: () => true,
-    watch({ seen, of, nth }) {
+    watch({ event: awaited, of, nth }) {
       let count = 0;
       return ({ kind, by }: SystemEvent) =>
-        kind === seen && (of ?? by) === by && ++count === nth ? { seen: [by] } : null;
+        kind === awaited && (of ?? by) === by && ++count === nth ? { seen: [by] } : null;
     },
   };
 }

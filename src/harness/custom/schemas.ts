@@ -17,11 +17,8 @@ import {
 import type { System } from '../system.ts';
 import type { AnyDefinition } from './definition.ts';
 
-/** `cut-link` is only a former name. */
 export const generalKinds = new Map<string, Kind>(
-  Object.values(general).flatMap((kind) =>
-    kind === general.cutLink ? [] : [[kind.name, kind as unknown as Kind]],
-  ),
+  Object.values(general).map((kind) => [kind.name, kind as unknown as Kind]),
 );
 
 const kindName = z.enum([...generalKinds.keys()].sort());

@@ -17,7 +17,7 @@ import { customPlanSchema, customScenarioSchema } from './schemas.ts';
 export const customSearch: SearchRules = {
   shapeOf: ({ scenario, config }: CustomPlan) => JSON.stringify([scenario, config]),
   vary(plan, other, random) {
-    const events = [...plan.faults, ...other.faults].flatMap(({ when }) => when?.seen ?? []);
+    const events = [...plan.faults, ...other.faults].flatMap(({ when }) => when?.event ?? []);
     return { ...plan, faults: varyFaults(plan, other, random, () => events) };
   },
   shrinkPasses: [...coarsePasses, ...finePasses],
@@ -89,11 +89,11 @@ export function systemScenario(input: SystemScenarioInput): SystemScenario {
     everyMs = Infinity,
     durationMs: [shortest, longest] = [0, 0],
   } = faults.random ?? {};
-  const roster = topologyOf(definition, scenario.config);
+  const topology = topologyOf(definition, scenario.config);
   const problems = [
     ...faultProblems(scenario, faults.script, 'faults.script'),
     ...targets.flatMap((target, at) => {
-      const problem = targetsOfSystem(definition).targetProblem(target, { roster });
+      const problem = targetsOfSystem(definition).targetProblem(target, { topology });
       return problem === null ? [] : [`faults.random.targets.${at}: ${problem}`];
     }),
     ...[breaks ?? [], mayBreak]

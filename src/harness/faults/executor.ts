@@ -1,7 +1,7 @@
 /**
- * Carries out a plan: each fault strikes at its time or when its trigger is seen, ends after its
- * duration, and is reported with whom it struck and what it did. A fault whose needs are not met
- * when its time comes is withheld, unless `waitMs` lets it wait for them.
+ * Carries out a plan: each fault hits at its time or when its trigger is seen, ends after its
+ * duration, and is reported with whom it hit and what it did. A fault whose needs are not met
+ * when its time comes is skipped, unless `waitMs` lets it wait for them.
  */
 
 import { microsToMs, msToMicros } from '../../base/time.ts';
@@ -26,16 +26,16 @@ export interface BaseFaultReport {
   /** As planned: a machine or a role. */
   readonly target: string;
   /** The affected machines, with counters of the effect on each. Empty if it was skipped. */
-  readonly struck: readonly { readonly machine: string; readonly effect: Effect }[];
+  readonly affected: readonly { readonly machine: string; readonly effect: Effect }[];
   /** Why it was skipped; null if it was injected. */
-  readonly withheld: string | null;
+  readonly skipped: string | null;
   readonly tookEffect: boolean;
   /** The effect at which an `at-effect` fault acted. */
   readonly operation?: string;
   /** The part of the service mix that it belongs to, which `faults.service.without` can name. */
   readonly mixPart?: string;
   /** The `messages` of a custom kind. */
-  readonly words?: Kind['words'];
+  readonly words?: Kind['messages'];
 }
 
 const timesOf = ({
@@ -46,13 +46,13 @@ const timesOf = ({
   ...(beganUs < atUs && { beganAt: microsToMs(beganUs) }),
 });
 
-interface Strike {
+interface InjectionState {
   readonly id: number;
   readonly fault: BaseFault;
   readonly atMs: number;
-  readonly struck: readonly { readonly machine: string; readonly active: ActiveFault }[];
+  readonly started: readonly { readonly machine: string; readonly active: ActiveFault }[];
   readonly placed: Placement;
-  readonly withheld: string | null;
+  readonly skipped: string | null;
 }
 
 /** A fault that waits to see its trigger. */
@@ -66,7 +66,7 @@ interface Armed {
 /** What a trace is told of a fault. */
 export interface FaultFact {
   readonly is: 'fault';
-  readonly step: 'strikes' | 'ends' | 'withheld';
+  readonly step: 'begins' | 'ends' | 'skipped';
   /** What a kind that has several actions does now. */
   readonly action?: string;
   /** Its index in the plan. */
@@ -75,8 +75,8 @@ export interface FaultFact {
   readonly target: string;
   readonly machines?: readonly string[];
   readonly durationMs?: number;
-  /** Why it does not strike. */
-  readonly withheld?: string;
+  /** Why it is not injected. */
+  readonly skipped?: string;
 }
 
 const faultFact = (
@@ -97,12 +97,12 @@ export class FaultExecutor {
   readonly timetable: Timetable;
   readonly #rules: FaultRules;
   readonly #world: World;
-  readonly #strikes: Strike[] = [];
-  readonly #inForce = new Set<Strike>();
+  readonly #injections: InjectionState[] = [];
+  readonly #inForce = new Set<InjectionState>();
   /** Faults that are due and wait until they apply, by their index in the plan. */
   readonly #waiting = new Map<number, { readonly fault: BaseFault; cancel(): void }>();
   #armed: Armed[] = [];
-  #lastStruck: readonly string[] = [];
+  #previousTarget: readonly string[] = [];
   #over = false;
 
   constructor(rules: FaultRules) {
@@ -111,7 +111,7 @@ export class FaultExecutor {
     this.timetable = new Timetable(this.#world, (fault) => rules.awaitsRecovery?.(fault) === true);
   }
 
-  /** Schedules all faults, counted from now, but for those struck by hand. */
+  /** Schedules all faults, counted from now, except those that are injected manually. */
   begin(faults: readonly BaseFault[]): void {
     for (const [id, planned] of faults.entries()) {
       if (planned.byHand === true) continue;
@@ -121,7 +121,7 @@ export class FaultExecutor {
     }
   }
 
-  /** Strikes at once, between two events, unless it is withheld. */
+  /** Injects a fault at once, between two events, unless it is skipped. */
   injectManually(id: number, planned: BaseFault): void {
     this.#due(id, this.#rules.complete(planned));
   }
@@ -142,32 +142,30 @@ export class FaultExecutor {
     this.#world.schedule(msToMicros(afterMs), label, () => this.#due(id, fault, subjects));
   }
 
-  /** Ends whatever is still in force; from now on nothing strikes. */
+  /** Ends whatever is still in force; from now on nothing hits. */
   endAll(): void {
     this.#over = true;
     for (const { id, fault } of this.timetable.close())
-      this.#withhold(id, fault, -1, 'a service had not recovered from an earlier fault');
+      this.#skip(id, fault, -1, 'a service had not recovered from an earlier fault');
     for (const { id, fault } of this.#armed) {
-      const when = fault.when!;
-      const event = this.#rules.names?.current(when.seen) ?? when.seen;
-      this.#withhold(id, fault, -1, triggerNeverFired(when, event));
+      this.#skip(id, fault, -1, triggerNeverFired(fault.when!));
     }
     this.#armed = [];
     for (const [id, { fault, cancel }] of this.#waiting) {
       cancel();
-      this.#withhold(id, fault, -1, 'the chaos phase ended while it waited');
+      this.#skip(id, fault, -1, 'the chaos phase ended while it waited');
     }
     this.#waiting.clear();
-    for (const strike of [...this.#inForce]) this.#end(strike);
+    for (const injection of [...this.#inForce]) this.#end(injection);
   }
 
   reports(): BaseFaultReport[] {
-    return this.#strikes.flatMap(({ id, fault, atMs, struck, placed, withheld }) => {
+    return this.#injections.flatMap(({ id, fault, atMs, started, placed, skipped }) => {
       const effects = placed.affected.map((machine) => {
-        const { active } = struck.find((one) => one.machine === machine)!;
+        const { active } = started.find((one) => one.machine === machine)!;
         return { machine, effect: active.effect() };
       });
-      const acted = struck[0]?.active.acted?.();
+      const acted = started[0]?.active.acted?.();
       const report: BaseFaultReport = {
         id,
         kind: fault.kind,
@@ -175,19 +173,19 @@ export class FaultExecutor {
         ...(acted && { ...timesOf(acted), operation: acted.operation }),
         target: fault.target,
         ...(fault.mixPart && { mixPart: fault.mixPart }),
-        struck: effects,
-        withheld,
+        affected: effects,
+        skipped,
         tookEffect: effects.some(({ effect }) => Object.values(effect).some((n) => n !== 0)),
-        ...(this.#rules.isCustom(fault) ? { words: this.#rules.kindOf(fault).words } : {}),
+        ...(this.#rules.isCustom(fault) ? { words: this.#rules.kindOf(fault).messages } : {}),
       };
-      const turns = struck[0]?.active.turns?.() ?? [];
+      const turns = started[0]?.active.turns?.() ?? [];
       if (turns.length === 0) return report;
       return turns.map(({ machine, effect, operation, mixPart, ...times }) => ({
         ...report,
         ...(mixPart && { mixPart }),
         ...timesOf(times),
         ...(operation !== undefined && { operation }),
-        struck: [{ machine, effect }],
+        affected: [{ machine, effect }],
         tookEffect: true,
       }));
     });
@@ -199,7 +197,7 @@ export class FaultExecutor {
   }
 
   #stored(name: string): string {
-    return this.#rules.names?.stored(name) ?? name;
+    return this.#rules.labelOf?.(name) ?? name;
   }
 
   #begin(id: number, fault: BaseFault): void {
@@ -213,21 +211,21 @@ export class FaultExecutor {
 
   #due(id: number, fault: BaseFault, seen: TriggerSubjects = { seen: [] }): void {
     if (this.#over) return;
-    const subjects = { lastStruck: this.#lastStruck, ...seen };
+    const subjects = { previousTarget: this.#previousTarget, ...seen };
     const cancel = whenApplicable(this.#rules, fault, subjects, () => {
       this.#waiting.delete(id);
-      this.#strike(id, fault, subjects);
+      this.#inject(id, fault, subjects);
     });
     if (cancel !== null) this.#waiting.set(id, { fault, cancel });
   }
 
-  #strike(id: number, fault: BaseFault, subjects: Subjects): void {
+  #inject(id: number, fault: BaseFault, subjects: Subjects): void {
     const rules = this.#rules;
     const { context, budget } = rules;
     const { world } = context;
     const atMs = microsToMs(world.now);
     if (rules.isCutOff?.(fault)) {
-      this.#withhold(id, fault, atMs, 'the control has no fault from this time on');
+      this.#skip(id, fault, atMs, 'the control has no fault from this time on');
       return;
     }
     const machines = rules.resolve(fault.target, subjects);
@@ -237,39 +235,40 @@ export class FaultExecutor {
       counted.length === 0
         ? { label: 'nobody has that role', reason: reason! }
         : budget.unmetNeed(fault, counted);
-    const skipped = (withheld: string) => () => faultFact('withheld', id, fault, { withheld });
+    const skipped = (why: string) => () => faultFact('skipped', id, fault, { skipped: why });
     if (skip !== null) {
       world.note('fault withheld', `${this.#label(fault)}: ${skip.label}`, skipped(skip.reason));
-      this.#withhold(id, fault, atMs, skip.reason);
+      this.#skip(id, fault, atMs, skip.reason);
       return;
     }
     const { durationMs } = fault;
-    const strikes = rules.kindOf(fault).waits
+    const begins = rules.kindOf(fault).waits
       ? undefined
-      : () => faultFact('strikes', id, fault, { machines: affected, durationMs });
+      : () => faultFact('begins', id, fault, { machines: affected, durationMs });
     world.note(
       'fault',
       `${this.#label(fault)} (${counted.join(', ')}) for ${durationMs} ms`,
-      reason === null ? strikes : skipped(reason),
+      reason === null ? begins : skipped(reason),
     );
-    this.#lastStruck = counted;
-    const struck = injected.map((name) => {
-      const strike = {
+    this.#previousTarget = counted;
+    const started = injected.map((name) => {
+      const injection = {
         fault,
         machine: world.machine(name),
         machines: counted,
         context,
-        arena: context,
         announce: (forMs: number, action?: string) =>
           this.#announce(id, fault, name, forMs, action),
       };
-      return { machine: name, active: rules.kindOf(fault).strike(strike) };
+      return { machine: name, active: rules.kindOf(fault).inject(injection) };
     });
-    const strike: Strike = { id, fault, atMs, struck, placed, withheld: reason };
-    this.#strikes.push(strike);
-    this.#inForce.add(strike);
-    budget.struck?.(fault, counted);
-    world.schedule(msToMicros(durationMs), `end of ${this.#label(fault)}`, () => this.#end(strike));
+    const injection: InjectionState = { id, fault, atMs, started, placed, skipped: reason };
+    this.#injections.push(injection);
+    this.#inForce.add(injection);
+    budget.injected?.(fault, counted);
+    world.schedule(msToMicros(durationMs), `end of ${this.#label(fault)}`, () =>
+      this.#end(injection),
+    );
   }
 
   #announce(
@@ -281,18 +280,18 @@ export class FaultExecutor {
   ): () => void {
     const machines = [machine];
     this.#world.tell(machine, () =>
-      faultFact('strikes', id, fault, { machines, durationMs, ...(action && { action }) }),
+      faultFact('begins', id, fault, { machines, durationMs, ...(action && { action }) }),
     );
     return () => this.#world.tell(machine, () => faultFact('ends', id, fault, { machines }));
   }
 
-  #withhold(id: number, fault: BaseFault, atMs: number, withheld: string): void {
-    this.#strikes.push({ id, fault, atMs, struck: [], placed: nowhere, withheld });
+  #skip(id: number, fault: BaseFault, atMs: number, skipped: string): void {
+    this.#injections.push({ id, fault, atMs, started: [], placed: nowhere, skipped });
   }
 
-  #end(strike: Strike): void {
-    if (!this.#inForce.delete(strike)) return;
-    const { id, fault, placed } = strike;
+  #end(injection: InjectionState): void {
+    if (!this.#inForce.delete(injection)) return;
+    const { id, fault, placed } = injection;
     const { counted, affected: machines } = placed;
     this.#world.note(
       'fault ends',
@@ -301,7 +300,7 @@ export class FaultExecutor {
         ? undefined
         : () => faultFact('ends', id, fault, { machines }),
     );
-    for (const { active } of strike.struck) active.end();
-    this.#rules.budget.ended?.(strike.fault);
+    for (const { active } of injection.started) active.end();
+    this.#rules.budget.ended?.(injection.fault);
   }
 }

@@ -1,24 +1,25 @@
 /**
- * What every fault of a plan has, whatever its kind: when it strikes, whom, for how long, and what
- * it needs of the budget. A fault strikes at a time or, with `when`, after something was seen.
+ * What every fault of a plan has, whatever its kind: when it hits, whom, for how long, and what
+ * it needs of the budget. A fault hits at a time or, with `when`, after something was seen.
  */
 import * as z from 'zod';
-import { triggerSchemas } from './trigger.ts';
+import { triggerSchemaOf } from './trigger.ts';
 
-const { whenSchema } = triggerSchemas(z.string().min(1).max(100), 'the name of an event');
+const whenSchema = triggerSchemaOf(z.string().min(1).max(100));
 
 /** Half a day to begin in and half a day to last: chaos is over within a day of virtual time. */
 const time = z.int().min(0).max(43_200_000);
 
-/** `whole` is the former name of `healthy`. */
 export const needsField = z
-  .enum(['nothing', 'recovered', 'copy', 'healthy', 'whole'], {
+  .enum(['nothing', 'recovered', 'copy', 'healthy'], {
     error: 'expected nothing, recovered, copy or healthy',
   })
   .default('nothing');
 
 export const baseFields = {
-  /** Milliseconds since the chaos phase began. With `when`, the time at which the trigger is armed. */
+  /**
+   * Milliseconds since the chaos phase began. With `when`, the time at which the trigger is armed.
+   */
   atMs: time.default(0),
   /** Injects the fault after an event instead of at a fixed time. */
   when: whenSchema.optional(),
@@ -44,8 +45,8 @@ export const baseFields = {
   byHand: z.literal(true).optional(),
   /**
    * A precondition; the fault is skipped if it does not hold. `copy`: another in-sync replica has
-   * each of the target's records. `recovered`: no destroyed data is still being recovered, or `copy`
-   * holds. `healthy`: all nodes are up and all partitions are fully replicated.
+   * each of the target's records. `recovered`: no destroyed data is still being recovered, or
+   * `copy` holds. `healthy`: all nodes are up and all partitions are fully replicated.
    */
   needs: needsField,
 };

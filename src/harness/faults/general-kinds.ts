@@ -9,7 +9,7 @@ export { flappingLink } from './kinds/flapping-link.ts';
 export { fullDisk } from './kinds/full-disk.ts';
 export { ignoredSync } from './kinds/ignored-sync.ts';
 export { isolate } from './kinds/isolate.ts';
-export { cutLink, linkPartition } from './kinds/link-partition.ts';
+export { linkPartition } from './kinds/link-partition.ts';
 export { majorityRing } from './kinds/majority-ring.ts';
 export { oneWayPartition } from './kinds/one-way-partition.ts';
 export { pause } from './kinds/pause.ts';

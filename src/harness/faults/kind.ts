@@ -45,8 +45,6 @@ export interface Injection<Fault, Context = BaseFaultContext> {
   readonly context: Context;
   /** For a kind that `waits`: tells the trace that it acts now. Call the result when it stops. */
   readonly announce?: (durationMs: number, action?: string) => () => void;
-  /** @deprecated Use `context`. */
-  readonly arena: Context;
 }
 
 /** How seeds and the fault budget treat a kind. */
@@ -95,18 +93,6 @@ export interface KindInput<Name extends string, F extends z.ZodRawShape, Fault, 
   inject?(injection: Injection<Fault, Context>): ActiveFault;
   /** A message for each counter of the effect. `%` stands for the count. */
   readonly messages?: Messages;
-  /** @deprecated Use `description`. */
-  readonly does?: string;
-  /** @deprecated Use `story`. */
-  readonly seen?: string;
-  /** @deprecated Use `notGenerated`. */
-  readonly notDrawn?: string;
-  /** @deprecated Use `generate`. */
-  draw?(random: RandomStream, api?: string): Parameters<F>;
-  /** @deprecated Use `inject`. */
-  strike?(injection: Injection<Fault, Context>): ActiveFault;
-  /** @deprecated Use `messages`. */
-  readonly words?: Messages;
 }
 
 export type SchemaOf<
@@ -127,12 +113,12 @@ export interface Kind<
 > extends Described<Fault> {
   readonly name: Name;
   readonly fields: F;
-  readonly does: string;
-  readonly seen?: string;
-  readonly notDrawn?: string;
-  readonly words: Messages;
-  draw(random: RandomStream, api?: string): Parameters<F>;
-  strike(injection: Injection<Fault, Context>): ActiveFault;
+  readonly description: string;
+  readonly story?: string;
+  readonly notGenerated?: string;
+  readonly messages: Messages;
+  generate(random: RandomStream, api?: string): Parameters<F>;
+  inject(injection: Injection<Fault, Context>): ActiveFault;
 }
 
 /** Defines a fault kind for any system. Throws a TypeError if `inject` is missing. */
@@ -142,29 +128,19 @@ export function baseKind<
   Fault = FaultOf<Name, F>,
   Context = BaseFaultContext,
 >(kind: KindInput<Name, F, NoInfer<Fault>, NoInfer<Context>>): Kind<Name, F, Fault, Context> {
-  const { description, story, notGenerated, generate, inject, messages, ...rest } = kind;
-  const start = inject ?? kind.strike;
-  if (typeof start !== 'function')
+  const { description = kind.name, generate = () => ({}), inject, messages = {} } = kind;
+  if (typeof inject !== 'function')
     throw new TypeError(`fault kind "${kind.name}": inject must be a function`);
-  const defined: Kind<Name, F, Fault, Context> = {
-    ...rest,
-    does: description ?? kind.does ?? kind.name,
-    ...(story === undefined ? {} : { seen: story }),
-    ...(notGenerated === undefined ? {} : { notDrawn: notGenerated }),
-    words: messages ?? kind.words ?? {},
-    draw: generate ?? kind.draw ?? (() => ({})),
-    strike: (injection) => start.call({ ...kind, ...defined }, injection),
-  };
-  return defined;
+  return { ...kind, description, messages, generate, inject };
 }
 
 export const isFaultKind = (given: unknown): boolean =>
-  typeof (given as Kind | null)?.strike === 'function' &&
+  typeof (given as Kind | null)?.inject === 'function' &&
   (given as { schema?: unknown }).schema instanceof z.ZodType;
 
 /** `cut the power, lost 3 writes`: an effect in its kind's messages; empty if there was none. */
-export function effectInWords({ words }: Pick<Kind, 'words'>, effect: Effect): string {
-  return Object.entries(words)
+export function effectInWords({ messages }: Pick<Kind, 'messages'>, effect: Effect): string {
+  return Object.entries(messages)
     .filter(([name]) => (effect[name] ?? 0) !== 0)
     .map(([name, phrase]) => phrase.replace('%', String(effect[name])))
     .join(', ');

@@ -13,9 +13,9 @@ export function unsupportedOn(
   kind: Pick<Kind, 'unsupported'>,
   fault: BaseFault,
   machine: string,
-  roster: Topology,
+  topology: Topology,
 ): string | null {
-  return kind.unsupported?.(fault, profileOf(machine, roster), roster) ?? null;
+  return kind.unsupported?.(fault, profileOf(machine, topology), topology) ?? null;
 }
 
 export interface Placement {
@@ -37,12 +37,13 @@ export function place(
   kind: Pick<Kind, 'unsupported'>,
   fault: BaseFault,
   machines: readonly string[],
-  roster: Topology,
+  topology: Topology,
 ): Placement {
-  const reasonOf = (machine: string): string | null => unsupportedOn(kind, fault, machine, roster);
+  const reasonOf = (machine: string): string | null =>
+    unsupportedOn(kind, fault, machine, topology);
   const affected = machines.filter((machine) => reasonOf(machine) === null);
   const reason = affected.length === 0 ? reasonOf(machines[0]!) : null;
-  const isOnNodes = isNode(profileOf(machines[0]!, roster));
+  const isOnNodes = isNode(profileOf(machines[0]!, topology));
   if (isOnNodes) return { counted: machines, injected: machines, affected, reason };
   return { counted: affected, injected: affected, affected, reason };
 }

@@ -18,7 +18,7 @@ export interface Skip {
 /** Skips faults that the system is not meant to survive in its current state. */
 export interface FaultBudget {
   unmetNeed(fault: BaseFault, machines: readonly string[]): Skip | null;
-  struck?(fault: BaseFault, machines: readonly string[]): void;
+  injected?(fault: BaseFault, machines: readonly string[]): void;
   ended?(fault: BaseFault): void;
 }
 
@@ -28,12 +28,12 @@ export type TriggerSubjects = Pick<BaseStage, 'seen' | 'asked'>;
 export interface FaultRules {
   readonly context: BaseFaultContext;
   readonly budget: FaultBudget;
-  kindOf(fault: BaseFault): Pick<Kind, 'strike' | 'words' | 'harm' | 'waits'>;
+  kindOf(fault: BaseFault): Pick<Kind, 'inject' | 'messages' | 'harm' | 'waits'>;
   /** Whether the scenario defines the kind. Results then include its messages. */
   isCustom(fault: BaseFault): boolean;
   /** Fills in the defaults of the fault's kind. */
   complete(fault: BaseFault): BaseFault;
-  resolve(target: string, stage: Omit<BaseStage, 'roster'>): readonly string[];
+  resolve(target: string, stage: Omit<BaseStage, 'topology'>): readonly string[];
   place(fault: BaseFault, machines: readonly string[]): Placement;
   /**
    * For a fault that acts on single requests: calls `inject` just before one of `machines` handles
@@ -54,6 +54,6 @@ export interface FaultRules {
   watch(trigger: BaseTrigger): (event: never) => TriggerSubjects | null;
   /** The form of a target, for coverage. */
   formOf(target: string): string;
-  /** For renamed kinds, targets and events: the name in digests, and the name to show. */
-  readonly names?: { stored(name: string): string; current(name: string): string };
+  /** The name of a kind or target in digests. */
+  labelOf?(name: string): string;
 }

@@ -11,7 +11,7 @@ import type { FaultRules } from './rules.ts';
 import type { BaseStage } from './targets/target.ts';
 
 /** What the targets `previous target`, `trigger node` and `trigger client` mean for one fault. */
-export type Subjects = Omit<BaseStage, 'roster'>;
+export type Subjects = Omit<BaseStage, 'topology'>;
 
 const retryUs = msToMicros(100);
 

@@ -32,7 +32,7 @@ export interface Finished {
 }
 
 export const execute = async (trial: Trial): Promise<BaseOutcome> =>
-  judge(await finish(trial), generalGaps(trial));
+  decide(await finish(trial), generalGaps(trial));
 
 export async function finish(trial: Trial): Promise<Finished> {
   const endCount = trial.options.coverage?.begin();
@@ -94,7 +94,7 @@ function gather(trial: Trial, unfinished: string | null): Finished {
 }
 
 /** Pass `gaps` only for the reported trial, so that `complete` does not affect its controls. */
-export function judge({ trial, facts, measured }: Finished, gaps?: readonly Gap[]): BaseOutcome {
+export function decide({ trial, facts, measured }: Finished, gaps?: readonly Gap[]): BaseOutcome {
   const { system, world, checks, running } = trial;
   const { breaks, mayBreak, acceptGaps } = trial.scenario;
   const complete = gaps && (trial.options.complete ?? trial.scenario.complete ?? true);
@@ -106,7 +106,6 @@ export function judge({ trial, facts, measured }: Finished, gaps?: readonly Gap[
     doubted,
     complete,
     acceptGaps,
-    labelOf: system.labelOf,
   };
   const { verdict, reason, violations, suspicions, excused, needsStrict, ...completeness } =
     verdictOf({ ...facts, gaps }, expectations);

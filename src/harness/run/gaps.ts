@@ -18,9 +18,9 @@ function idleFaults(trial: Trial): Gap[] {
     const own = reports.filter((one) => one.id === id);
     if (!scripted.has(JSON.stringify(fault)) || own.some(({ tookEffect }) => tookEffect)) return [];
     const why = own[0]
-      ? (own[0].withheld ?? 'it met nothing to act on')
+      ? (own[0].skipped ?? 'it met nothing to act on')
       : 'the chaos phase ended before it was due';
-    const kind = trial.running.faults.names?.current(fault.kind) ?? fault.kind;
+    const { kind } = fault;
     return {
       name: faultWithoutEffect,
       outcome: 'fault-not-tested',
@@ -42,6 +42,6 @@ const thrownChecks = ({ checks, system }: Trial): Gap[] =>
       name: checkThrew,
       outcome: 'not-observed',
       subject: one.check,
-      message: describeFailedCheck(one, String),
+      message: describeFailedCheck(one),
       remedy: 'Fix the check',
     }));

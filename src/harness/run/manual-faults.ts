@@ -28,7 +28,7 @@ async function runSession(trial: Trial, session: Hand): Promise<void> {
   for (let move = await session.next(null); move !== null; move = await session.next(problem)) {
     nowMs = Math.max(nowMs, move.atMs);
     await trial.runUntil(startUs + msToMicros(nowMs));
-    problem = move.strike === null ? null : inject(trial, { ...move.strike, atMs: nowMs });
+    problem = move.inject === null ? null : inject(trial, { ...move.inject, atMs: nowMs });
   }
   const { plan, scenario } = trial;
   const phases = { ...scenario.phases, chaosMs: Math.max(nowMs, 1) };

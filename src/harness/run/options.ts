@@ -33,8 +33,9 @@ export interface TrialOptions {
   /** What this run is for, such as `the baseline`. */
   readonly purpose?: string;
   /**
-   * Ends the trial as soon as this property is found broken, with what is known by then; `anything`:
-   * as soon as any is that the scenario's clients may not break, and its cause could be seen.
+   * Ends the trial as soon as this property is found broken, with what is known by then;
+   * `anything`: as soon as any is that the scenario's clients may not break, and its cause could be
+   * seen.
    */
   readonly until?: string | null;
   /**
@@ -47,7 +48,7 @@ export interface TrialOptions {
    * world's chance is that of this seed.
    */
   readonly future?: { readonly fromUs: Micros; readonly seed: string } | null;
-  /** Strikes by hand while chaos lasts, and says when that is over. */
+  /** Injections by hand while chaos lasts, and says when that is over. */
   readonly hand?: Hand | null;
   /** Whether a gap makes the trial inconclusive. Default: the scenario's `complete`. */
   readonly complete?: boolean | undefined;
@@ -59,13 +60,13 @@ export interface TrialOptions {
   readonly coverage?: BaseCoverage | null;
 }
 
-/** What is done next: time goes on to `atMs` of chaos, then a fault strikes, or none. */
+/** What is done next: time goes on to `atMs` of chaos, then a fault hits, or none. */
 export interface Move {
   readonly atMs: number;
-  readonly strike: BaseFault | null;
+  readonly inject: BaseFault | null;
 }
 
 export interface Hand {
-  /** Null: chaos is over. `problem`: why the last strike was refused; null when it was not. */
+  /** Null: chaos is over. `problem`: why the last inject was refused; null when it was not. */
   next(problem: string | null): Promise<Move | null>;
 }

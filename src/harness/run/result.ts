@@ -68,7 +68,10 @@ export interface BaseResult {
   readonly suspicions?: readonly BaseViolationReport[];
   /** Set if the trial was strict, and may pass without that. */
   readonly strict?: true;
-  /** Unless `complete` is false: what the trial did not check, and whether the scenario accepts that. */
+  /**
+   * Unless `complete` is false: what the trial did not check, and whether the scenario accepts
+   * that.
+   */
   readonly gaps?: readonly (Gap & { readonly accepted: boolean })[];
   /** Set if only its gaps kept the trial from passing. */
   readonly incomplete?: true;
@@ -84,16 +87,16 @@ export interface BaseResult {
   readonly expected: string | null;
 }
 
-/** The verdict that the trial has with `complete: false`. Searches use it, so that a gap hides no failure. */
+/**
+ * The verdict that the trial has with `complete: false`. Searches use it, so that a gap hides no
+ * failure.
+ */
 export const verdictWithoutGaps = ({
   verdict,
   incomplete,
 }: Pick<BaseResult, 'verdict' | 'incomplete'>): Verdict => (incomplete ? 'pass' : verdict);
 
-export function describeFailedCheck(
-  { check, properties, error }: FailedCheck,
-  labelOf: (property: string) => string,
-): string {
-  const names = properties.map(labelOf).join(', ') || 'its properties';
+export function describeFailedCheck({ check, properties, error }: FailedCheck): string {
+  const names = properties.join(', ') || 'its properties';
   return `the check ${check} threw, so ${names} could not be checked: ${error}`;
 }

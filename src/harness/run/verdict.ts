@@ -47,10 +47,9 @@ export interface Expectations extends Strictness {
   readonly mayBreak?: readonly string[];
   readonly complete?: boolean | undefined;
   readonly acceptGaps?: readonly string[] | undefined;
-  readonly labelOf?: ((property: string) => string) | undefined;
 }
 
-export interface Judgement
+export interface Decision
   extends Pick<BaseResult, 'verdict' | 'reason' | 'gaps' | 'incomplete' | 'acceptGaps'> {
   readonly violations: readonly BaseViolation[];
   readonly suspicions: readonly BaseViolation[];
@@ -61,16 +60,9 @@ export interface Judgement
 
 type Class = 'expected' | 'tolerated' | 'suspicion' | 'slow' | 'lacking' | 'failing';
 
-export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgement {
+export function verdictOf(facts: Facts, expectations: Expectations = {}): Decision {
   const { violations: all = [], failedChecks = [], strain } = facts;
-  const {
-    breaks,
-    mayBreak = [],
-    isStrict,
-    complete,
-    acceptGaps = [],
-    labelOf = String,
-  } = expectations;
+  const { breaks, mayBreak = [], isStrict, complete, acceptGaps = [] } = expectations;
   const lackOf = (one: BaseViolation): string | undefined =>
     one.services.flatMap((service) => facts.lacks?.get(service) ?? [])[0] ??
     facts.guessed?.get(one);
@@ -91,7 +83,7 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   const of = (...classes: Class[]): BaseViolation[] =>
     all.filter((one) => classes.includes(classOf(one)));
   const namesOf = (some: readonly BaseViolation[]): string =>
-    [...new Set(some.map(({ property }) => labelOf(property)))].join(', ');
+    [...new Set(some.map(({ property }) => property))].join(', ');
 
   const [slow, lacking] = [of('slow').filter((one) => !isOptional(one)), of('lacking')];
   const doubts: string[] = [];
@@ -113,7 +105,7 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
     ...one,
     accepted: isAccepted(one, acceptGaps),
   }));
-  const decided = (verdict: Judgement['verdict'], reason: string | null = null): Judgement => ({
+  const decided = (verdict: Decision['verdict'], reason: string | null = null): Decision => ({
     verdict,
     reason,
     violations,
@@ -127,10 +119,7 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   const [failure] = foldConsequences(of('failing'));
   if (failure !== undefined && breaks === undefined) return decided('fail', doubt);
   if (failure !== undefined)
-    return decided(
-      'fail',
-      `${namesOf([failure])} was violated, but only ${labelOf(breaks!)} is expected`,
-    );
+    return decided('fail', `${namesOf([failure])} was violated, but only ${breaks!} is expected`);
   const { doubted } = expectations;
   const isDoubted = (one: FailedCheck): boolean =>
     doubted !== undefined && one.properties.every((name) => doubted.has(name));
@@ -140,13 +129,13 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
       !one.isDiagnostic ||
       one.properties.includes(breaks!),
   );
-  const thrown = needed.map((one) => describeFailedCheck(one, labelOf)).join('; ') || null;
+  const thrown = needed.map((one) => describeFailedCheck(one)).join('; ') || null;
   if (strain && doubt && facts.unfinished)
     return decided('inconclusive', `${facts.unfinished}. Also, ${doubt}`);
   const reason = doubt ?? facts.unfinished ?? thrown;
   if (reason !== null) return decided('inconclusive', reason);
   const open = complete ? gaps.filter(({ accepted }) => !accepted) : [];
-  const passUnlessOpen = (): Judgement => {
+  const passUnlessOpen = (): Decision => {
     if (open.length === 0) return decided('pass');
     const entries = [...new Set([...acceptGaps, ...open.map(entryOf)])];
     const reason = whyIncomplete(open, entries);
@@ -156,7 +145,7 @@ export function verdictOf(facts: Facts, expectations: Expectations = {}): Judgem
   if (of('expected').length > 0) return passUnlessOpen();
   if (facts.unchecked) return decided('inconclusive', facts.unchecked);
   if (breaks === undefined) return passUnlessOpen();
-  return decided('fail', `expected a violation of ${labelOf(breaks)}, but there was none`);
+  return decided('fail', `expected a violation of ${breaks}, but there was none`);
 }
 
 const counted = (excused: readonly BaseViolation[], rule: string): Anomalies[] =>

@@ -4,6 +4,7 @@ import { fieldLocator, parseEditedJson } from '../../base/edited-json.ts';
 import { readFormatVersion } from '../../base/format-version.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { PointSetting } from '../../sim/points.ts';
+import { planVersion, upgradedPlan } from '../../stored/plan.ts';
 import type { BaseFault } from '../faults/fields.ts';
 import { explain, InvalidInputError } from './input-error.ts';
 import type { BaseScenario } from './scenario.ts';
@@ -15,7 +16,7 @@ export const planFields = {
   chance: z.string().min(1).max(100).optional(),
 };
 
-/** More than one every ten seconds of the longest trial; each costs work when it strikes. */
+/** More than one every ten seconds of the longest trial; each costs work when it hits. */
 export const mostFaults = 10_000;
 
 /** What the harness reads and shrinks. It preserves the other fields of a system's plans. */
@@ -53,36 +54,6 @@ export function pointSettings(points: readonly BasePoint[]): PointSetting[] {
 /** Selects the schema for the content of a plan file. */
 export type SchemaOfPlan = (json: unknown) => z.ZodObject;
 
-/** The newest format of plan files. Older ones are subsets of it, and 1 and 2 have no `version`. */
-export const planVersion = 5;
-
-/** The oldest format from 3 on that has the plan's fields, so that earlier releases still read it. */
-export function versionOfPlan(plan: BasePlan): number {
-  if (['fileSystem', 'disksOf', 'hostPath', 'snapshots'].some((field) => field in plan)) return 5;
-  if (plan.faults.some(isOfFormat5)) return 5;
-  const hasEffects = plan.faults.some((one) => one.kind === 'at-each-effect' && 'effects' in one);
-  const { cluster, topics, workload } = plan as {
-    cluster?: { fixedPlacement?: boolean; settings?: object };
-    topics?: unknown;
-    workload?: { shareGroups?: unknown };
-  };
-  const settings = Object.keys(cluster?.settings ?? {});
-  if (workload?.shareGroups || settings.some((name) => /^(groupShare|share)/.test(name))) return 4;
-  const isPlaced =
-    cluster?.fixedPlacement !== undefined ||
-    (Array.isArray(topics) && topics.some((one) => one?.replicas));
-  return hasEffects || isPlaced || 'startDate' in plan || 'sharedFiles' in plan ? 4 : 3;
-}
-
-const actionOfFormat5 = /-during-|crash-twice|no-response|silent-connection/;
-
-const isOfFormat5 = (fault: BaseFault): boolean =>
-  'afterRecovery' in fault ||
-  'mixPart' in fault ||
-  'samplesStartUp' in fault ||
-  (fault.kind === 'burst' && 'inputs' in fault) ||
-  ('actions' in fault && actionOfFormat5.test(String(fault.actions)));
-
 const recordedSchema = z.object({ ordealVersion: z.string(), digest: z.string() }).partial();
 
 /** The release that saved a plan, and the digest of the plan's run in that release. */
@@ -94,8 +65,8 @@ export interface StoredPlan {
 }
 
 /**
- * Validates the content of a plan file of any released format, and fills in defaults. `source` names
- * it in errors. `locate` describes where a field is in the file. Throws InvalidInputError.
+ * Validates the content of a plan file of any released format, and fills in defaults. `source`
+ * names it in errors. `locate` describes where a field is in the file. Throws InvalidInputError.
  */
 export function readPlanJson(
   schemaOf: SchemaOfPlan,
@@ -111,7 +82,7 @@ export function readPlanJson(
   const schema = schemaOf(json);
   const parsed = schema
     .extend({ version: z.int().optional(), ...recordedSchema.shape })
-    .safeParse(json);
+    .safeParse(upgradedPlan(json));
   if (parsed.success) {
     const {
       version: _,

@@ -93,14 +93,14 @@ const observedSchema = z.strictObject({
 const faultSchema = z.strictObject({
   ...place,
   is: z.literal('fault'),
-  step: z.enum(['strikes', 'ends', 'withheld']),
+  step: z.enum(['begins', 'ends', 'skipped']),
   /** Its place in the plan. */
   id: count,
   kind: z.string(),
   target: z.string(),
   machines: z.array(z.string()).optional(),
   durationMs: count.optional(),
-  withheld: z.string().optional(),
+  skipped: z.string().optional(),
   action: z.string().optional(),
 });
 

@@ -59,7 +59,7 @@ export class TabSeparatedTrace {
       const [id, key] = [this.#faults++, `${kind} on ${struck}`];
       this.#inForce.set(key, [...(this.#inForce.get(key) ?? []).slice(-100), { id, target }]);
       const [machines, durationMs] = [struck.split(', '), Number(started[4])];
-      return { is: 'fault', step: 'strikes', id, kind, target, machines, durationMs };
+      return { is: 'fault', step: 'begins', id, kind, target, machines, durationMs };
     }
     const ended = label === 'fault ends' && this.#inForce.get(detail)?.shift();
     if (ended) {
@@ -69,6 +69,6 @@ export class TabSeparatedTrace {
     const skipped = label === 'fault withheld' && /^(\S+) on (.+?): (.*)$/.exec(detail);
     if (!skipped) return null;
     const [kind, target, withheld] = [skipped[1]!, skipped[2]!, skipped[3]!];
-    return { is: 'fault', step: 'withheld', id: this.#faults++, kind, target, withheld };
+    return { is: 'fault', step: 'skipped', id: this.#faults++, kind, target, skipped: withheld };
   }
 }

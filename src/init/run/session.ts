@@ -209,19 +209,19 @@ export class Session {
   }
 
   restart(service: DraftService): void {
-    const { world, arena } = this.experiment;
+    const { world, faultContext } = this.experiment;
     const machine = world.machine(service.name);
     // The supervisor already holds a machine that exited with 0.
-    if (!this.services.completed.delete(service.name)) arena.supervisor.hold(machine);
+    if (!this.services.completed.delete(service.name)) faultContext.supervisor.hold(machine);
     machine.crash();
-    arena.supervisor.release(machine);
+    faultContext.supervisor.release(machine);
   }
 
   /** It is not started again. */
   giveUp(service: DraftService, problem: string): void {
-    const { world, arena } = this.experiment;
+    const { world, faultContext } = this.experiment;
     service.problem = problem;
-    arena.supervisor.hold(world.machine(service.name));
+    faultContext.supervisor.hold(world.machine(service.name));
   }
 
   async dispose(): Promise<void> {

@@ -68,7 +68,7 @@ export async function awaitStartUp(session: Session): Promise<void> {
       session.giveUp(service, `It fails at start-up: ${failed.at(-1)!.error}`);
     if (last.end !== null) return last.hasFailed;
     const ageUs = session.now - last.startedUs;
-    const isConnected = cluster.roster.brokers.some((broker) => last.peers.has(broker));
+    const isConnected = cluster.topology.brokers.some((broker) => last.peers.has(broker));
     const isServing = last.ports.size > 0 || !servers.includes(service);
     const isWorking =
       consumers.includes(service) || last.isConsumer
@@ -162,7 +162,7 @@ export async function createTopics(session: Session): Promise<void> {
   for (const names of observer.unknownTopics.values()) for (const name of names) add(name, null);
   for (const topic of isReal ? draft.topics : []) {
     const requested = observer.requestedTopics.get(topic.name);
-    if (requested && requested.replicationFactor <= cluster.roster.brokers.length)
+    if (requested && requested.replicationFactor <= cluster.topology.brokers.length)
       Object.assign(topic, requested, { createdByService: true });
   }
   for (const { name, partitions, createdByService } of draft.topics) {

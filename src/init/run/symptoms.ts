@@ -35,7 +35,7 @@ export function supplyMissing(session: Session, hasHadInputs: boolean): boolean 
     const writes = session.experiment.history.observed
       .of('produce')
       .filter(({ machine }) => machine === service.name);
-    const { brokers } = session.experiment.cluster.roster;
+    const { brokers } = session.experiment.cluster.topology;
     const hasFailedAtBroker =
       writes.length === 0 &&
       last.loggedError !== null &&

@@ -10,7 +10,7 @@ import { hasProcesses } from '../../sweep/systems.ts';
 import { guarded, type Watch } from '../../sweep/trial/timed-trial.ts';
 import { withoutOwnChecks } from '../../trial/controls/control.ts';
 import { smallOf } from '../../trial/generate/cover.ts';
-import { drawPlan } from '../../trial/generate/draw.ts';
+import { generatePlan } from '../../trial/generate/plan.ts';
 import type { FinishedTrial, KafkaOptions } from '../../trial/run/experiment.ts';
 import { KeptTrace } from '../../trial/run/real-time.ts';
 import { runOnce } from '../../trial/run/trial.ts';
@@ -36,7 +36,7 @@ export function calmTrial(given: Scenario, watch: Watch): Promise<CalmTrial> {
     faults: { ...given.faults, script: [], random: undefined, service: undefined },
     phases: { ...given.phases, warmUpMs: 0, chaosMs: 0, calmMs },
   };
-  const plan = drawPlan(scenario, '1', new SimRandom(`${scenario.name}/1`, 'plan/'));
+  const plan = generatePlan(scenario, '1', new SimRandom(`${scenario.name}/1`, 'plan/'));
   const run = async (options: KafkaOptions): Promise<CalmTrial> => {
     const log: CalmTrial['log'][number][] = [];
     const write = ({ fact, machine, time: atUs }: TraceEntry): void => {

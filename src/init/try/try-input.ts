@@ -1,11 +1,13 @@
-/** The worker's side of `ordeal try`: sends one input without faults, and describes what it caused. */
+/**
+ * The worker's side of `ordeal try`: sends one input without faults, and describes what it caused.
+ */
 
 import { getOrCreate } from '../../base/collections.ts';
 import { relative } from '../../base/paths.ts';
 import { withStories } from '../../explain/explained-trial.ts';
 import { describeFailedCheck } from '../../harness/run/result.ts';
 import { targetOf } from '../../kafka-services/load/load.ts';
-import { propertyLabel, violationInWords } from '../../report/text/words.ts';
+import { violationInWords } from '../../report/text/words.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { EffectRow } from '../../services/effects/table/row.ts';
@@ -93,7 +95,7 @@ function uncheckedIn({ facts }: CalmTrial, result: TrialResult, isUnhandled: boo
   return [
     facts.unfinished,
     isUnhandled && result.verdict === 'inconclusive' && !result.incomplete && result.reason,
-    ...failedChecks.map((one) => describeFailedCheck(one, propertyLabel)),
+    ...failedChecks.map((one) => describeFailedCheck(one)),
     ...ofEnvironment.map(({ name, message, remedy }) => `${name}: ${message}. ${remedy}`),
   ].filter((one, at, all): one is string => Boolean(one) && all.indexOf(one) === at);
 }

@@ -59,7 +59,7 @@ export function growthOf<S extends LagSample>(samples: readonly S[]): [S, S] | n
 
 /**
  * `loadEndUs`: a batch that is fetched after it is no longer full, so its lag says nothing.
- * It calls `onLag` if the lag grew, even if the load was too short to judge that.
+ * It calls `onLag` if the lag grew, even if the load was too short to check that.
  */
 export function checkLag(
   context: KafkaContext,

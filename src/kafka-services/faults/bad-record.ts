@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { drawOne } from '../../base/draw.ts';
-import type { Roster } from '../../kafka-suite/model/roster.ts';
+import { pickOne } from '../../base/pick.ts';
+import type { ClusterTopology } from '../../kafka-suite/model/topology.ts';
 import { loadMachine } from '../load/load.ts';
 import { badContents } from '../load/spoil.ts';
 import { trialKind } from './context.ts';
@@ -20,11 +20,11 @@ export const badRecord = trialKind({
     content: z.enum(badContents).default('unparsable'),
   },
   generate(random) {
-    const content = drawOne(badContents, random);
+    const content = pickOne(badContents, random);
     return { content, records: content === 'too-large' ? 1 : 1 + random.int(3) };
   },
   unsupported({ topic, content, records }, { name }, topology) {
-    const { loadTopics } = topology as Roster;
+    const { loadTopics } = topology as ClusterTopology;
     if (!loadTopics?.length) return 'the scenario has no load: add one';
     if (name !== loadMachine) return `only the load writes bad records: target ${loadMachine}`;
     if (content === 'too-large' && records > mostLarge)

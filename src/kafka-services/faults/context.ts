@@ -2,7 +2,7 @@
 
 import type * as z from 'zod';
 import type { HttpFault } from '../../dependencies/registry.ts';
-import type { ClusterFaultContext } from '../../kafka-suite/faults/arena.ts';
+import type { ClusterFaultContext } from '../../kafka-suite/faults/context.ts';
 import { InjectedErrors } from '../../kafka-suite/faults/kafka-errors.ts';
 import { type FaultKindInput, type KafkaKind, kafkaKind } from '../../kafka-suite/faults/kind.ts';
 import type { FaultPoints } from '../../services/explore/fault-points.ts';

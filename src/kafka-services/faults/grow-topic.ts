@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Roster } from '../../kafka-suite/model/roster.ts';
+import type { ClusterTopology } from '../../kafka-suite/model/topology.ts';
 import { loadMachine } from '../load/load.ts';
 import { trialKind } from './context.ts';
 
@@ -13,7 +13,7 @@ export const growTopic = trialKind({
   fields: { topic: z.string().min(1).max(249), partitions: z.int().min(1).max(64).default(2) },
   unsupported({ topic }, { name }, topology) {
     if (name !== loadMachine) return `only the load adds partitions: target ${loadMachine}`;
-    const isLoaded = (topology as Roster).loadTopics?.includes(topic);
+    const isLoaded = (topology as ClusterTopology).loadTopics?.includes(topic);
     return isLoaded ? null : `the load does not write to ${topic}: set topic to one of its topics`;
   },
   inject({ fault: { topic, partitions }, context }) {

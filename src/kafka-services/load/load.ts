@@ -1,4 +1,6 @@
-/** The `load` of a scenario: the user's own records, HTTP requests or rows, sent at a steady rate. */
+/**
+ * The `load` of a scenario: the user's own records, HTTP requests or rows, sent at a steady rate.
+ */
 
 import * as z from 'zod';
 import type { MakeRequest, SetUp } from '../../dependencies/registry.ts';
@@ -31,7 +33,9 @@ export interface LoadContext {
   random(): number;
   /** The virtual wall clock, in milliseconds since 1970. */
   readonly nowMs: number;
-  /** The number that `keys` has drawn for this record; 0 is the most frequent. Null without it. */
+  /**
+   * The number that `keys` has generated for this record; 0 is the most frequent. Null without it.
+   */
   readonly key: number | null;
 }
 
@@ -61,14 +65,15 @@ export const loadSchema = z.strictObject({
   record: aFunction<MakeRecord>().optional(),
   /**
    * A file of JSON Lines, or one JSON array. Each entry is `{ key, value, headers, partition }`, a
-   * record as `kcat -J`, rpk or a Kafka UI exports it, or else the value. Numbers keep their digits.
+   * record as `kcat -J`, rpk or a Kafka UI exports it, or else the value. Numbers keep their
+   * digits.
    */
   file: z
     .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
     .optional(),
   /**
-   * Draws a key from 0 to `count` − 1 for each record, with the Zipf exponent `skew` (0 is uniform).
-   * `record` gets it as `context.key`, and a record that has no key is sent with it.
+   * Choices a key from 0 to `count` − 1 for each record, with the Zipf exponent `skew` (0 is
+   * uniform). `record` gets it as `context.key`, and a record that has no key is sent with it.
    */
   keys: z
     .strictObject({ count: z.int().min(1).max(1_000_000), skew: skewSchema.default(0) })
@@ -77,7 +82,9 @@ export const loadSchema = z.strictObject({
   valueSchema: schemaChoice.optional(),
   /** Encodes each key with a registered schema, in the Confluent wire format. */
   keySchema: schemaChoice.optional(),
-  /** The most records, requests or rows to send. By default, only a `file` ends before the trial. */
+  /**
+   * The most records, requests or rows to send. By default, only a `file` ends before the trial.
+   */
   count: z.int().min(1).max(mostInputs).optional(),
   /** Writes all records of `count` or `file` at once, before any service starts. */
   preload: z.boolean().optional(),

@@ -67,7 +67,7 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   const contents = host.random.stream(`contents/${index}`);
   const ranks = keys === undefined ? null : new Zipf(keys.count, keys.skew);
   const make = (n: number, nowMs: number): EncodedRecord | null => {
-    const key = ranks?.draw(host.random.stream(`keys/${index}`)) ?? null;
+    const key = ranks?.generate(host.random.stream(`keys/${index}`)) ?? null;
     const context = { random: () => contents.next(), nowMs, key };
     const given = lines
       ? recordOfLine(lines[n]!, hasSchema)

@@ -1,7 +1,7 @@
 /**
  * Waits until the services work again after a fault, so that the next fault cannot cure them before
- * they are judged. If the wait runs out, no further fault is injected. The final checks then report
- * a stuck consumer or a missing output, and `check.ts` reports the rest.
+ * they are checked. If the wait runs out, no further fault is injected. The final checks then
+ * report a stuck consumer or a missing output, and `check.ts` reports the rest.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -228,11 +228,11 @@ export class Recovery {
         )
       );
     // A service may seldom commit or write.
-    const judged = lapses.filter(({ kind }) => kind !== 'commit' && kind !== 'destination');
-    const overdue = judged.filter(isOverdue);
+    const checked = lapses.filter(({ kind }) => kind !== 'commit' && kind !== 'destination');
+    const overdue = checked.filter(isOverdue);
     // An output or a response may wait for another service, which still has time.
     const isOwn = ({ kind }: Lapse): boolean => kind === 'partition' || kind === 'instance';
-    const late = overdue.length === judged.length ? overdue : overdue.filter(isOwn);
+    const late = overdue.length === checked.length ? overdue : overdue.filter(isOwn);
     this.check.exceeded(late, last, now() - endUs);
   }
 

@@ -1,7 +1,7 @@
 /**
  * The contract of a kind of activity: what a client does in a trial beside sending and reading at a
- * steady rate. One object in one file, listed in `registry.ts`; schema, drawing, execution and the
- * documentation all read it, nothing else knows a kind by its name.
+ * steady rate. One object in one file, listed in `registry.ts`; schema, generating, execution and
+ * the documentation all read it, nothing else knows a kind by its name.
  */
 import * as z from 'zod';
 import type { RandomStream } from '../../host/random.ts';
@@ -21,7 +21,10 @@ export const groupName = z.string().regex(/^[a-zA-Z0-9._-]{1,100}$/);
 const baseFields = {
   /** Milliseconds since chaos began. */
   atMs: z.int().min(0).max(mostMs).default(0),
-  /** Who does it: `a1` the administrator, `p1` a producer, `c1` a consumer, `m1` a member of a group. */
+  /**
+   * Who does it: `a1` the administrator, `p1` a producer, `c1` a consumer, `m1` a member of a
+   * group.
+   */
   by: z.string().regex(/^[apcm][1-9][0-9]{0,2}$/, 'expected a built-in client: a1, p1, c1, m1'),
 };
 
@@ -73,7 +76,7 @@ export interface ActivityKindInput<Name extends string, By extends Role, F exten
   /** What happens, in a line of the documentation. */
   readonly does: string;
   readonly by: By;
-  /** It is about consumer groups, and is drawn only where there are some. */
+  /** It is about consumer groups, and is generated only where there are some. */
   readonly ofGroups?: true;
   /** It is generated only for a cluster that has some. */
   readonly needsSpareControllers?: true;
@@ -82,13 +85,13 @@ export interface ActivityKindInput<Name extends string, By extends Role, F exten
    * after a restart of the admin client and after chaos.
    */
   readonly changesBrokers?: true;
-  /** So many times as often as others of the mix is it drawn; once where it is not given. */
+  /** So many times as often as others of the mix is it generated; once where it is not given. */
   readonly weight?: number;
   readonly fields: F;
-  /** Draws its own parameters; null where the stage has nothing for it. */
-  draw(random: RandomStream, stage: Stage): { readonly [K in keyof F]?: z.input<F[K]> } | null;
+  /** Choices its own parameters; null where the stage has nothing for it. */
+  generate(random: RandomStream, stage: Stage): { readonly [K in keyof F]?: z.input<F[K]> } | null;
   consequences?(activity: ActivityOf<Name, F>): Consequences;
-  /** Does it, and records what came of it. Draws nothing that the plan could say. */
+  /** Does it, and records what came of it. Choices nothing that the plan could say. */
   run(activity: ActivityOf<Name, F>, actor: Actors[By]): void | Promise<void>;
 }
 
@@ -116,7 +119,7 @@ export interface AnyActivityKind {
   readonly needsSpareControllers?: true;
   readonly changesBrokers?: true;
   readonly weight?: number;
-  draw(random: RandomStream, stage: Stage): object | null;
+  generate(random: RandomStream, stage: Stage): object | null;
   consequences?(activity: AnyActivity): Consequences;
   run(activity: AnyActivity, actor: Actors[Role]): void | Promise<void>;
 }

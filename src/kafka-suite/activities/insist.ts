@@ -1,5 +1,5 @@
 /** What is refused while a group has members an administrator asks for until it has none. */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { AdministratorActor } from './actors.ts';
@@ -7,7 +7,8 @@ import type { AdministratorActor } from './actors.ts';
 const againMs = 1_000;
 
 /** Not for long: meanwhile he does nothing else. */
-export const drawWithinMs = (random: RandomStream): number => drawOne([0, 4_000, 10_000], random);
+export const generateWithinMs = (random: RandomStream): number =>
+  pickOne([0, 4_000, 10_000], random);
 
 /** Tries once, and each second again until it is done or that time is over. */
 export async function insist(

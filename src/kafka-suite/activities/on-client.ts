@@ -1,4 +1,4 @@
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type GroupWorkload, membersOf } from '../config/group.ts';
 
@@ -13,6 +13,6 @@ export function onMember(
   random: RandomStream,
 ): { readonly by: string; readonly group: GroupWorkload; readonly index: number } | null {
   if (groups.length === 0) return null;
-  const { machine, group, index } = drawOne(membersOf({ groups }), random);
+  const { machine, group, index } = pickOne(membersOf({ groups }), random);
   return { by: machine, group, index };
 }

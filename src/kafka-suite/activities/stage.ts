@@ -1,4 +1,4 @@
-/** What activities are drawn for: the cluster, its topics and its clients. */
+/** What activities are generated for: the cluster, its topics and its clients. */
 import type { GroupWorkload } from '../config/group.ts';
 
 export type Configs = Readonly<Record<string, string>>;

@@ -1,8 +1,8 @@
-/** Exhibits of the client: sequences, epochs, what an answer says. */
+/** HistoricalBugs of the client: sequences, epochs, what an answer says. */
 import { clientRules } from '../../kafka/client/rules.ts';
-import { type Exhibit, together } from './exhibit.ts';
+import { type HistoricalBug, together } from './historical-bug.ts';
 
-export const kafka12152: Exhibit = {
+export const kafka12152: HistoricalBug = {
   id: 'KAFKA-12152',
   until: '2.7.1',
   sentence: 'After an epoch bump, idle partitions keep their old sequence numbers.',
@@ -10,7 +10,7 @@ export const kafka12152: Exhibit = {
   rules: { client: { sequenceAfterEpochBump: (nextSequence) => nextSequence } },
 };
 
-export const kafka8710: Exhibit = {
+export const kafka8710: HistoricalBug = {
   id: 'KIP-360',
   until: '2.5',
   sentence: 'A producer never recovers after the brokers lose its state.',
@@ -18,7 +18,7 @@ export const kafka8710: Exhibit = {
   rules: { client: { mayRenumber: () => false } },
 };
 
-export const kafka14034: Exhibit = {
+export const kafka14034: HistoricalBug = {
   id: 'KAFKA-14034',
   until: '3.3',
   sentence: 'A producer renumbers its batches while some of them are in flight.',
@@ -26,7 +26,7 @@ export const kafka14034: Exhibit = {
   rules: { client: { mayRenumber: () => true } },
 };
 
-export const kafka12257: Exhibit = {
+export const kafka12257: HistoricalBug = {
   id: 'KAFKA-12257',
   until: '3.2',
   sentence:
@@ -39,7 +39,7 @@ export const kafka12257: Exhibit = {
   },
 };
 
-export const firstBatchesTogether: Exhibit = {
+export const firstBatchesTogether: HistoricalBug = {
   id: 'KAFKA-14359-together',
   until: "Java's client",
   sentence:
@@ -54,7 +54,7 @@ export const firstBatchesTogether: Exhibit = {
   },
 };
 
-export const overtakenRenumbered: Exhibit = {
+export const overtakenRenumbered: HistoricalBug = {
   id: 'KAFKA-14359-renumbered',
   until: 'synthetic',
   sentence: 'An overtaken batch is renumbered and stored after batches that were sent later.',
@@ -63,7 +63,7 @@ export const overtakenRenumbered: Exhibit = {
   coveredBy: 'KAFKA-14359-together',
 };
 
-export const kafka14359: Exhibit = together(
+export const kafka14359: HistoricalBug = together(
   {
     id: 'KAFKA-14359',
     until: 'synthetic',
@@ -74,7 +74,7 @@ export const kafka14359: Exhibit = together(
   [firstBatchesTogether, overtakenRenumbered],
 );
 
-export const failedInDoubt: Exhibit = {
+export const failedInDoubt: HistoricalBug = {
   id: 'failed-in-doubt',
   until: 'synthetic',
   sentence:
@@ -84,7 +84,7 @@ export const failedInDoubt: Exhibit = {
   rules: { client: { attemptOutcome: () => 'not-written' } },
 };
 
-export const lostIsRefused: Exhibit = {
+export const lostIsRefused: HistoricalBug = {
   id: 'lost-is-refused',
   until: 'synthetic',
   sentence: 'A client treats a request without a response as one that never arrived.',
@@ -92,7 +92,7 @@ export const lostIsRefused: Exhibit = {
   rules: { client: { outcomeWithoutAnswer: () => 'not-written' } },
 };
 
-export const sequenceBeyondItsSpace: Exhibit = {
+export const sequenceBeyondItsSpace: HistoricalBug = {
   id: 'sequence-without-end',
   until: 'synthetic',
   sentence: 'Sequence numbers do not wrap to 0 after 2147483647.',

@@ -1,7 +1,7 @@
-/** Exhibits of compaction: what it may take away, and what it has to. */
-import type { Exhibit } from './exhibit.ts';
+/** HistoricalBugs of compaction: what it may take away, and what it has to. */
+import type { HistoricalBug } from './historical-bug.ts';
 
-export const kafka4529: Exhibit = {
+export const kafka4529: HistoricalBug = {
   id: 'KAFKA-4529',
   until: '0.10.1.1',
   sentence: 'The first compaction that passes a tombstone removes it.',
@@ -9,7 +9,7 @@ export const kafka4529: Exhibit = {
   rules: { log: { dropsDeletion: () => true } },
 };
 
-export const kafka8522: Exhibit = {
+export const kafka8522: HistoricalBug = {
   id: 'KAFKA-8522',
   until: '3.1',
   sentence: 'Each compaction extends the delete horizon of tombstones.',
@@ -17,7 +17,7 @@ export const kafka8522: Exhibit = {
   rules: { log: { deleteHorizon: (_known, nowMs, retentionMs) => nowMs + retentionMs } },
 };
 
-export const kafka8335: Exhibit = {
+export const kafka8335: HistoricalBug = {
   id: 'KAFKA-8335',
   until: '2.2.1',
   sentence:
@@ -31,7 +31,7 @@ export const kafka8335: Exhibit = {
   },
 };
 
-export const kafka13194: Exhibit = {
+export const kafka13194: HistoricalBug = {
   id: 'KAFKA-13194',
   until: '3.1',
   sentence: 'A log is compacted beyond its high watermark.',

@@ -1,8 +1,8 @@
-/** Exhibits of the controller: who may lead, who stays eligible, who is whom. */
+/** HistoricalBugs of the controller: who may lead, who stays eligible, who is whom. */
 import { noNode } from '../../base/ids.ts';
-import type { Exhibit } from './exhibit.ts';
+import type { HistoricalBug } from './historical-bug.ts';
 
-export const unclean: Exhibit = {
+export const unclean: HistoricalBug = {
   id: 'KAFKA-4623',
   until: '0.11',
   sentence:
@@ -12,7 +12,7 @@ export const unclean: Exhibit = {
   rules: { controller: { mayElectUncleanly: () => true } },
 };
 
-export const kip966Elr: Exhibit = {
+export const kip966Elr: HistoricalBug = {
   id: 'KIP-966',
   until: '4.0',
   sentence:
@@ -28,7 +28,7 @@ export const kip966Elr: Exhibit = {
   },
 };
 
-export const kip966Unclean: Exhibit = {
+export const kip966Unclean: HistoricalBug = {
   id: 'KIP-966-unclean',
   until: '4.0',
   sentence: 'A replica that returns from an unclean shutdown stays eligible.',
@@ -47,7 +47,7 @@ export const kip966Unclean: Exhibit = {
   },
 };
 
-export const kafka18635: Exhibit = {
+export const kafka18635: HistoricalBug = {
   id: 'KAFKA-18635',
   until: '4.0',
   sentence: 'The controller does not notice that a broker comes back from an unclean shutdown.',
@@ -55,7 +55,7 @@ export const kafka18635: Exhibit = {
   rules: { controller: { wasShutDownCleanly: (former) => former !== undefined } },
 };
 
-export const kafka18635Broker: Exhibit = {
+export const kafka18635Broker: HistoricalBug = {
   id: 'KAFKA-18635-broker',
   until: '4.0',
   sentence: 'A broker always claims its previous epoch, even after an unclean shutdown.',
@@ -63,7 +63,7 @@ export const kafka18635Broker: Exhibit = {
   rules: { broker: { previousBrokerEpoch: (_clean, markedEpoch) => markedEpoch } },
 };
 
-export const kip903Controller: Exhibit = {
+export const kip903Controller: HistoricalBug = {
   id: 'KIP-903',
   until: '3.5',
   sentence: 'A delayed ISR change admits a broker that has restarted with an empty disk.',
@@ -71,7 +71,7 @@ export const kip903Controller: Exhibit = {
   rules: { controller: { isSameBroker: () => true } },
 };
 
-export const kip841Lead: Exhibit = {
+export const kip841Lead: HistoricalBug = {
   id: 'KIP-841-lead',
   until: '3.3',
   sentence: 'Fenced and stopping brokers are elected.',
@@ -79,7 +79,7 @@ export const kip841Lead: Exhibit = {
   rules: { controller: { mayLead: () => true } },
 };
 
-export const kafka19522: Exhibit = {
+export const kafka19522: HistoricalBug = {
   id: 'KAFKA-19522',
   until: '4.1',
   sentence: 'The last known leader is elected while it is fenced.',
@@ -92,7 +92,7 @@ export const kafka19522: Exhibit = {
   },
 };
 
-export const kafka20310: Exhibit = {
+export const kafka20310: HistoricalBug = {
   id: 'KAFKA-20310',
   until: '4.3',
   sentence: 'A block of producer ids is allocated without being written to the log.',

@@ -2,11 +2,11 @@
  * Where Ordeal's broker is safer than the current Apache Kafka. Each switches to Kafka's behaviour.
  */
 
-import { type Exhibit, together } from './exhibit.ts';
+import { type HistoricalBug, together } from './historical-bug.ts';
 
 const until = 'current';
 
-const uncommittedDecision: Exhibit = {
+const uncommittedDecision: HistoricalBug = {
   id: 'uncommitted-decision',
   until,
   sentence:
@@ -15,7 +15,7 @@ const uncommittedDecision: Exhibit = {
   rules: { transaction: { awaitsLoadedRecords: () => false } },
 };
 
-const leadsUnregistered: Exhibit = {
+const leadsUnregistered: HistoricalBug = {
   id: 'leads-unregistered',
   until,
   sentence: "A restarted broker leads its predecessor's partitions before it is registered.",
@@ -23,7 +23,7 @@ const leadsUnregistered: Exhibit = {
   rules: { broker: { awaitsRegistration: () => false } },
 };
 
-const others: Exhibit[] = [
+const others: HistoricalBug[] = [
   {
     id: 'misnumbered-records',
     until,
@@ -151,7 +151,7 @@ const others: Exhibit[] = [
 ];
 
 /** No part of `current-kafka`: Kafka's OffsetFetch returns nothing above the high watermark. */
-export const uncommittedOffsets: Exhibit = {
+export const uncommittedOffsets: HistoricalBug = {
   id: 'uncommitted-offsets',
   until,
   sentence: 'A new group coordinator serves offsets and groups that are not replicated yet.',
@@ -161,7 +161,7 @@ export const uncommittedOffsets: Exhibit = {
 
 const pair = [uncommittedDecision, leadsUnregistered];
 
-export const currentBugs: readonly Exhibit[] = [
+export const currentBugs: readonly HistoricalBug[] = [
   ...pair,
   together(
     {

@@ -1,15 +1,15 @@
-/** Exhibits of coordinators of groups: what is kept, who may commit, who has what. */
+/** HistoricalBugs of coordinators of groups: what is kept, who may commit, who has what. */
 import { type ClassicRules, kafkaClassicRules } from '../../kafka/group/classic/rules.ts';
 import { except, merged } from '../../kafka/group/consumer/partitions.ts';
 import { kafkaConsumerRules } from '../../kafka/group/consumer/rules.ts';
 import { kafkaGroupRules } from '../../kafka/group/rules.ts';
 import { errorCode } from '../../kafka/protocol/errors.ts';
-import type { Exhibit } from './exhibit.ts';
+import type { HistoricalBug } from './historical-bug.ts';
 
 const keeps = 'a committed offset is kept until it expires or is deleted';
 const oneOwner = 'a partition has one owner in a group';
 
-export const kafka5600: Exhibit = {
+export const kafka5600: HistoricalBug = {
   id: 'KAFKA-5600',
   until: '0.11.0.1',
   sentence: 'A coordinator stops loading at its high watermark, which may lag behind.',
@@ -17,7 +17,7 @@ export const kafka5600: Exhibit = {
   rules: { group: { loadEnd: ({ highWatermark }) => highWatermark } },
 };
 
-export const kip211: Exhibit = {
+export const kip211: HistoricalBug = {
   id: 'KIP-211',
   until: '2.1',
   sentence: 'Offsets expire by commit time, although their group is still consuming.',
@@ -29,7 +29,7 @@ export const kip211: Exhibit = {
   },
 };
 
-export const kafka8069: Exhibit = {
+export const kafka8069: HistoricalBug = {
   id: 'KAFKA-8069',
   until: '2.2',
   sentence: 'An offset without an explicit expiry time is treated as expired.',
@@ -45,7 +45,7 @@ export const kafka8069: Exhibit = {
   },
 };
 
-export const kafka13636: Exhibit = {
+export const kafka13636: HistoricalBug = {
   id: 'KAFKA-13636',
   until: '2.8.2',
   sentence: 'Offsets expire while their group rebalances.',
@@ -60,7 +60,7 @@ export const kafka13636: Exhibit = {
   },
 };
 
-export const kafka4362: Exhibit = {
+export const kafka4362: HistoricalBug = {
   id: 'KAFKA-4362',
   until: '0.10.1',
   sentence: 'A broker keeps coordinating groups after it loses leadership of their partition.',
@@ -68,7 +68,7 @@ export const kafka4362: Exhibit = {
   rules: { group: { coordinates: () => true } },
 };
 
-export const redpanda4900: Exhibit = {
+export const redpanda4900: HistoricalBug = {
   id: 'Redpanda-4900',
   until: 'Redpanda',
   sentence:
@@ -77,7 +77,7 @@ export const redpanda4900: Exhibit = {
   rules: { group: { deletionIsPersisted: () => false } },
 };
 
-export const kafka10284: Exhibit = {
+export const kafka10284: HistoricalBug = {
   id: 'KAFKA-10284',
   until: '2.6.1',
   sentence: 'The new member id of a restarted static member is not persisted.',
@@ -85,7 +85,7 @@ export const kafka10284: Exhibit = {
   rules: { classic: { replacementIsPersisted: () => false } },
 };
 
-export const kafka9801: Exhibit = {
+export const kafka9801: HistoricalBug = {
   id: 'KAFKA-9801',
   until: '2.5',
   sentence:
@@ -99,18 +99,18 @@ export const kafka9801: Exhibit = {
   },
 };
 
-const anyCommit: ClassicRules['judgeCommit'] = (question, rules) =>
-  question.state === 'Dead' ? kafkaClassicRules.judgeCommit(question, rules) : errorCode.none;
+const anyCommit: ClassicRules['checkCommit'] = (question, rules) =>
+  question.state === 'Dead' ? kafkaClassicRules.checkCommit(question, rules) : errorCode.none;
 
-export const staleCommit: Exhibit = {
+export const staleCommit: HistoricalBug = {
   id: 'stale-generation-commit',
   until: 'synthetic',
   sentence: 'A member of an earlier generation rewinds the offsets that its successors committed.',
   promise: 'only the owner of a partition commits its offset',
-  rules: { classic: { judgeCommit: anyCommit } },
+  rules: { classic: { checkCommit: anyCommit } },
 };
 
-export const kafka7196: Exhibit = {
+export const kafka7196: HistoricalBug = {
   id: 'KAFKA-7196',
   until: '2.1',
   sentence: 'The session of a member that has left expires and triggers a needless rebalance.',
@@ -122,7 +122,7 @@ export const kafka7196: Exhibit = {
   },
 };
 
-export const kafka16147: Exhibit = {
+export const kafka16147: HistoricalBug = {
   id: 'KAFKA-16147',
   until: '4.0',
   sentence:
@@ -137,22 +137,22 @@ export const kafka16147: Exhibit = {
   },
 };
 
-export const kafka19233: Exhibit = {
+export const kafka19233: HistoricalBug = {
   id: 'KAFKA-19233',
   until: '4.2',
   sentence: 'A fenced member cannot rejoin with epoch 0.',
   promise: 'every subscribed member gets an assignment',
   rules: {
     consumer: {
-      judgeEpoch: (question) =>
+      checkEpoch: (question) =>
         question.claimed === 0 && question.current.epoch > 0
           ? errorCode.fencedMemberEpoch
-          : kafkaConsumerRules.judgeEpoch(question),
+          : kafkaConsumerRules.checkEpoch(question),
     },
   },
 };
 
-export const kafka20442: Exhibit = {
+export const kafka20442: HistoricalBug = {
   id: 'KAFKA-20442',
   until: '4.3',
   sentence: 'An empty group keeps a group epoch that its assignment epoch never reaches.',
@@ -164,14 +164,14 @@ export const kafka20442: Exhibit = {
   },
 };
 
-export const kafka20066: Exhibit = {
+export const kafka20066: HistoricalBug = {
   id: 'KAFKA-20066',
   until: '4.3',
   sentence: 'A member whose epoch is being bumped cannot commit until it learns the new epoch.',
   promise: 'the owner of a partition can commit its offset',
   rules: {
     consumer: {
-      judgeCommit: ({ claimed, current }) =>
+      checkCommit: ({ claimed, current }) =>
         claimed === current ? errorCode.none : errorCode.staleMemberEpoch,
     },
   },

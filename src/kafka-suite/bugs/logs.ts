@@ -1,8 +1,8 @@
-/** Exhibits of the log: epochs, sequences, failed disks, what a crash leaves behind. */
+/** HistoricalBugs of the log: epochs, sequences, failed disks, what a crash leaves behind. */
 import { kafka14034 } from './clients.ts';
-import { type Exhibit, together } from './exhibit.ts';
+import { type HistoricalBug, together } from './historical-bug.ts';
 
-export const kip279Answer: Exhibit = {
+export const kip279Answer: HistoricalBug = {
   id: 'KIP-279-answer',
   until: '2.0',
   sentence: "The response with an epoch's end offset does not say which epoch it found.",
@@ -18,7 +18,7 @@ export const kip279Answer: Exhibit = {
   },
 };
 
-export const kafka7415: Exhibit = {
+export const kafka7415: HistoricalBug = {
   id: 'KAFKA-7415',
   until: '2.0.1',
   sentence: 'A new leader does not record where its epoch starts before it appends.',
@@ -26,7 +26,7 @@ export const kafka7415: Exhibit = {
   rules: { log: { recordsEpochOfNewLeader: () => false } },
 };
 
-export const kafka10778: Exhibit = {
+export const kafka10778: HistoricalBug = {
   id: 'KAFKA-10778',
   until: '2.8',
   sentence: 'Appends are accepted after an I/O error, until the log is taken offline.',
@@ -40,23 +40,23 @@ export const kafka10778: Exhibit = {
   },
 };
 
-export const kip98: Exhibit = {
+export const kip98: HistoricalBug = {
   id: 'KIP-98',
   until: '0.11',
   sentence: "A producer's retries are treated as new records.",
   promise: "an idempotent producer's records are stored once",
-  rules: { log: { recognisesDuplicates: () => false, judgeSequence: () => 'in-order' } },
+  rules: { log: { recognisesDuplicates: () => false, checkSequence: () => 'in-order' } },
 };
 
-export const kip98Gap: Exhibit = {
+export const kip98Gap: HistoricalBug = {
   id: 'KIP-98-gap',
   until: '0.11',
   sentence: 'A batch is accepted although an earlier one is missing.',
   promise: "an idempotent producer's records are stored in order",
-  rules: { log: { judgeSequence: () => 'in-order' } },
+  rules: { log: { checkSequence: () => 'in-order' } },
 };
 
-export const redpanda3039Broker: Exhibit = {
+export const redpanda3039Broker: HistoricalBug = {
   id: 'Redpanda-3039-broker',
   until: 'Redpanda',
   sentence:
@@ -66,7 +66,7 @@ export const redpanda3039Broker: Exhibit = {
   coveredBy: 'KAFKA-14034',
 };
 
-export const redpanda3039: Exhibit = together(
+export const redpanda3039: HistoricalBug = together(
   {
     id: 'Redpanda-3039',
     until: 'Redpanda',
@@ -78,7 +78,7 @@ export const redpanda3039: Exhibit = together(
   [redpanda3039Broker, kafka14034],
 );
 
-export const lavinmq387: Exhibit = {
+export const lavinmq387: HistoricalBug = {
   id: 'LavinMQ-387',
   until: 'LavinMQ',
   sentence: 'Garbage or zeros that a crash left at the end of a file are treated as records.',
@@ -86,7 +86,7 @@ export const lavinmq387: Exhibit = {
   rules: { log: { recoveredSize: (_sound, fileBytes) => fileBytes } },
 };
 
-export const kafka9144: Exhibit = {
+export const kafka9144: HistoricalBug = {
   id: 'KAFKA-9144',
   until: '2.4.1',
   sentence: "Markers do not count as a producer's activity, and its state expires early.",

@@ -1,9 +1,9 @@
-/** Exhibits of members of groups: what they claim, commit, give up, and how they go. */
-import type { Exhibit } from './exhibit.ts';
+/** HistoricalBugs of members of groups: what they claim, commit, give up, and how they go. */
+import type { HistoricalBug } from './historical-bug.ts';
 
 const readsAll = 'a group reads every record and rereads only uncommitted ones';
 
-export const kafka13419: Exhibit = {
+export const kafka13419: HistoricalBug = {
   id: 'KAFKA-13419',
   until: '3.2',
   sentence:
@@ -12,7 +12,7 @@ export const kafka13419: Exhibit = {
   rules: { client: { claimedGeneration: ({ joined }) => joined } },
 };
 
-export const kafka14639: Exhibit = {
+export const kafka14639: HistoricalBug = {
   id: 'KAFKA-14639',
   until: '3.5',
   sentence: 'A cooperative assignor reassigns a partition before its owner has revoked it.',
@@ -20,7 +20,7 @@ export const kafka14639: Exhibit = {
   rules: { client: { mayTakeOverAtOnce: () => true } },
 };
 
-export const kafka16198: Exhibit = {
+export const kafka16198: HistoricalBug = {
   id: 'KAFKA-16198',
   until: '3.8',
   sentence:
@@ -33,7 +33,7 @@ export const kafka16198: Exhibit = {
   },
 };
 
-export const kafka19233Client: Exhibit = {
+export const kafka19233Client: HistoricalBug = {
   id: 'KAFKA-19233-client',
   until: '4.2',
   sentence: 'A fenced member rejoins with the epoch in which it was fenced.',
@@ -41,7 +41,7 @@ export const kafka19233Client: Exhibit = {
   rules: { client: { epochAfterFencing: (epoch) => epoch } },
 };
 
-export const kafka14196: Exhibit = {
+export const kafka14196: HistoricalBug = {
   id: 'KAFKA-14196',
   until: '3.3',
   sentence:
@@ -50,7 +50,7 @@ export const kafka14196: Exhibit = {
   rules: { client: { readsWhileRevoking: () => true } },
 };
 
-export const kafka2942: Exhibit = {
+export const kafka2942: HistoricalBug = {
   id: 'KAFKA-2942',
   until: '0.10',
   sentence: 'Prefetched records are committed although the application never received them.',
@@ -58,7 +58,7 @@ export const kafka2942: Exhibit = {
   rules: { client: { committable: ({ fetched }) => fetched } },
 };
 
-export const kafka17734: Exhibit = {
+export const kafka17734: HistoricalBug = {
   id: 'KAFKA-17734',
   until: '4.0',
   sentence: 'close() waits indefinitely for an unresponsive coordinator.',
@@ -66,7 +66,7 @@ export const kafka17734: Exhibit = {
   rules: { client: { closeIsBounded: () => false } },
 };
 
-export const sessionFromAnswer: Exhibit = {
+export const sessionFromAnswer: HistoricalBug = {
   id: 'session-from-answer',
   until: 'synthetic',
   sentence: 'A member measures its session from the heartbeat response instead of the request.',

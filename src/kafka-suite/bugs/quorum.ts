@@ -1,8 +1,8 @@
-/** Exhibits of the quorum: what is durable, what may be exposed, who may depose whom. */
+/** HistoricalBugs of the quorum: what is durable, what may be exposed, who may depose whom. */
 import { kafkaRaftRules } from '../../kafka/raft/rules.ts';
-import { type Exhibit, together } from './exhibit.ts';
+import { type HistoricalBug, together } from './historical-bug.ts';
 
-export const kafka10533: Exhibit = {
+export const kafka10533: HistoricalBug = {
   id: 'KAFKA-10533',
   until: '2.8',
   sentence: 'Voters acknowledge records that they have not flushed.',
@@ -10,7 +10,7 @@ export const kafka10533: Exhibit = {
   rules: { raft: { countsOnlyFlushed: () => false } },
 };
 
-export const kafka12619: Exhibit = {
+export const kafka12619: HistoricalBug = {
   id: 'KAFKA-12619',
   until: '2.8',
   sentence: 'A leader exposes a high watermark before a record of its own epoch is committed.',
@@ -18,7 +18,7 @@ export const kafka12619: Exhibit = {
   rules: { raft: { mayExpose: () => true } },
 };
 
-export const kafka12460: Exhibit = {
+export const kafka12460: HistoricalBug = {
   id: 'KAFKA-12460',
   until: '3.0',
   sentence:
@@ -32,7 +32,7 @@ export const kafka12460: Exhibit = {
   },
 };
 
-export const kafka15489: Exhibit = {
+export const kafka15489: HistoricalBug = {
   id: 'KAFKA-15489',
   until: '3.7',
   sentence: 'A leader that is cut off from the majority never resigns.',
@@ -40,7 +40,7 @@ export const kafka15489: Exhibit = {
   rules: { raft: { checkQuorumTimeoutUs: () => null } },
 };
 
-export const kip996: Exhibit = {
+export const kip996: HistoricalBug = {
   id: 'KIP-996',
   until: '4.0',
   sentence:
@@ -49,7 +49,7 @@ export const kip996: Exhibit = {
   rules: { raft: { electionBeginsAs: () => 'candidate' } },
 };
 
-export const forgottenVote: Exhibit = {
+export const forgottenVote: HistoricalBug = {
   id: 'forgotten-vote',
   until: 'synthetic',
   sentence: 'A voter forgets its vote when it restarts.',
@@ -57,7 +57,7 @@ export const forgottenVote: Exhibit = {
   rules: { raft: { durable: (election) => ({ ...election, votedKey: null }) } },
 };
 
-export const kip853: Exhibit = {
+export const kip853: HistoricalBug = {
   id: 'KIP-853',
   until: '3.9',
   sentence: 'A voter with a replaced disk keeps its old identity.',
@@ -65,7 +65,7 @@ export const kip853: Exhibit = {
   rules: { raft: { isSameReplica: () => true } },
 };
 
-export const voteForAnyLog: Exhibit = {
+export const voteForAnyLog: HistoricalBug = {
   id: 'vote-for-any-log',
   until: 'synthetic',
   sentence: 'A voter votes for a candidate whose log is behind its own.',
@@ -78,7 +78,7 @@ export const voteForAnyLog: Exhibit = {
 };
 
 /** With leaders that lack what was committed, what was a halt becomes a silent loss. */
-export const kafka12460Together: Exhibit = together(
+export const kafka12460Together: HistoricalBug = together(
   {
     id: 'KAFKA-12460-any-leader',
     until: '3.0',
@@ -90,7 +90,7 @@ export const kafka12460Together: Exhibit = together(
   [kafka12460, voteForAnyLog],
 );
 
-export const natsCutLog: Exhibit = {
+export const natsCutLog: HistoricalBug = {
   id: 'NATS-cut-log',
   until: 'NATS',
   sentence: 'A voter whose log was truncated on disk starts and votes as if nothing were missing.',

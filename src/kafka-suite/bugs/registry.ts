@@ -1,11 +1,11 @@
-/** All exhibits of the museum. A new one is an object and a line here. */
+/** All bugs of the catalogue. A new one is an object and a line here. */
 
 import * as clients from './clients.ts';
 import * as compaction from './compaction.ts';
 import * as controllers from './controllers.ts';
 import { currentBugs, uncommittedOffsets } from './current.ts';
-import type { Exhibit } from './exhibit.ts';
 import * as groups from './groups.ts';
+import type { HistoricalBug } from './historical-bug.ts';
 import * as logs from './logs.ts';
 import * as members from './members.ts';
 import * as quorum from './quorum.ts';
@@ -14,7 +14,7 @@ import * as shutdowns from './shutdowns.ts';
 import * as streams from './streams.ts';
 import * as transactions from './transactions.ts';
 
-export const exhibits: readonly Exhibit[] = [
+export const historicalBugs: readonly HistoricalBug[] = [
   replication.kip101,
   replication.kip279Once,
   replication.kip279Cut,
@@ -128,6 +128,8 @@ export const exhibits: readonly Exhibit[] = [
   uncommittedOffsets,
 ];
 
-export function exhibitOf(id: string): Exhibit | undefined {
-  return exhibits.find((exhibit) => exhibit.id.toLowerCase() === id.toLowerCase());
+export function historicalBugOf(id: string): HistoricalBug | undefined {
+  return historicalBugs.find(
+    (historicalBug) => historicalBug.id.toLowerCase() === id.toLowerCase(),
+  );
 }

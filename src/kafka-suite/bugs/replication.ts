@@ -1,11 +1,13 @@
-/** Exhibits of replication: where followers cut, who may join an ISR, what a leader may count. */
+/**
+ * HistoricalBugs of replication: where followers cut, who may join an ISR, what a leader may count.
+ */
 import { errorCode } from '../../kafka/protocol/errors.ts';
 import { kafkaReplicationRules } from '../../kafka/replication/rules.ts';
-import type { Exhibit } from './exhibit.ts';
+import type { HistoricalBug } from './historical-bug.ts';
 
 const right = kafkaReplicationRules;
 
-export const kip101: Exhibit = {
+export const kip101: HistoricalBug = {
   id: 'KIP-101',
   until: '0.11',
   sentence:
@@ -19,7 +21,7 @@ export const kip101: Exhibit = {
   },
 };
 
-export const kip279Once: Exhibit = {
+export const kip279Once: HistoricalBug = {
   id: 'KIP-279-once',
   until: '2.0',
   sentence: 'A follower checks for divergence only once and trusts the rest of its log.',
@@ -31,7 +33,7 @@ export const kip279Once: Exhibit = {
   },
 };
 
-export const kip279Cut: Exhibit = {
+export const kip279Cut: HistoricalBug = {
   id: 'KIP-279-cut',
   until: '2.0',
   sentence:
@@ -46,7 +48,7 @@ export const kip279Cut: Exhibit = {
   },
 };
 
-export const kip279Epoch: Exhibit = {
+export const kip279Epoch: HistoricalBug = {
   id: 'KIP-279-epoch',
   until: '2.0',
   sentence: 'A leader compares only log lengths, not the epochs of the last records.',
@@ -58,7 +60,7 @@ export const kip279Epoch: Exhibit = {
   },
 };
 
-export const kafka7128: Exhibit = {
+export const kafka7128: HistoricalBug = {
   id: 'KAFKA-7128',
   until: '2.0.1',
   sentence:
@@ -71,7 +73,7 @@ export const kafka7128: Exhibit = {
   },
 };
 
-export const kip320: Exhibit = {
+export const kip320: HistoricalBug = {
   id: 'KIP-320',
   until: '2.1',
   sentence: 'Requests are not fenced by leader epoch: a stale follower moves the high watermark.',
@@ -79,7 +81,7 @@ export const kip320: Exhibit = {
   rules: { replication: { epochError: () => errorCode.none } },
 };
 
-export const kafka18991: Exhibit = {
+export const kafka18991: HistoricalBug = {
   id: 'KAFKA-18991',
   until: '4.0.1',
   sentence: 'A follower applies a fetch response that it requested under an earlier leader.',
@@ -87,7 +89,7 @@ export const kafka18991: Exhibit = {
   rules: { replication: { acceptsAnswer: () => true } },
 };
 
-export const kafka14704: Exhibit = {
+export const kafka14704: HistoricalBug = {
   id: 'KAFKA-14704',
   until: '3.4.1',
   sentence: 'A follower adopts the high watermark of a response that tells it to truncate.',
@@ -100,7 +102,7 @@ export const kafka14704: Exhibit = {
   },
 };
 
-export const kafka9835: Exhibit = {
+export const kafka9835: HistoricalBug = {
   id: 'KAFKA-9835',
   until: '2.5.1',
   sentence: 'Consumers read beyond the high watermark while an append is in progress.',
@@ -108,7 +110,7 @@ export const kafka9835: Exhibit = {
   rules: { replication: { readLimit: (offsets) => offsets.logEndOffset } },
 };
 
-export const kafka9807: Exhibit = {
+export const kafka9807: HistoricalBug = {
   id: 'KAFKA-9807',
   until: '2.5',
   sentence:
@@ -121,7 +123,7 @@ export const kafka9807: Exhibit = {
   },
 };
 
-export const kafka2477: Exhibit = {
+export const kafka2477: HistoricalBug = {
   id: 'KAFKA-2477',
   until: '0.9',
   sentence: 'A follower that gets OFFSET_OUT_OF_RANGE at its own log end discards its log.',
@@ -132,7 +134,7 @@ export const kafka2477: Exhibit = {
   },
 };
 
-export const kafka15583: Exhibit = {
+export const kafka15583: HistoricalBug = {
   id: 'KAFKA-15583',
   until: '4.0',
   sentence: 'The high watermark moves while the ISR is below min.insync.replicas.',
@@ -140,7 +142,7 @@ export const kafka15583: Exhibit = {
   rules: { replication: { mayAdvanceHighWatermark: () => true } },
 };
 
-export const kip497: Exhibit = {
+export const kip497: HistoricalBug = {
   id: 'KIP-497',
   until: '2.7',
   sentence: 'A proposed member of the ISR counts only once it is committed.',
@@ -148,7 +150,7 @@ export const kip497: Exhibit = {
   rules: { replication: { maximalIsr: (committed) => committed } },
 };
 
-export const kip497Shrink: Exhibit = {
+export const kip497Shrink: HistoricalBug = {
   id: 'KIP-497-shrink',
   until: '2.7',
   sentence: 'A member whose removal was proposed no longer counts before that is committed.',
@@ -156,7 +158,7 @@ export const kip497Shrink: Exhibit = {
   rules: { replication: { maximalIsr: (committed, proposed) => proposed ?? committed } },
 };
 
-export const kip903Join: Exhibit = {
+export const kip903Join: HistoricalBug = {
   id: 'KIP-903-join',
   until: '3.5',
   sentence:
@@ -175,7 +177,7 @@ export const kip903Join: Exhibit = {
   },
 };
 
-export const kip903Fetch: Exhibit = {
+export const kip903Fetch: HistoricalBug = {
   id: 'KIP-903-fetch',
   until: '3.5',
   sentence:
@@ -185,7 +187,7 @@ export const kip903Fetch: Exhibit = {
   rules: { replication: { acceptsFetchOf: () => true } },
 };
 
-export const kip841Join: Exhibit = {
+export const kip841Join: HistoricalBug = {
   id: 'KIP-841-join',
   until: '3.3',
   sentence: 'Fenced and stopping brokers join the ISR.',
@@ -206,7 +208,7 @@ export const kip841Join: Exhibit = {
   },
 };
 
-export const kafka13091: Exhibit = {
+export const kafka13091: HistoricalBug = {
   id: 'KAFKA-13091',
   until: '3.1',
   sentence: 'A committed shrink of the ISR does not move the high watermark.',
@@ -214,7 +216,7 @@ export const kafka13091: Exhibit = {
   rules: { replication: { recomputesOnIsrCommit: () => false } },
 };
 
-export const rocketmq8239: Exhibit = {
+export const rocketmq8239: HistoricalBug = {
   id: 'RocketMQ-8239',
   until: 'RocketMQ',
   sentence: 'A leader counts and exposes records before the flush that flush.messages requires.',
@@ -222,7 +224,7 @@ export const rocketmq8239: Exhibit = {
   rules: { replication: { toldEnd: (_held, logEndOffset) => logEndOffset } },
 };
 
-export const natsLazySync: Exhibit = {
+export const natsLazySync: HistoricalBug = {
   id: 'NATS-lazy-sync',
   until: 'NATS',
   sentence: 'The broker does not wait for the flush that flush.messages requires.',

@@ -1,7 +1,7 @@
-/** Exhibits of a broker's start and stop: what the mark of a clean shutdown vouches for. */
-import { type Exhibit, together } from './exhibit.ts';
+/** HistoricalBugs of a broker's start and stop: what the mark of a clean shutdown vouches for. */
+import { type HistoricalBug, together } from './historical-bug.ts';
 
-export const kafka13773: Exhibit = {
+export const kafka13773: HistoricalBug = {
   id: 'KAFKA-13773',
   until: '3.2.1',
   sentence: 'A disk failure during recovery still leaves a clean-shutdown file.',
@@ -9,7 +9,7 @@ export const kafka13773: Exhibit = {
   rules: { broker: { mayMarkCleanShutdown: () => true }, log: { closesCleanly: () => true } },
 };
 
-export const redpanda9711Mark: Exhibit = {
+export const redpanda9711Mark: HistoricalBug = {
   id: 'Redpanda-9711-mark',
   until: 'Redpanda',
   sentence: 'The clean-shutdown file is not removed at the next start.',
@@ -18,7 +18,7 @@ export const redpanda9711Mark: Exhibit = {
   coveredBy: 'Redpanda-9711-files',
 };
 
-export const redpanda9711Files: Exhibit = {
+export const redpanda9711Files: HistoricalBug = {
   id: 'Redpanda-9711-files',
   until: 'Redpanda',
   sentence: 'The clean-shutdown file is trusted whatever the log files contain.',
@@ -27,7 +27,7 @@ export const redpanda9711Files: Exhibit = {
   coveredBy: 'Redpanda-9711-mark',
 };
 
-export const redpanda9711: Exhibit = together(
+export const redpanda9711: HistoricalBug = together(
   {
     id: 'Redpanda-9711',
     until: 'Redpanda',

@@ -1,12 +1,12 @@
 /** Bugs of Kafka Streams in local state that outlives a failure. They need a stream application. */
-import type { Exhibit } from './exhibit.ts';
+import type { HistoricalBug } from './historical-bug.ts';
 
 const common = {
   promise: 'with exactly-once, each input changes the state once',
   scenarios: ['stream-count', 'stream-windowed-average', 'stream-joins'],
 };
 
-export const kafka7192: Exhibit = {
+export const kafka7192: HistoricalBug = {
   ...common,
   id: 'KAFKA-7192',
   until: 'after 2.0.0',
@@ -14,7 +14,7 @@ export const kafka7192: Exhibit = {
   rules: { client: { trustsLocalState: () => true } },
 };
 
-export const kafka16017: Exhibit = {
+export const kafka16017: HistoricalBug = {
   ...common,
   id: 'KAFKA-16017',
   until: 'after 3.6.1',
@@ -23,7 +23,7 @@ export const kafka16017: Exhibit = {
   rules: { client: { offsetWhileRestoring: ({ restored, written }) => written ?? restored } },
 };
 
-export const kafka20685: Exhibit = {
+export const kafka20685: HistoricalBug = {
   ...common,
   id: 'KAFKA-20685',
   until: 'after 4.2.1',

@@ -1,15 +1,15 @@
-/** Exhibits of transactions: coordinators, markers, offsets that count with them. */
+/** HistoricalBugs of transactions: coordinators, markers, offsets that count with them. */
 
 import { transactionRules } from '../../kafka/client/transact/transaction-rules.ts';
 import { errorCode } from '../../kafka/protocol/errors.ts';
-import type { Exhibit } from './exhibit.ts';
+import type { HistoricalBug } from './historical-bug.ts';
 
 const asOfFirstProtocol = {
   acceptsMarker: ({ knownEpoch, producerEpoch }: { knownEpoch: number; producerEpoch: number }) =>
     producerEpoch >= knownEpoch,
 };
 
-export const kafka6119: Exhibit = {
+export const kafka6119: HistoricalBug = {
   id: 'KAFKA-6119',
   until: '0.11.0.2',
   sentence: 'Aborting a timed-out transaction does not bump the producer epoch.',
@@ -17,7 +17,7 @@ export const kafka6119: Exhibit = {
   rules: { transaction: { fencingEpoch: (epoch) => epoch }, log: asOfFirstProtocol },
 };
 
-export const kafka14884: Exhibit = {
+export const kafka14884: HistoricalBug = {
   id: 'KAFKA-14884',
   until: '3.6',
   sentence:
@@ -26,7 +26,7 @@ export const kafka14884: Exhibit = {
   rules: { log: { demandsVerification: () => false } },
 };
 
-export const kafka17754: Exhibit = {
+export const kafka17754: HistoricalBug = {
   id: 'KAFKA-17754',
   until: '4.0',
   sentence: 'All transactions of a producer have one epoch, and a delayed EndTxn ends a later one.',
@@ -34,7 +34,7 @@ export const kafka17754: Exhibit = {
   rules: { transaction: { epochAfterEnd: (epoch) => epoch }, log: asOfFirstProtocol },
 };
 
-export const kafka19446: Exhibit = {
+export const kafka19446: HistoricalBug = {
   id: 'KAFKA-19446',
   until: '4.2',
   sentence: 'A late marker ends the transaction that came after its own.',
@@ -42,7 +42,7 @@ export const kafka19446: Exhibit = {
   rules: { log: asOfFirstProtocol },
 };
 
-export const kafka19999: Exhibit = {
+export const kafka19999: HistoricalBug = {
   id: 'KAFKA-19999',
   until: '4.2',
   sentence: 'A resent marker is rejected as stale, and its transaction never ends.',
@@ -56,7 +56,7 @@ export const kafka19999: Exhibit = {
   },
 };
 
-export const kafka18464: Exhibit = {
+export const kafka18464: HistoricalBug = {
   id: 'KAFKA-18464',
   until: '4.0',
   sentence:
@@ -71,7 +71,7 @@ export const kafka18464: Exhibit = {
   },
 };
 
-export const kafka5376: Exhibit = {
+export const kafka5376: HistoricalBug = {
   id: 'KAFKA-5376',
   until: '0.11',
   sentence: 'A delayed fetch response omits the list of aborted transactions.',
@@ -79,7 +79,7 @@ export const kafka5376: Exhibit = {
   rules: { replication: { tellsAborted: (hasWaited) => !hasWaited } },
 };
 
-export const kafka9346: Exhibit = {
+export const kafka9346: HistoricalBug = {
   id: 'KAFKA-9346',
   until: '2.5',
   sentence: "A partition's new owner gets its offset while a transaction can still change it.",
@@ -87,7 +87,7 @@ export const kafka9346: Exhibit = {
   rules: { group: { hidesUnstable: () => false } },
 };
 
-export const kafka17507: Exhibit = {
+export const kafka17507: HistoricalBug = {
   id: 'KAFKA-17507',
   until: '4.0',
   sentence: "A transaction marker is acknowledged before the transaction's offsets can be read.",
@@ -95,7 +95,7 @@ export const kafka17507: Exhibit = {
   rules: { group: { markerAwaitsOffsets: () => false } },
 };
 
-export const kafka19163: Exhibit = {
+export const kafka19163: HistoricalBug = {
   id: 'KAFKA-19163',
   until: '4.1',
   sentence: 'An unused group is deleted together with the offsets of an open transaction.',
@@ -103,7 +103,7 @@ export const kafka19163: Exhibit = {
   rules: { group: { sparesStaged: () => false } },
 };
 
-export const redpanda31483: Exhibit = {
+export const redpanda31483: HistoricalBug = {
   id: 'Redpanda-31483',
   until: 'Redpanda',
   sentence: 'A transactional offset overwrites one that was committed later.',
@@ -111,7 +111,7 @@ export const redpanda31483: Exhibit = {
   rules: { group: { takesEffect: () => true } },
 };
 
-export const redpanda6018: Exhibit = {
+export const redpanda6018: HistoricalBug = {
   id: 'Redpanda-6018',
   until: 'Redpanda',
   sentence: "The partitions of an open transaction are kept only in the coordinator's memory.",
@@ -122,7 +122,7 @@ export const redpanda6018: Exhibit = {
 const needsAllEpochs = 'it takes 32,766 transactions with one transactional id';
 const transcripts = 'test/kafka/transaction/transcripts.test.ts';
 
-export const kafka20090: Exhibit = {
+export const kafka20090: HistoricalBug = {
   id: 'KAFKA-20090',
   until: '4.3',
   sentence: 'A producer whose epochs are exhausted gets no new id, and its transaction stays open.',
@@ -131,7 +131,7 @@ export const kafka20090: Exhibit = {
   unseen: { why: needsAllEpochs, test: transcripts },
 };
 
-export const kafka19367: Exhibit = {
+export const kafka19367: HistoricalBug = {
   id: 'KAFKA-19367',
   until: '4.1',
   sentence:
@@ -141,7 +141,7 @@ export const kafka19367: Exhibit = {
   unseen: { why: needsAllEpochs, test: transcripts },
 };
 
-export const kafka20310Next: Exhibit = {
+export const kafka20310Next: HistoricalBug = {
   id: 'KAFKA-20310-next',
   until: '4.3',
   sentence:
@@ -151,7 +151,7 @@ export const kafka20310Next: Exhibit = {
   unseen: { why: needsAllEpochs, test: transcripts },
 };
 
-export const kafka9666: Exhibit = {
+export const kafka9666: HistoricalBug = {
   id: 'KAFKA-9666',
   until: '2.6',
   sentence: 'Each abort that the transaction log rejects uses up a producer epoch.',
@@ -163,7 +163,7 @@ export const kafka9666: Exhibit = {
   },
 };
 
-export const kip360: Exhibit = {
+export const kip360: HistoricalBug = {
   id: 'KIP-360-any',
   until: '2.5',
   sentence: 'Any producer that requests an epoch bump gets it, even with a retired producer id.',
@@ -172,7 +172,7 @@ export const kip360: Exhibit = {
   unseen: { why: needsAllEpochs, test: transcripts },
 };
 
-export const kafka18019: Exhibit = {
+export const kafka18019: HistoricalBug = {
   id: 'KAFKA-18019',
   until: '4.0',
   sentence:
@@ -180,10 +180,10 @@ export const kafka18019: Exhibit = {
   promise: 'a fenced producer stays fenced',
   rules: {
     client: {
-      judgeTransactionError: (code) =>
+      checkTransactionError: (code) =>
         code === errorCode.invalidProducerIdMapping
           ? 'abortable'
-          : transactionRules.judgeTransactionError(code),
+          : transactionRules.checkTransactionError(code),
     },
   },
 };

@@ -5,7 +5,7 @@ import type { ClusterModel } from '../model/cluster-model.ts';
 import type { KafkaEvents } from '../model/events.ts';
 import { versionOrder } from '../model/version-order.ts';
 import * as admin from './admin/checks.ts';
-import type { Case, OwnJudging } from './contract.ts';
+import type { Case, OwnChecks } from './contract.ts';
 import * as controller from './controller/checks.ts';
 import type { CheckContext, CheckDefinition } from './definition.ts';
 import { checker, invariant } from './definition.ts';
@@ -118,7 +118,7 @@ const checkers: readonly CheckDefinition[] = [
  */
 export function createChecks(
   context: CheckContext,
-  custom: OwnJudging,
+  custom: OwnChecks,
   timing: readonly CheckDefinition[],
   checksBrokers = true,
 ): Check<KafkaEvents>[] {
@@ -141,7 +141,7 @@ export function createChecks(
 /** What a checker gets when a trial ends. */
 export function caseOf(
   { logs, groups, deposed, served, deposedResponses, markers }: ClusterModel,
-  trial: Pick<Case, 'history' | 'guarantees' | 'endUs' | 'wasStruck'>,
+  trial: Pick<Case, 'history' | 'guarantees' | 'endUs' | 'wasAffected'>,
 ): Case {
   return {
     ...trial,

@@ -1,5 +1,5 @@
 /**
- * How a trial is judged. An invariant sees each observation as it happens and must be cheap; a
+ * How a trial is checked. An invariant sees each observation as it happens and must be cheap; a
  * checker sees the whole history at the end and must be linear in it. Neither ever looks into a
  * broker.
  */
@@ -15,7 +15,7 @@ import type { DeposedResponses } from '../model/groups/deposed-responses.ts';
 import type { GroupLogs } from '../model/groups/group-logs.ts';
 import type { ServedGroups } from '../model/groups/served/served-groups.ts';
 import type { Markers } from '../model/markers.ts';
-import type { Handlers, Seen } from '../model/seen.ts';
+import type { ClusterEvent, Handlers } from '../model/seen.ts';
 import type { VersionOrder } from '../model/version-order.ts';
 import type { Evidence } from './evidence.ts';
 import type { OwnProperty, Property } from './property.ts';
@@ -51,16 +51,10 @@ export interface Invariant {
   readonly onRequest?: DemandHandlers;
   /** Handlers by API name, called when a node starts to process a request. */
   readonly onReceive?: ReceiptHandlers;
-  /** Alias of `onResponse`. */
-  readonly statements?: StatementHandlers;
-  /** Alias of `onRequest`. */
-  readonly demands?: DemandHandlers;
-  /** Alias of `onReceive`. */
-  readonly receipts?: ReceiptHandlers;
   /** Handlers by kind of cluster event. */
   readonly on?: Handlers;
   /** Called for every kind of event that `on` does not handle. */
-  observe?(seen: Seen): void;
+  observe?(seen: ClusterEvent): void;
   /** Called when a node restarts with an empty disk. */
   diskReplaced?(node: NodeId): void;
 }
@@ -86,7 +80,7 @@ export interface Case {
   readonly markers?: Pick<Markers, 'of'>;
   readonly deposed: DeposedLeaders;
   /** Whether a fault, of one of `kinds` if given, affected a machine during that time. */
-  readonly wasStruck: (
+  readonly wasAffected: (
     machine: string,
     fromUs: Micros,
     toUs: Micros,
@@ -98,7 +92,7 @@ export interface Case {
 export type Checker<Given = Case> = (given: Given, report: Report) => void;
 
 /** A scenario's custom `checks`. */
-export interface OwnJudging<Given = Case> {
+export interface OwnChecks<Given = Case> {
   /** The properties that its checkers and invariants report. */
   readonly properties: readonly OwnProperty[];
   readonly checkers: readonly Checker<Given>[];

@@ -14,7 +14,7 @@ import type { MomentOf } from '../model/node-time.ts';
 import type { Case, Invariant, Report } from './contract.ts';
 import type { AtRest } from './controller/at-rest.ts';
 
-/** The timeouts by which nodes judge each other. */
+/** The timeouts by which nodes check each other. */
 export interface Timeouts {
   /** `controller.quorum.fetch.timeout.ms`. */
   readonly quorumFetchMs: number;
@@ -33,7 +33,7 @@ export interface Ending {
   /** Whether a node's logs count at the end. */
   readonly isLive: (node: NodeId) => boolean;
   /** When the last fault that affected each node ended. */
-  readonly struckUntil: ReadonlyMap<NodeId, Micros>;
+  readonly affectedUntil: ReadonlyMap<NodeId, Micros>;
 }
 
 /** What a check may know about a running node's machine. */
@@ -42,7 +42,7 @@ export interface NodeProbe {
   wallMs(node: NodeId): { readonly min: WallMs; readonly max: WallMs };
   settings(node: NodeId): NodeSettings;
   /** Whether a fault, of one of `kinds` if given, affected it during that time. */
-  wasStruck(node: NodeId, fromUs: Micros, toUs: Micros, kinds?: readonly string[]): boolean;
+  wasAffected(node: NodeId, fromUs: Micros, toUs: Micros, kinds?: readonly string[]): boolean;
 }
 
 export interface CheckContext
@@ -119,22 +119,15 @@ export const checker =
 type Handler = (event: never) => void;
 
 function subscriberOf(one: Invariant): Subscriber<KafkaEvents> {
-  const byStep: Readonly<Record<string, readonly (object | undefined)[]>> = {
-    response: [one.statements, one.onResponse],
-    request: [one.demands, one.onRequest],
-    receive: [one.receipts, one.onReceive],
+  const byStep: Readonly<Record<string, object | undefined>> = {
+    response: one.onResponse,
+    request: one.onRequest,
+    receive: one.onReceive,
   };
   return (kind) => {
     if (kind === 'disk replaced') return one.diskReplaced?.bind(one);
     const [step, api] = kind.split(' ') as [string, string?];
     if (api === undefined) return observationsTo(one)(kind);
-    const [first, second] = (byStep[step] ?? []).flatMap(
-      (handlers) => (handlers as Record<string, Handler> | undefined)?.[api] ?? [],
-    );
-    if (second === undefined) return first;
-    return (event) => {
-      first!(event);
-      second(event);
-    };
+    return (byStep[step] as Record<string, Handler> | undefined)?.[api];
   };
 }

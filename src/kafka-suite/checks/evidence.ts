@@ -12,7 +12,7 @@ import type { OwnRecord, Send } from '../history/history.ts';
 import type { BrokerView, Operation } from '../history/operations.ts';
 import type { Outcome } from '../history/outcome.ts';
 import type { BatchFact } from '../model/replica-log.ts';
-import type { Seen } from '../model/seen.ts';
+import type { ClusterEvent } from '../model/seen.ts';
 import type { Place, SeenRecord } from '../model/version-order.ts';
 
 /** By `is`, what higher layers add to `Evidence` by declaration merging. */
@@ -203,7 +203,7 @@ export function toldEvidence(
   return { is: 'told', atUs, broker, what, told };
 }
 
-export const seenEvidence = ({ id, atUs, boot, observation }: Seen): Evidence => ({
+export const eventEvidence = ({ id, atUs, boot, observation }: ClusterEvent): Evidence => ({
   is: 'observation',
   id,
   atUs,

@@ -4,33 +4,37 @@
  */
 import type { Micros } from '../../base/ids.ts';
 import { offsetsTopic, transactionsTopic } from '../../kafka/metadata/internal-topics.ts';
-import type { Guarantees, Pledge, Promisee } from '../config/guarantees.ts';
+import type { Applicability, Guarantees, Promisee } from '../config/guarantees.ts';
 import type { ClusterModel } from '../model/cluster-model.ts';
 import { topicOf } from '../model/incarnations.ts';
 import * as transactions from './transactions/properties.ts';
 
 export type Place = Promisee & { readonly partition?: string | null };
-export type Pledged = { readonly name: string; readonly pledge: Pledge };
+export type Conditional = { readonly name: string; readonly appliesWhen: Applicability };
 export type Course = Pick<ClusterModel, 'elections' | 'settings' | 'deposed' | 'logs'>;
 
 const unclean = 'unclean.leader.election.enable=true';
 const allCopiesFailed = 'the failure of every in-sync replica';
 
-const needOffsets: ReadonlySet<Pledge> = new Set(['groups-stay', 'results-once', 'processes-once']);
+const needOffsets: ReadonlySet<Applicability> = new Set([
+  'groups-stay',
+  'results-once',
+  'processes-once',
+]);
 const ofTransactions: ReadonlySet<unknown> = new Set(
   Object.values<{ readonly name: string }>(transactions).map(({ name }) => name),
 );
 
 /** The partitions whose committed records the property rests on at that place. */
 function partitionsBehind(
-  { name, pledge }: Pledged,
+  { name, appliesWhen }: Conditional,
   place: Place,
   { elections }: Course,
 ): string[] {
   const { partition = null, group, producer } = place;
   const partitions = partition === null ? [] : [partition];
   if (partition?.startsWith('__')) return partitions;
-  if (needOffsets.has(pledge)) partitions.push(...elections.partitionsOf(offsetsTopic, group));
+  if (needOffsets.has(appliesWhen)) partitions.push(...elections.partitionsOf(offsetsTopic, group));
   const id = producer === undefined ? undefined : `p${producer}`;
   if (id === undefined ? ofTransactions.has(name) : elections.isTransactional(id))
     partitions.push(...elections.partitionsOf(transactionsTopic, id));
@@ -52,7 +56,7 @@ export function whyCommittedMayBeLost(
 
 /** The same for all partitions that the property rests on. */
 export function whyGivenUp(
-  property: Pledged,
+  property: Conditional,
   place: Place,
   atUs: Micros,
   guarantees: Guarantees,
@@ -66,7 +70,11 @@ export function whyGivenUp(
 }
 
 /** Whether one of those partitions allows an unclean election now, or has had one. */
-export const risksUncleanElection = (property: Pledged, place: Place, course: Course): boolean =>
+export const risksUncleanElection = (
+  property: Conditional,
+  place: Place,
+  course: Course,
+): boolean =>
   partitionsBehind(property, place, course).some(
     (partition) =>
       course.elections.wasUnclean(partition, Number.MAX_SAFE_INTEGER) ||

@@ -7,18 +7,24 @@ import type { Promises } from '../../harness/check/ledger.ts';
 import type { About } from '../../harness/check/property.ts';
 import { type Guarantees, whyNotPromised } from '../config/guarantees.ts';
 import type { Finding, Report } from './contract.ts';
-import type { Course, Place, Pledged } from './given-up.ts';
+import type { Conditional, Course, Place } from './given-up.ts';
 import { lostLeaderSince, risksUncleanElection, whyGivenUp } from './given-up.ts';
 import { type Property, subjectOfViolation } from './property.ts';
 import { syncedWhenAcknowledged } from './storage/properties.ts';
 
 /** Whether nothing can give the property up. The check of syncs follows `flush.messages` itself. */
-const isUnconditional = ({ name, pledge = 'always' }: Pledged, { asked }: Guarantees): boolean =>
-  pledge === 'always' || asked === name || name === syncedWhenAcknowledged.name;
+const isUnconditional = (
+  { name, appliesWhen = 'always' }: Conditional,
+  { asked }: Guarantees,
+): boolean => appliesWhen === 'always' || asked === name || name === syncedWhenAcknowledged.name;
 
 /** The producer's `acks` setting, if the property needs `acks=all` and does not have it. */
-function weakAcks({ pledge }: Pledged, { producer }: Place, guarantees: Guarantees): string | null {
-  if (pledge !== 'acknowledged-stays') return null;
+function weakAcks(
+  { appliesWhen }: Conditional,
+  { producer }: Place,
+  guarantees: Guarantees,
+): string | null {
+  if (appliesWhen !== 'acknowledged-stays') return null;
   const { acks } = guarantees.producers.get(producer ?? -1) ?? guarantees;
   return acks === 'all' ? null : `acks=${acks}`;
 }
@@ -40,13 +46,13 @@ function sentUs({ evidence }: Finding<About>): Micros {
 /** Passes findings to the harness, and marks those that the configuration allows. */
 export function reportUnder(guarantees: Guarantees, course: Course, report: BaseReport): Report {
   const withoutFailures = { ...guarantees, faulty: false };
-  const allowedBy = (property: Pledged, finding: Finding<About>): string | null => {
+  const allowedBy = (property: Conditional, finding: Finding<About>): string | null => {
     if (isUnconditional(property, guarantees)) return null;
     const { partition } = finding;
     const acks = weakAcks(property, finding, guarantees);
     const isAcks = acks !== null && lostLeaderSince(partition, sentUs(finding), course);
     return (
-      whyNotPromised(property.pledge, withoutFailures, partition, finding) ??
+      whyNotPromised(property.appliesWhen, withoutFailures, partition, finding) ??
       whyGivenUp(property, finding, latestUs(finding), guarantees, course) ??
       (isAcks ? acks : null)
     );
@@ -69,9 +75,10 @@ export function promisesOf(
   properties: readonly Property[],
 ): Promises {
   const withoutFailures = { ...guarantees, faulty: false };
-  const isGuaranteed = (property: Pledged, place: Place): boolean =>
+  const isGuaranteed = (property: Conditional, place: Place): boolean =>
     isUnconditional(property, guarantees) ||
-    (whyNotPromised(property.pledge, withoutFailures, place.partition ?? null, place) === null &&
+    (whyNotPromised(property.appliesWhen, withoutFailures, place.partition ?? null, place) ===
+      null &&
       weakAcks(property, place, guarantees) === null &&
       !(course.settings.wasUncleanEverAllowed && risksUncleanElection(property, place, course)));
   return {
@@ -79,7 +86,7 @@ export function promisesOf(
       properties.flatMap((one) => (one.riskMark === undefined ? [] : [[one.riskMark, one]])),
     ),
     isGuaranteed: (property, place: RiskPlace = nowhere) =>
-      isGuaranteed(property as Pledged, place),
+      isGuaranteed(property as Conditional, place),
   };
 }
 

@@ -1,7 +1,7 @@
 /** A property of Kafka applies only where the configuration gives its guarantee. */
 import type { About, BaseProperty } from '../../harness/check/property.ts';
 import type { MarkName } from '../../kafka/marks.ts';
-import type { Pledge } from '../config/guarantees.ts';
+import type { Applicability } from '../config/guarantees.ts';
 
 /** What a violation is about. Reports build its story around these. */
 export type ViolationSubject = {
@@ -15,30 +15,26 @@ export interface Property<Case extends About = About, Name extends string = stri
   extends BaseProperty<Case, Name> {
   /** The coverage mark by which a client or node reports that it reached `risk`. */
   readonly riskMark?: MarkName;
-  /** The guarantee under which it applies. `property()` also accepts it as `appliesWhen`. */
-  readonly pledge: Pledge;
+  /** The guarantee under which it applies. */
+  readonly appliesWhen: Applicability;
   /** What a violation is about. Default: its facts named `partition`, `offset` and `group`. */
   subject?(about: NoInfer<Case>): ViolationSubject;
 }
 
-type Optional = 'risk' | 'pledge';
+type Optional = 'risk' | 'appliesWhen';
 
 /** The argument of `property()`. */
 export type PropertyDefinition<Case extends About, Name extends string> = Omit<
   Property<Case, Name>,
   Optional
 > &
-  Partial<Pick<Property, Optional>> & {
-    /** The guarantee that the configuration must give for the property to be checked. */
-    readonly appliesWhen?: Pledge;
-  };
+  Partial<Pick<Property, Optional>>;
 
 /** Defines a property. It applies to every configuration unless `appliesWhen` names a guarantee. */
 export function property<const Name extends string, Case extends About>(
   definition: PropertyDefinition<Case, Name>,
 ): Property<Case, Name> {
-  const { appliesWhen = 'always', ...rest } = definition;
-  return { risk: 'a trial runs', pledge: appliesWhen, ...rest };
+  return { risk: 'a trial runs', appliesWhen: 'always', ...definition };
 }
 
 /** A property of the cluster that clients rely on. A violation fails the trial. */

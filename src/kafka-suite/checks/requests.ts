@@ -1,5 +1,5 @@
 /**
- * Statements: what a node says in an answer, or a client in a request, judged as it is said,
+ * Statements: what a node says in an answer, or a client in a request, checked as it is said,
  * against what is so by then: who leads in which epoch, what is committed, what is on disk. A wrong
  * statement is seen here long before anybody comes to harm by it.
  */

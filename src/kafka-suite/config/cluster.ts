@@ -4,7 +4,7 @@ import { type NodeId, noNode, type Uuid } from '../../base/ids.ts';
 import type { Address } from '../../host/network.ts';
 import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
 import { administratorName } from '../activities/registry.ts';
-import type { Roster } from '../model/roster.ts';
+import type { ClusterTopology } from '../model/topology.ts';
 import { type GroupMember, membersOf } from './group.ts';
 import type { ClusterScenario } from './scenario.ts';
 import { nodeSettings } from './settings.ts';
@@ -24,14 +24,14 @@ export interface ClusterPlan {
   /** The brokers among `nodes` that are off at the start. */
   readonly spares: readonly NodeId[];
   nodeOf(machine: string): NodeId;
-  readonly roster: Roster;
+  readonly topology: ClusterTopology;
   /** Where clients find brokers. */
   readonly bootstrap: readonly Address[];
 }
 
-/** The part of a roster that is not the cluster's. */
+/** The part of a topology that is not the cluster's. */
 export type OtherMachines = Pick<
-  Roster,
+  ClusterTopology,
   'own' | 'real' | 'loadTopics' | 'databases' | 'dependencies' | 'warmRestartable'
 >;
 
@@ -82,7 +82,7 @@ export function planCluster(
     voters: controllerIds,
     spares: brokers.map((_, i) => i + 1).slice(brokerCount),
     nodeOf: (machine) => ids.find((id) => machineOf(id) === machine) ?? noNode,
-    roster: {
+    topology: {
       brokers,
       servers: brokers,
       nodes: [...brokers, ...separate],

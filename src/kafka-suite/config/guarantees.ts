@@ -1,7 +1,8 @@
 /**
  * The one table of guarantees: what a configuration promises. The budget reads it to know what may
- * be drawn, the judge to know what is owed; no second place decides either. Kafka acknowledges from
- * the page cache of `copies` machines, so a committed record outlives what leaves one of them whole.
+ * be generated, the check to know what is owed; no second place decides either. Kafka acknowledges
+ * from the page cache of `copies` machines, so a committed record outlives what leaves one of them
+ * whole.
  */
 
 import { destroysData, type Harm } from '../../harness/faults/harm.ts';
@@ -70,7 +71,7 @@ export interface Guarantees {
   /** Consumer groups, by name. Their coordinators' topic is among the topics. */
   readonly groups: ReadonlyMap<string, GroupGuarantees>;
   /**
-   * Whether to assume that anything may fail. Findings are judged without this assumption, by the
+   * Whether to assume that anything may fail. Findings are checked without this assumption, by the
    * elections that really happened (`checks/given-up.ts`).
    */
   readonly faulty: boolean;
@@ -85,7 +86,7 @@ export interface Guarantees {
 }
 
 /** What may be promised; each property names the one that it rests on. */
-export type Pledge =
+export type Applicability =
   /** Owed always: what no configuration gives up. */
   | 'always'
   /** Committed records stay. A partition gives this up with an unclean election. */
@@ -125,20 +126,20 @@ export const isPromised = (...given: Parameters<typeof whyNotPromised>): boolean
 const unclean = 'unclean.leader.election.enable=true';
 
 /**
- * The setting that gives up a guarantee for a partition (`orders-0`; null for the cluster) and for a
- * producer or group. Null if the guarantee is given.
+ * The setting that gives up a guarantee for a partition (`orders-0`; null for the cluster) and for
+ * a producer or group. Null if the guarantee is given.
  */
 export function whyNotPromised(
-  pledge: Pledge,
+  appliesWhen: Applicability,
   guarantees: Guarantees,
   partition: string | null,
   { producer, group: name }: Promisee = {},
 ): string | null {
-  if (pledge === 'always') return null;
+  if (appliesWhen === 'always') return null;
   const { topics, producers, faulty, groups } = guarantees;
-  const needsTopic = partition !== null && (faulty || pledge === 'synced-first');
+  const needsTopic = partition !== null && (faulty || appliesWhen === 'synced-first');
   const topic = needsTopic ? topics.get(topicOf(partition)) : undefined;
-  if (pledge === 'synced-first') {
+  if (appliesWhen === 'synced-first') {
     const isFlushed = partition !== null && (topic?.flushed ?? topicOf(partition) === quorumTopic);
     return isFlushed ? null : 'flush.messages>1';
   }
@@ -146,7 +147,7 @@ export function whyNotPromised(
   const { idempotent, acks, oneInFlight } =
     (producer === undefined ? undefined : producers.get(producer)) ?? guarantees;
   const group = name === undefined ? undefined : groups.get(name);
-  switch (pledge) {
+  switch (appliesWhen) {
     case 'committed-stays':
       return null;
     case 'acknowledged-stays':
@@ -205,24 +206,25 @@ export function topicGuarantees(
 }
 
 /**
- * Why the configuration does not survive a fault of such harm that strikes these machines; null
- * when it does. `many`: it may strike several of them at once; `voters`: of how many the quorum is.
+ * Why the configuration does not survive a fault of such harm that hits these machines; null
+ * when it does. `many`: it may inject several of them at once; `voters`: of how many the quorum is.
  */
 export function beyondPromise(
   { topics }: Guarantees,
   harm: Harm,
-  strike: { readonly many: boolean; readonly mayStrikeVoter: boolean; readonly voters: number },
+  injection: { readonly many: boolean; readonly mayHitVoter: boolean; readonly voters: number },
 ): string | null {
   if (!destroysData(harm)) return null;
   // Where unclean elections are allowed nothing acknowledged is owed anyway.
   const owed = [...topics.values()].filter((topic) => topic.cleanElections);
   const flushed = owed.every((topic) => topic.flushed);
-  if (harm === 'destroys-disk' && strike.mayStrikeVoter)
+  if (harm === 'destroys-disk' && injection.mayHitVoter)
     return 'a voter that returns with an empty disk has forgotten its votes';
-  if (harm === 'replaces-disk' && strike.mayStrikeVoter && !sparesVoter(strike.voters, 1))
+  if (harm === 'replaces-disk' && injection.mayHitVoter && !sparesVoter(injection.voters, 1))
     return 'the quorum has no majority without this voter';
   if (harm === 'destroys-unsynced' && flushed && owed.length > 0) return null;
-  if (strike.many) return 'the affected machines may hold the only copies of acknowledged records';
+  if (injection.many)
+    return 'the affected machines may hold the only copies of acknowledged records';
   const single = owed.find((topic) => topic.copies < 2);
   return single === undefined
     ? null

@@ -22,7 +22,7 @@ export const promiseSchema = z.discriminatedUnion('promise', [
     /** For `latency`: the percentage of operations that must meet the bound. */
     percentile: z.number().min(1).max(100).default(99),
   }),
-  /** Whatever strikes, somebody gets one done within the time, as long as anybody tries. */
+  /** Whatever hits, somebody gets one done within the time, as long as anybody tries. */
   z.strictObject({ promise: z.literal('availability'), ...common }),
 ]);
 

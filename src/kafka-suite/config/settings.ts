@@ -30,7 +30,7 @@ type NumberNames = {
 /** Kafka keeps these settings in 32 bits. */
 const mostOfAll = 2_147_483_647;
 const most: Readonly<Partial<Record<NumberNames, number>>> = {
-  // Drawn in microseconds, from at most 2^32.
+  // Generated in microseconds, from at most 2^32.
   controllerQuorumElectionTimeoutMs: 3_600_000,
   // 16 bits on the wire.
   defaultReplicationFactor: 32_767,

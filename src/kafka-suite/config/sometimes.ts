@@ -3,14 +3,11 @@
  * `sometimes(name)`, or one that stands for a sight of the cluster, as triggers have them.
  */
 import * as z from 'zod';
-import { eventFields, triggerSchema, withStoredEvent } from '../faults/trigger.ts';
+import { whenSchema } from '../faults/trigger.ts';
 
 const nameSchema = z.string().min(1).max(200);
 
-const eventSchema = triggerSchema
-  .omit({ afterMs: true })
-  .extend({ ...eventFields, name: nameSchema })
-  .transform((given, context) => withStoredEvent(given, context));
+const eventSchema = whenSchema.omit({ afterMs: true }).extend({ name: nameSchema });
 
 export const sometimesSchema = z.array(z.union([nameSchema, eventSchema])).max(200);
 

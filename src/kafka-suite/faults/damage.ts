@@ -1,11 +1,11 @@
 /** What kinds that damage stored bytes have in common. */
 import * as z from 'zod';
-import type { Roster } from '../model/roster.ts';
+import type { ClusterTopology } from '../model/topology.ts';
 
 const logFile = /\.log$/;
 const quorumFile = /^__cluster_metadata-0\//;
 
-/** Which files are struck. */
+/** Which files are hit. */
 const places = {
   records: (path: string) => logFile.test(path) && !quorumFile.test(path),
   metadata: (path: string) => quorumFile.test(path),
@@ -30,5 +30,9 @@ export const findsDamage = ({
 export const placeField = z.enum(placeNames).default('records');
 
 /** A user's machine has no Kafka logs: its records are whatever it stores. */
-export const isAt = (place: Place, machine: string, { own }: Roster): ((path: string) => boolean) =>
+export const isAt = (
+  place: Place,
+  machine: string,
+  { own }: ClusterTopology,
+): ((path: string) => boolean) =>
   places[[...own.values()].flat().includes(machine) ? 'anything' : place];

@@ -6,7 +6,7 @@ import { baseKind } from '../../harness/faults/kind.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Request } from '../../kafka/rpc/contract.ts';
 import type { Guarantees } from '../config/guarantees.ts';
-import type { ClusterFaultContext } from './arena.ts';
+import type { ClusterFaultContext } from './context.ts';
 import type { CommonFields } from './fields.ts';
 import { commonFields } from './fields.ts';
 
@@ -45,10 +45,10 @@ export interface KafkaKind<
 
 /** A kind whose parameters are unknown. */
 export interface AnyFaultKind<Context extends ClusterFaultContext = ClusterFaultContext>
-  extends Omit<Kind<string, z.ZodRawShape, BaseFault, Context>, 'draw'>,
+  extends Omit<Kind<string, z.ZodRawShape, BaseFault, Context>, 'generate'>,
     KafkaTraits<BaseFault> {
   readonly schema: z.ZodType;
-  draw(random: RandomStream, api?: string): object;
+  generate(random: RandomStream, api?: string): object;
 }
 
 /** A kind of the harness, whose triggers now accept only Kafka's events. */

@@ -3,7 +3,7 @@ import type { Host } from '../../host/host.ts';
 import type { Intercept, Request } from '../../kafka/rpc/contract.ts';
 import { withEnds } from '../../kafka/rpc/request.ts';
 import { showAnswered, tapOf } from '../../kafka/rpc/tap.ts';
-import type { Roster } from '../model/roster.ts';
+import type { ClusterTopology } from '../model/topology.ts';
 
 /** A request that a node has read and not taken up yet. */
 export interface Arrival {
@@ -21,7 +21,7 @@ interface Waiter {
   inject(): void;
 }
 
-/** Faults that strike single requests, between a node's listeners and its handlers. */
+/** Faults that inject single requests, between a node's listeners and its handlers. */
 export class RequestsUnderFault {
   readonly #catchers = new Map<string, Set<Catcher>>();
   /** Faults that begin with the next request that they select, oldest first. */
@@ -67,13 +67,16 @@ export class RequestsUnderFault {
 /** Offers the catcher the requests that a node receives, or that a client sends to brokers. */
 export function catchRequestsOf(
   machine: string,
-  { requests, roster }: { readonly requests: RequestsUnderFault; readonly roster: Roster },
+  {
+    requests,
+    topology,
+  }: { readonly requests: RequestsUnderFault; readonly topology: ClusterTopology },
   catcher: Catcher,
 ): () => void {
-  if (roster.nodes.includes(machine)) return requests.catch(machine, catcher);
+  if (topology.nodes.includes(machine)) return requests.catch(machine, catcher);
   const sent: Catcher = (arrival) =>
     machineOfPeer(arrival.request.session.peer) === machine && catcher(arrival);
-  const releases = roster.brokers.map((broker) => requests.catch(broker, sent));
+  const releases = topology.brokers.map((broker) => requests.catch(broker, sent));
   return () => {
     for (const release of releases) release();
   };
@@ -83,7 +86,7 @@ export function catchRequestsOf(
 export function involves(
   { host, request }: Arrival,
   machines: readonly string[],
-  { nodes }: Roster,
+  { nodes }: ClusterTopology,
 ): boolean {
   const sender = machineOfPeer(request.session.peer);
   return machines.includes(host.machine) || (machines.includes(sender) && !nodes.includes(sender));

@@ -1,9 +1,8 @@
 /** What a trigger can wait for: each sight says which moments are it. A new one is a line here. */
 import type { NodeId } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
-import { currentName, type faultAliases, storedName } from './aliases.ts';
 
-/** A node has written its answer to a request; who asked has not heard it yet. */
+/** A node has written its answer to a request; trigger client has not heard it yet. */
 export interface Answered {
   readonly kind: 'answered';
   readonly node: NodeId;
@@ -88,20 +87,11 @@ const sights = {
   'http-response': answered('services', 'HTTP'),
 } as const satisfies Record<string, Sight>;
 
-type CurrentName = keyof typeof sights;
-type FormerName = Extract<keyof typeof faultAliases, `${string}-answered`>;
-
-export type SightName = CurrentName | FormerName;
+export type SightName = keyof typeof sights;
 
 export const sightNames = Object.keys(sights) as SightName[];
 
-/** Current and former names. */
-export const acceptedSightNames = [
-  ...new Set([...sightNames, ...sightNames.map(storedName)]),
-] as SightName[];
+export const sightOf = (name: SightName): Sight => sights[name];
 
-export const sightOf = (name: SightName): Sight => sights[currentName(name) as CurrentName];
-
-/** Spelled as generated plans store them. */
 export const sightsOf = (...fields: readonly Field[]): SightName[] =>
-  sightNames.filter((name) => fields.includes(sightOf(name).field)).map(storedName) as SightName[];
+  sightNames.filter((name) => fields.includes(sightOf(name).field));

@@ -3,16 +3,15 @@
 import * as z from 'zod';
 import type { NodeId } from '../../base/ids.ts';
 import type { BaseTrigger } from '../../harness/faults/trigger.ts';
-import { triggerSchemas } from '../../harness/faults/trigger.ts';
+import { triggerSchemaOf } from '../../harness/faults/trigger.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
 import type { Moment, Sight, SightName } from './sights.ts';
-import { acceptedSightNames, sightNames, sightOf } from './sights.ts';
+import { sightNames, sightOf } from './sights.ts';
 
-export const { triggerSchema, eventFields, withStoredEvent, whenSchema } = triggerSchemas(
-  z.enum(acceptedSightNames as [SightName, ...SightName[]], {
+export const whenSchema = triggerSchemaOf(
+  z.enum(sightNames as [SightName, ...SightName[]], {
     error: `expected one of ${sightNames.join(', ')}`,
   }),
-  `one of ${sightNames.join(', ')}`,
 );
 
 export type Trigger = BaseTrigger<SightName>;
@@ -38,7 +37,7 @@ export class Watch {
   ) {
     this.#instances = instances;
     this.#trigger = trigger;
-    this.#sight = sightOf(trigger.seen);
+    this.#sight = sightOf(trigger.event);
     this.#machineOf = machineOf;
     this.#view = view;
   }

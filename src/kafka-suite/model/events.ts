@@ -8,7 +8,7 @@ import type { GroupWatch } from './groups/group-logs.ts';
 import type { GroupResponse } from './groups/served/exchange.ts';
 import type { Removal } from './groups/served/removal.ts';
 import type { ServedGroup } from './groups/served/served-group.ts';
-import type { Handlers, Seen, SeenOf } from './seen.ts';
+import type { ClusterEvent, Handlers, SeenOf } from './seen.ts';
 
 /** A request or response. `node` is undefined where a client sends it. */
 export interface RpcMessage extends Said {
@@ -52,6 +52,6 @@ export const isObservation = (kind: string): kind is Observation['kind'] => !kin
 
 /** Subscribes to observations: those in `on` by kind, and all others with `observe`. */
 export const observationsTo =
-  (watcher: { readonly on?: Handlers; observe?(seen: Seen): void }) =>
+  (watcher: { readonly on?: Handlers; observe?(seen: ClusterEvent): void }) =>
   (kind: string): ((event: never) => void) | undefined =>
     isObservation(kind) ? (watcher.on?.[kind] ?? watcher.observe?.bind(watcher)) : undefined;

@@ -8,7 +8,7 @@ import { msToMicros } from '../../base/time.ts';
 import type { TrialContext } from '../../harness/system.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { MomentOf } from './node-time.ts';
-import type { Roster } from './roster.ts';
+import type { ClusterTopology } from './topology.ts';
 
 /** One injected fault. It ends after its duration, or when healing begins. */
 export interface FaultPeriod {
@@ -26,16 +26,16 @@ export class Impairments {
   /** What disturbs machines like a fault, but is not in the plan: the steps of an upgrade. */
   readonly unplanned: FaultPeriod[] = [];
   readonly #trial: Source;
-  readonly #roster: Roster;
+  readonly #topology: ClusterTopology;
   readonly #machines: Machine[] = [];
 
-  constructor(trial: Source, roster: Roster) {
+  constructor(trial: Source, topology: ClusterTopology) {
     this.#trial = trial;
-    this.#roster = roster;
+    this.#topology = topology;
   }
 
   readonly momentOf: MomentOf = (node, atUs) => {
-    this.#machines[node] ??= this.#trial.world.machine(this.#roster.machineOf(node));
+    this.#machines[node] ??= this.#trial.world.machine(this.#topology.machineOf(node));
     const { monotonicUs, heldUs, clock } = this.#machines[node];
     return { atUs, clockUs: monotonicUs, heldUs, slowestRate: clock.slowestRate };
   };
@@ -43,11 +43,11 @@ export class Impairments {
   /** The faults that have been injected so far. */
   periods(): FaultPeriod[] {
     const { plan, times } = this.#trial;
-    const injected = this.#trial.faultReports().filter(({ struck }) => struck.length > 0);
-    const planned = injected.map(({ id, kind, at, struck }) => ({
+    const injected = this.#trial.faultReports().filter(({ affected }) => affected.length > 0);
+    const planned = injected.map(({ id, kind, at, affected }) => ({
       kind,
-      machines: struck.map(({ machine }) => machine),
-      affected: struck
+      machines: affected.map(({ machine }) => machine),
+      affected: affected
         .filter(({ effect }) => Object.values(effect).some((count) => count !== 0))
         .map(({ machine }) => machine),
       fromUs: msToMicros(at),
@@ -73,7 +73,7 @@ export class Impairments {
 
   /** When the last fault that had an effect on a node ended; -1 if none had one. */
   affectedUntil(node: NodeId): Micros {
-    const machine = this.#roster.machineOf(node);
+    const machine = this.#topology.machineOf(node);
     const own = this.periods().filter(({ affected }) => affected.includes(machine));
     return Math.max(-1, ...own.map(({ toUs }) => toUs));
   }
@@ -81,7 +81,7 @@ export class Impairments {
   /** When the last segment that is now in flight between two nodes arrives. */
   lastArrivalUs(): Micros {
     const { network } = this.#trial.world;
-    const nodes = new Set(this.#roster.nodes.map((name) => network.node(name)));
+    const nodes = new Set(this.#topology.nodes.map((name) => network.node(name)));
     const ends = [...nodes].flatMap((node) => [...(node?.ends ?? [])]);
     const between = ends.filter(({ other, state }) => state === 'open' && nodes.has(other!.node));
     return Math.max(0, ...between.map(({ lastUse }) => lastUse));
@@ -90,7 +90,7 @@ export class Impairments {
   /** How far the wall clocks of the nodes are apart. A drift that has ended leaves them so. */
   skewMs(): number {
     const { world } = this.#trial;
-    const times = this.#roster.nodes.map((name) => world.machine(name).clock.wallAt(world.now));
+    const times = this.#topology.nodes.map((name) => world.machine(name).clock.wallAt(world.now));
     return Math.max(...times) - Math.min(...times);
   }
 }

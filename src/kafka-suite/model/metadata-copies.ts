@@ -4,7 +4,7 @@
  */
 import type { NodeId, Offset, Uuid } from '../../base/ids.ts';
 import type { TopicSettings } from '../../kafka/config.ts';
-import type { Handlers, Seen, SeenOf } from './seen.ts';
+import type { ClusterEvent, Handlers, SeenOf } from './seen.ts';
 
 export interface MetadataCopy {
   /** Which process of the node's machine it is of. */
@@ -12,7 +12,7 @@ export interface MetadataCopy {
   readonly describe: () => readonly string[];
   applied: Offset;
   /** What it showed last: that it began, or how far it has applied the log. */
-  shown: Seen;
+  shown: ClusterEvent;
   /** Of the logs that it has not deleted. */
   readonly settings: Map<string, SettingsInUse>;
 }
@@ -24,7 +24,7 @@ export interface SettingsInUse {
   log: TopicSettings | null;
   partition: TopicSettings | null;
   /** When one of them was taken up last. */
-  shown: Seen;
+  shown: ClusterEvent;
 }
 
 export class MetadataCopies {

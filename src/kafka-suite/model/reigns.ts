@@ -3,7 +3,7 @@
  * it lets go it answers from what it has, as in Kafka.
  */
 import type { LeaderEpoch, Micros, NodeId } from '../../base/ids.ts';
-import type { Seen } from './seen.ts';
+import type { ClusterEvent } from './seen.ts';
 
 export interface Reign {
   readonly node: NodeId;
@@ -31,7 +31,7 @@ export class Reigns {
   readonly #boots = new Map<NodeId, number>();
 
   /** A process of the node shows something: those before it lead nothing any more. */
-  lives({ atUs, boot, observation: { node } }: Seen): void {
+  lives({ atUs, boot, observation: { node } }: ClusterEvent): void {
     if ((this.#boots.get(node) ?? 0) >= boot) return;
     this.#boots.set(node, boot);
     for (const what of this.#lines.keys())
@@ -39,7 +39,7 @@ export class Reigns {
   }
 
   /** Who learns late that it was elected follows nobody: another leads already. */
-  begins(what: string, { atUs, boot, observation }: Seen, leaderEpoch: LeaderEpoch): void {
+  begins(what: string, { atUs, boot, observation }: ClusterEvent, leaderEpoch: LeaderEpoch): void {
     const reign = { node: observation.node, boot, leaderEpoch, followedUs: never, untilUs: never };
     const line = this.#lines.get(what);
     if (line === undefined) {

@@ -8,7 +8,7 @@ import type { TopicSettings } from '../../kafka/config.ts';
 import type { ProducerHeader } from '../../kafka/observation.ts';
 import type { PartInTransaction } from '../../kafka/records/control.ts';
 import { plainNameOf } from './incarnations.ts';
-import type { Seen } from './seen.ts';
+import type { ClusterEvent } from './seen.ts';
 import type { DiskPast, OffsetRange, Place, Storage, StoredLog } from './stored/storage.ts';
 
 export interface BatchFact {
@@ -71,7 +71,7 @@ export class ReplicaLog {
   /** Where it was cut below its high watermark, until a checkpoint that knows of it is told of. */
   #cutUnstored: Offset = Number.POSITIVE_INFINITY;
   /** That this was written last, or that the log was opened since; null before the first. */
-  checkpoint: Seen | null = null;
+  checkpoint: ClusterEvent | null = null;
   /** Of the last opening; null before the first. */
   former: FormerLog | null = null;
   /** It was opened as its last process had closed it. */

@@ -2,7 +2,7 @@ import type { Micros } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
 
 /** A cluster event with its number and virtual time. */
-export interface Seen<O extends Observation = Observation> {
+export interface ClusterEvent<O extends Observation = Observation> {
   readonly id: number;
   readonly atUs: Micros;
   /** The incarnation that emitted it: 1 for the machine's first process. */
@@ -10,7 +10,9 @@ export interface Seen<O extends Observation = Observation> {
   readonly observation: O;
 }
 
-export type SeenOf<Kind extends Observation['kind']> = Seen<Extract<Observation, { kind: Kind }>>;
+export type SeenOf<Kind extends Observation['kind']> = ClusterEvent<
+  Extract<Observation, { kind: Kind }>
+>;
 
 /**
  * What somebody does with each kind of observation that concerns it. Who is shown an observation is
@@ -22,7 +24,7 @@ export type Handlers = {
 
 /** For switching on the kind: the observation's type follows, the number and time stay with it. */
 export function isOf<Kind extends Observation['kind']>(
-  seen: Seen,
+  seen: ClusterEvent,
   kind: Kind,
 ): seen is SeenOf<Kind> {
   return seen.observation.kind === kind;

@@ -4,7 +4,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Proof } from '../checks/contract.ts';
-import { seenEvidence } from '../checks/evidence.ts';
+import { eventEvidence } from '../checks/evidence.ts';
 import type { Incarnations } from './incarnations.ts';
 import type { Handlers, SeenOf } from './seen.ts';
 
@@ -44,8 +44,8 @@ export class Standing {
         !this.#incarnations.isDeleted(name) &&
         (partition === null ? !isWhole(observation) : name === partition),
     );
-    const shown = about.slice(0, mostShown).map(([, seen]) => seenEvidence(seen));
-    return [seenEvidence(this.#leader), ...shown];
+    const shown = about.slice(0, mostShown).map(([, seen]) => eventEvidence(seen));
+    return [eventEvidence(this.#leader), ...shown];
   }
 }
 

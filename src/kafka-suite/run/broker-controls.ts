@@ -5,13 +5,13 @@ import { topicOf } from '../model/incarnations.ts';
 import type { ClusterSetting } from './setting.ts';
 
 export function brokerControls({
-  arena,
+  faultContext,
   cluster,
   membership,
   view,
   world,
 }: ClusterSetting): BrokerControls {
-  const machineOf = (broker: number) => world.machine(cluster.roster.machineOf(broker));
+  const machineOf = (broker: number) => world.machine(cluster.topology.machineOf(broker));
   return {
     changeOf: (kind, broker) => membership.changeOf(kind, broker),
     members: () =>
@@ -30,11 +30,11 @@ export function brokerControls({
         };
       }),
     start(broker) {
-      if (membership.add(broker)) arena.supervisor.release(machineOf(broker));
+      if (membership.add(broker)) faultContext.supervisor.release(machineOf(broker));
     },
     stop(broker) {
       if (!membership.remove(broker)) return;
-      arena.supervisor.hold(machineOf(broker));
+      faultContext.supervisor.hold(machineOf(broker));
       machineOf(broker).stop();
     },
     isUnfenced: (broker) => view.brokers.get(broker)?.fenced === false,

@@ -35,7 +35,7 @@ export async function startClients(
   orders: Orders,
   warmUpBeganUs: Micros = 0,
 ): Promise<void> {
-  const { cluster, scenario, plan, history, world, directory, arena } = experiment;
+  const { cluster, scenario, plan, history, world, directory, faultContext } = experiment;
   const { bootstrap } = cluster;
   const now = () => world.now;
   const { versionsBack } = plan.workload;
@@ -63,7 +63,7 @@ export async function startClients(
     };
     const program = foreign?.producer(role) ?? producerProgram(role);
     const onExit = foreign === null ? undefined : onForeignExit(experiment, name);
-    arena.supervisor.run(world.addMachine(name), program, onExit);
+    faultContext.supervisor.run(world.addMachine(name), program, onExit);
   }
   for (let index = 1; index <= plan.workload.consumers; index++) {
     const name = `c${index}`;
@@ -74,7 +74,7 @@ export async function startClients(
     const { fetch } = plan.workload;
     const rack = rackOf(scenario, index);
     const program = consumerProgram({ ...common, index, rack, isolation, fetch, topics, active });
-    arena.supervisor.run(world.addMachine(name), program);
+    faultContext.supervisor.run(world.addMachine(name), program);
   }
   startMembers(experiment, share, foreign, isHealing);
   const administration = share(administratorName);
@@ -92,7 +92,7 @@ function startMembers(
   foreign: ForeignClients | null,
   isHealing: () => boolean,
 ): void {
-  const { cluster, plan, scenario, history, world, arena, clientRules } = experiment;
+  const { cluster, plan, scenario, history, world, faultContext, clientRules } = experiment;
   const { bootstrap } = cluster;
   const results = resultTopics(plan.workload);
   for (const [index, member] of membersOf(plan.workload).entries()) {
@@ -123,17 +123,17 @@ function startMembers(
       history.transactions.abandon(member.machine, world.now);
     };
     const onExit = foreign === null ? undefined : onForeignExit(experiment, member.machine);
-    arena.supervisor.run(machine, program, onExit);
+    faultContext.supervisor.run(machine, program, onExit);
   }
 }
 
 /** Members leave their groups, and do not come back. */
 export async function closeMembers(experiment: ClusterSetting): Promise<void> {
-  const { plan, world, arena } = experiment;
+  const { plan, world, faultContext } = experiment;
   const members = [...membersOf(plan.workload), ...shareMembersOf(plan.workload)];
   const machines = members.map((member) => world.machine(member.machine));
   for (const machine of machines) {
-    arena.supervisor.hold(machine);
+    faultContext.supervisor.hold(machine);
     machine.stop();
   }
   const areUp = (): boolean => machines.some(({ state }) => state === 'running');
@@ -141,7 +141,7 @@ export async function closeMembers(experiment: ClusterSetting): Promise<void> {
 }
 
 function startOperator(experiment: ClusterSetting, share: ActivityShare, orders: Orders): void {
-  const { cluster, history, world, directory, arena, plan } = experiment;
+  const { cluster, history, world, directory, faultContext, plan } = experiment;
   const program = operatorProgram({
     versionsBack: plan.workload.versionsBack,
     ...share,
@@ -160,7 +160,7 @@ function startOperator(experiment: ClusterSetting, share: ActivityShare, orders:
     now: () => world.now,
     finished: () => orders.administrationFinished,
   });
-  arena.supervisor.run(world.addMachine(administratorName), program);
+  faultContext.supervisor.run(world.addMachine(administratorName), program);
 }
 
 /** What each client, by its machine's name, does of the plan; null where that has none. */

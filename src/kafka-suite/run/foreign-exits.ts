@@ -4,7 +4,7 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
-import { neverSpins } from '../../harness/check/properties.ts';
+import { noBusyLoop } from '../../harness/check/properties.ts';
 import { spinning } from '../../node-runtime/process/spinning.ts';
 import { property } from '../checks/property.ts';
 import type { ClusterSetting } from './setting.ts';
@@ -13,11 +13,11 @@ export const onForeignExit =
   ({ world, history, report }: ClusterSetting, machine: string) =>
   (code: number, reason: string): void => {
     const atUs = world.now;
-    atRisk(neverSpins);
+    atRisk(noBusyLoop);
     history.processes.ends.push({ machine, atUs, code, reason });
     if (reason !== spinning) return;
     const ended = { is: 'exception', atUs, machine, name: 'ended', message: reason } as const;
-    report(property(neverSpins), {
+    report(property(noBusyLoop), {
       about: { machine },
       atUs,
       partition: null,

@@ -85,7 +85,7 @@ export class Nodes {
 
   /** Passes on what was found out about a real node. */
   report(world: World, observation: Observation): void {
-    const { incarnation } = world.machine(this.#cluster.roster.machineOf(observation.node));
+    const { incarnation } = world.machine(this.#cluster.topology.machineOf(observation.node));
     this.#watch.observe(observation, incarnation);
   }
 

@@ -10,7 +10,7 @@ import type { Report } from '../checks/contract.ts';
 import type { ClusterPlan } from '../config/cluster.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { ClusterScenario, WorkloadPlan } from '../config/scenario.ts';
-import type { ClusterFaultContext } from '../faults/arena.ts';
+import type { ClusterFaultContext } from '../faults/context.ts';
 import type { AnyFaultKind } from '../faults/kind.ts';
 import type { History } from '../history/history.ts';
 import type { ClusterModel } from '../model/cluster-model.ts';
@@ -33,7 +33,7 @@ export interface ClusterSetting
   readonly guarantees: Guarantees;
   readonly model: ClusterModel;
   readonly impairments: Impairments;
-  readonly arena: ClusterFaultContext;
+  readonly faultContext: ClusterFaultContext;
   readonly tap: RpcTap;
   readonly clientRules: Partial<ClientRules>;
   readonly events: Channel<KafkaEvents>;

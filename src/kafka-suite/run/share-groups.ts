@@ -55,7 +55,10 @@ export class ShareGroups {
     );
     const hadFault = (who: NodeId | string, ...span: [Micros, Micros]): boolean =>
       who === -1 ||
-      impairments.hadFault(typeof who === 'string' ? who : cluster.roster.machineOf(who), ...span);
+      impairments.hadFault(
+        typeof who === 'string' ? who : cluster.topology.machineOf(who),
+        ...span,
+      );
     this.checks = shareChecks(this.#traffic, {
       report,
       leaders: this.#traffic.leaders,
@@ -79,7 +82,7 @@ export class ShareGroups {
 
   start(isHealing: () => boolean): void {
     const {
-      arena,
+      faultContext,
       world,
       plan,
       scenario,
@@ -88,7 +91,7 @@ export class ShareGroups {
     for (const { machine, group } of shareMembersOf(plan.workload)) {
       const topics = topicsOfShareGroup(group, scenario.topics);
       const program = shareMemberProgram({ group, topics, bootstrap, isHealing });
-      arena.supervisor.run(world.addMachine(machine), program);
+      faultContext.supervisor.run(world.addMachine(machine), program);
     }
   }
 

@@ -1,8 +1,9 @@
 /**
- * Draws what clients do beside sending and reading. As with faults each seed first draws which
- * kinds it uses at all; one in four uses none, so that what happens without them is seen as well.
+ * Choices what clients do beside sending and reading. As with faults each seed first generates
+ * which kinds it uses at all; one in four uses none, so that what happens without them is seen as
+ * well.
  */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import {
   type Activity,
@@ -27,37 +28,42 @@ const oneInNone = 4;
 const oneInBurst = 6;
 const mostInBurst = 5;
 
-export function drawActivities(scenario: ClusterScenario, random: RandomStream): Activity[] {
+export function generateActivities(scenario: ClusterScenario, random: RandomStream): Activity[] {
   const { random: config } = scenario.activities;
   if (config === undefined || random.int(oneInNone) === 0) return [];
   const kinds = config.kinds.filter((kind) => fits(kind, scenario));
   if (kinds.length === 0) return [];
   const mix = kinds.filter(() => random.int(2) === 0);
-  if (mix.length === 0) mix.push(drawOne(kinds, random));
+  if (mix.length === 0) mix.push(pickOne(kinds, random));
   const lots = mix.flatMap((kind) =>
     Array.from({ length: activityKindOf({ kind }).weight ?? 1 }, () => kind),
   );
-  const drawn: Activity[] = [];
+  const generated: Activity[] = [];
   let left = spareBytes;
   let created = 0;
-  for (const { atMs, from } of drawMoments(lots, config.everyMs, scenario.phases.chaosMs, random)) {
-    const activity = drawActivity(drawOne(from, random), atMs, stageOf(scenario, left), random);
+  for (const { atMs, from } of generateMoments(
+    lots,
+    config.everyMs,
+    scenario.phases.chaosMs,
+    random,
+  )) {
+    const activity = generateActivity(pickOne(from, random), atMs, stageOf(scenario, left), random);
     if (activity === null) continue;
     const { bytes = 0, creates } = activityKindOf(activity).consequences?.(activity) ?? {};
     if (creates !== undefined && ++created > mostCreated) continue;
     left -= bytes;
-    drawn.push(activity);
+    generated.push(activity);
   }
-  return possible(scenario, drawn);
+  return possible(scenario, generated);
 }
 
 interface Moment {
   readonly atMs: number;
-  /** The kinds to draw from. */
+  /** The kinds to generate from. */
   readonly from: readonly ActivityKindName[];
 }
 
-function drawMoments(
+function generateMoments(
   lots: readonly ActivityKindName[],
   everyMs: number,
   chaosMs: number,
@@ -68,8 +74,8 @@ function drawMoments(
   for (let atMs = step(); atMs < chaosMs; atMs += step()) {
     moments.push({ atMs, from: lots });
     if (random.int(oneInBurst) > 0) continue;
-    const from = [drawOne(lots, random), drawOne(lots, random)];
-    const withinMs = drawOne([20, 300, 2_000], random);
+    const from = [pickOne(lots, random), pickOne(lots, random)];
+    const withinMs = pickOne([20, 300, 2_000], random);
     const count = 1 + random.int(mostInBurst);
     for (let i = 0; i < count; i++) moments.push({ atMs: atMs + random.int(withinMs), from });
   }
@@ -85,23 +91,25 @@ function fits(kind: ActivityKindName, { cluster, workload }: ClusterScenario): b
   return groupsOf(workload).length > 0 || ofGroups !== true;
 }
 
-function drawActivity(
+function generateActivity(
   name: ActivityKindName,
   atMs: number,
   stage: Stage,
   random: RandomStream,
 ): Activity | null {
-  const parameters = activityKindOf({ kind: name }).draw(random, stage);
+  const parameters = activityKindOf({ kind: name }).generate(random, stage);
   if (parameters === null) return null;
   return activitySchema.parse({ kind: name, atMs, by: administratorName, ...parameters });
 }
 
 /** One that needs what no other makes is left out. */
-function possible(scenario: ClusterScenario, drawn: readonly Activity[]): Activity[] {
-  return drawn.filter(
+function possible(scenario: ClusterScenario, generated: readonly Activity[]): Activity[] {
+  return generated.filter(
     (activity) =>
-      activityProblems(scenario, [activity, ...drawn.filter(({ kind }) => kind === 'create-topic')])
-        .length === 0,
+      activityProblems(scenario, [
+        activity,
+        ...generated.filter(({ kind }) => kind === 'create-topic'),
+      ]).length === 0,
   );
 }
 

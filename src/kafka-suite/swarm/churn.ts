@@ -2,7 +2,7 @@
  * Generates membership changes for the groups of a swarm. Each episode combines activities that
  * rarely coincide when they are generated one by one.
  */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { partitionOfKey } from '../../kafka/coordinator/partition-of-key.ts';
 import { offsetsTopic } from '../../kafka/metadata/internal-topics.ts';
@@ -35,7 +35,7 @@ const leave = (by: string, atMs: number, durationMs: number) =>
 
 /** A static member returns within its session, or after it. */
 const bounce: Episode = ({ atMs, group, members: [by], random }) => [
-  leave(by, atMs, drawOne([0, 300, Math.min(6_000, group.sessionTimeoutMs + 1_500)], random)),
+  leave(by, atMs, pickOne([0, 300, Math.min(6_000, group.sessionTimeoutMs + 1_500)], random)),
 ];
 
 /** The next coordinator has only what the change has written to the log. */
@@ -45,7 +45,7 @@ const thenFailOver =
     const { atMs, group, random, scenario } = scene;
     const { offsetsTopicNumPartitions: count } = nodeSettings(scenario.cluster.settings);
     const place = { topic: offsetsTopic, partition: partitionOfKey(group.name, count) };
-    const laterMs = atMs + random.int(drawOne([300, 1_500, 4_000], random));
+    const laterMs = atMs + random.int(pickOne([300, 1_500, 4_000], random));
     const move = { kind: 'hand-over', by: administratorName, atMs: laterMs, times: 1 } as const;
     return [...episode(scene), ...(scenario.cluster.brokers > 1 ? [{ ...move, ...place }] : [])];
   };
@@ -66,7 +66,7 @@ const resubscribe: Episode = ({ atMs, group, members: [by], random, scenario }) 
   const { pattern, topics = names } = group;
   const own = pattern === undefined ? { topics } : { pattern };
   return [
-    { kind: 'resubscribe', by, atMs, topics: [drawOne(names, random)] },
+    { kind: 'resubscribe', by, atMs, topics: [pickOne(names, random)] },
     { kind: 'resubscribe', by, atMs: atMs + 500 + random.int(6_000), ...own },
   ];
 };
@@ -91,14 +91,14 @@ const migrate: Episode = ({ atMs, group: { protocol }, members: [by], random }) 
 
 /** A member leaves in the middle of the next rebalance that something else starts. */
 const leaveMidway: Episode = ({ atMs, group, members: [by], random }) => {
-  const during = drawOne(rebalancePhases[group.protocol], random);
-  return [{ ...leave(by, atMs, drawOne([0, 300, 1_500], random)), during }];
+  const during = pickOne(rebalancePhases[group.protocol], random);
+  return [{ ...leave(by, atMs, pickOne([0, 300, 1_500], random)), during }];
 };
 
 /** A member changes its topics, and changes them back in the middle of the resulting rebalance. */
 const resubscribeMidway: Episode = (scene) => {
   const [change, back] = resubscribe(scene) as [ActivityInput, ActivityInput];
-  const during = drawOne(rebalancePhases[scene.group.protocol], scene.random);
+  const during = pickOne(rebalancePhases[scene.group.protocol], scene.random);
   return [{ ...back, atMs: scene.atMs, during } as ActivityInput, change];
 };
 
@@ -113,11 +113,11 @@ const episodes: readonly Episode[] = [
 const oneInQuiet = 5;
 const minuteMs = 60_000;
 
-export function drawChurn(scenario: ClusterScenario, random: RandomStream): Activity[] {
+export function generateChurn(scenario: ClusterScenario, random: RandomStream): Activity[] {
   const { activities, network, phases, workload } = scenario;
   const kinds = activities.random?.kinds ?? [];
   if (!scenario.swarm) return [];
-  const drawn = groupsOf(workload).flatMap((group): ActivityInput[] => {
+  const generated = groupsOf(workload).flatMap((group): ActivityInput[] => {
     if (random.int(oneInQuiet) === 0) return [];
     const all = membersOf(workload).flatMap((one) => (one.group === group ? one.machine : []));
     const sceneAt = (atMs: number): Scene => {
@@ -127,19 +127,19 @@ export function drawChurn(scenario: ClusterScenario, random: RandomStream): Acti
     };
     if (mayExpire(scenario, group) && random.int(3) === 0)
       return all.map((by) => leave(by, 5_000, minuteMs + 2_000 + random.int(3_000)));
-    const everyMs = isFastNetwork(network) ? drawOne([6_000, 12_000], random) : 25_000;
+    const everyMs = isFastNetwork(network) ? pickOne([6_000, 12_000], random) : 25_000;
     const step = (): number => everyMs / 2 + random.int(everyMs);
     const own: ActivityInput[] = [];
     if (all.length > 1 && random.int(3) === 0)
       own.push({ kind: 'join-late', by: all.at(-1)!, atMs: step() });
     for (let atMs = step(); atMs < phases.chaosMs; atMs += step())
-      own.push(...drawOne(episodes, random)(sceneAt(atMs)));
+      own.push(...pickOne(episodes, random)(sceneAt(atMs)));
     for (let atMs = 0; atMs < phases.chaosMs; atMs += step())
       own.push(...leaveMidway(sceneAt(atMs)));
     own.push(...resubscribeMidway(sceneAt(step())));
     return own;
   });
-  return drawn
+  return generated
     .map((one) => activitySchema.parse(one))
     .filter(({ atMs, kind }) => atMs < phases.chaosMs && kinds.includes(kind));
 }

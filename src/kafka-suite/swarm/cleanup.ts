@@ -1,8 +1,8 @@
 /**
- * Draws what becomes of old records in a swarm: one topic in five is compacted, one in five deletes
- * what is old or too much, and the cleaner of all brokers is quick or slow.
+ * Choices what becomes of old records in a swarm: one topic in five is compacted, one in five
+ * deletes what is old or too much, and the cleaner of all brokers is quick or slow.
  */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { resultTopics } from '../config/group.ts';
 import type { ClusterScenario } from '../config/scenario.ts';
@@ -15,13 +15,15 @@ export function withCleanup<S extends ClusterScenario>(scenario: S, random: Rand
   const { cluster, topics, workload } = scenario;
   const settings = {
     ...cluster.settings,
-    logCleanerBackoffMs: drawOne([500, 2_000, 15_000], random),
-    logCleanerIoBufferSize: drawOne([2_000, 524_288], random),
-    logCleanerIoMaxBytesPerSecond: drawOne([100_000, 1_000_000_000], random),
+    logCleanerBackoffMs: pickOne([500, 2_000, 15_000], random),
+    logCleanerIoBufferSize: pickOne([2_000, 524_288], random),
+    logCleanerIoMaxBytesPerSecond: pickOne([100_000, 1_000_000_000], random),
   };
   // Results have no keys, which a compacted topic refuses.
   const others = resultTopics(workload);
-  const kept = topics.map((topic) => (others.has(topic.name) ? topic : drawTopic(topic, random)));
+  const kept = topics.map((topic) =>
+    others.has(topic.name) ? topic : generateTopic(topic, random),
+  );
   const isCompacted = kept.some(({ configs }) => configs['cleanup.policy'] !== undefined);
   return {
     ...scenario,
@@ -31,28 +33,28 @@ export function withCleanup<S extends ClusterScenario>(scenario: S, random: Rand
   };
 }
 
-function drawTopic(topic: Topic, random: RandomStream): Topic {
+function generateTopic(topic: Topic, random: RandomStream): Topic {
   const ticket = random.int(5);
   if (ticket > 1) return topic;
-  const cleanup = ticket === 0 ? drawCompaction(random) : drawRetention(random);
+  const cleanup = ticket === 0 ? generateCompaction(random) : generateRetention(random);
   return { ...topic, configs: { ...topic.configs, ...cleanup } };
 }
 
-function drawCompaction(random: RandomStream): Record<string, string> {
-  const policy = drawOne(['compact', 'compact', 'compact,delete'], random);
+function generateCompaction(random: RandomStream): Record<string, string> {
+  const policy = pickOne(['compact', 'compact', 'compact,delete'], random);
   return {
     'cleanup.policy': policy,
-    'internal.segment.bytes': drawOne(['2048', '8192'], random),
-    'min.cleanable.dirty.ratio': drawOne(['0', '0.3', '0.5'], random),
+    'internal.segment.bytes': pickOne(['2048', '8192'], random),
+    'min.cleanable.dirty.ratio': pickOne(['0', '0.3', '0.5'], random),
     // Who is away for longer misses what was deleted or aborted, and has it for ever.
-    'delete.retention.ms': drawOne(['30000', '86400000'], random),
-    'min.compaction.lag.ms': drawOne(['0', '0', '3000'], random),
-    ...(policy === 'compact' ? {} : drawRetention(random)),
+    'delete.retention.ms': pickOne(['30000', '86400000'], random),
+    'min.compaction.lag.ms': pickOne(['0', '0', '3000'], random),
+    ...(policy === 'compact' ? {} : generateRetention(random)),
   };
 }
 
-const drawRetention = (random: RandomStream): Record<string, string> =>
-  drawOne(
+const generateRetention = (random: RandomStream): Record<string, string> =>
+  pickOne(
     [{ 'retention.ms': '5000' }, { 'retention.ms': '20000' }, { 'retention.bytes': '20000' }],
     random,
   );
@@ -63,7 +65,7 @@ const mostKeyless = (transactions: Workload['transactions']): number =>
 
 /** Some producers still send records without a key, and learn that these are refused. */
 function withKeys(workload: Workload, random: RandomStream): Workload {
-  const nullValuesPerMille = drawOne([50, 200, 500], random);
+  const nullValuesPerMille = pickOne([50, 200, 500], random);
   const each = workload.each?.map((own) => ({
     ...own,
     ...(own.nullKeysPerMille === undefined

@@ -1,8 +1,9 @@
 /**
- * Draws consumer groups for a swarm: in a part of the seeds one to three groups of either protocol,
- * with time-outs short enough to run out within a trial, and brokers that coordinate them.
+ * Choices consumer groups for a swarm: in a part of the seeds one to three groups of either
+ * protocol, with time-outs short enough to run out within a trial, and brokers that coordinate
+ * them.
  */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type GroupWorkload, groupSchema, protocols } from '../config/group.ts';
 import type { ClusterScenario } from '../config/scenario.ts';
@@ -15,34 +16,34 @@ const weekMs = 604_800_000;
 const names = ['billing', 'shipping', 'stock'];
 
 /** Beside the time-outs of the cluster itself, at which coordinators move. */
-interface Drawn {
+interface Generated {
   readonly groups: readonly GroupWorkload[];
   readonly settings: SettingsOverrides;
 }
 
 export function withGroups<S extends ClusterScenario>(scenario: S, random: RandomStream): S {
-  const drawn = drawGroups(scenario, random);
-  if (drawn === null) return scenario;
+  const generated = generateGroups(scenario, random);
+  if (generated === null) return scenario;
   const { cluster, workload } = scenario;
-  const settings = { ...cluster.settings, ...drawn.settings };
-  const groups = [...drawn.groups];
+  const settings = { ...cluster.settings, ...generated.settings };
+  const groups = [...generated.groups];
   return { ...scenario, cluster: { ...cluster, settings }, workload: { ...workload, groups } };
 }
 
 /** Null where the seed has none. */
-export function drawGroups(scenario: ClusterScenario, random: RandomStream): Drawn | null {
+export function generateGroups(scenario: ClusterScenario, random: RandomStream): Generated | null {
   if (random.int(oneInHasNone) === 0) return null;
   const isFast = isFastNetwork(scenario.network);
   const sessions = isFast ? [1_000, 2_000, 6_000, 10_000] : [6_000, 10_000];
-  const sessionTimeoutMs = drawOne(sessions, random);
-  const count = drawOne([1, 2, 2, 3], random);
+  const sessionTimeoutMs = pickOne(sessions, random);
+  const count = pickOne([1, 2, 2, 3], random);
   const first = random.int(protocols.length);
   const groups = names.slice(0, count).map((name, index) => {
     const protocol = protocols[(first + index) % protocols.length]!;
-    return drawGroup({ name, protocol, sessionTimeoutMs }, scenario, random);
+    return generateGroup({ name, protocol, sessionTimeoutMs }, scenario, random);
   });
-  const settings = drawSettings(scenario, sessionTimeoutMs, random);
-  const offsetsCommitTimeoutMs = isFast ? drawOne([500, 5_000], random) : 5_000;
+  const settings = generateSettings(scenario, sessionTimeoutMs, random);
+  const offsetsCommitTimeoutMs = isFast ? pickOne([500, 5_000], random) : 5_000;
   const groupConsumerAssignors = offering(groups, settings.groupConsumerAssignors ?? '');
   return {
     groups: groups.map((group) => withHardMoments(group, isFast, random)),
@@ -57,11 +58,11 @@ function withHardMoments(
   random: RandomStream,
 ): GroupWorkload {
   const listenerMs = Math.min(
-    drawOne([0, 0, 100, 700, 2_500], random),
+    pickOne([0, 0, 100, 700, 2_500], random),
     Math.floor(group.maxPollIntervalMs / 4),
   );
   const overlapCommits = random.int(2) === 0;
-  const commitTimeoutMs = isFast ? drawOne([500, 2_000, 10_000], random) : 10_000;
+  const commitTimeoutMs = isFast ? pickOne([500, 2_000, 10_000], random) : 10_000;
   return { ...group, listenerMs, overlapCommits, commitTimeoutMs };
 }
 
@@ -72,7 +73,7 @@ const offering = (groups: readonly GroupWorkload[], offered: string): string =>
     : 'uniform,range';
 
 /** Groups of one seed take turns in their protocol. */
-function drawGroup(
+function generateGroup(
   given: Pick<GroupWorkload, 'name' | 'protocol' | 'sessionTimeoutMs'>,
   { topics, workload }: ClusterScenario,
   random: RandomStream,
@@ -82,16 +83,16 @@ function drawGroup(
   // nobody notices new partitions.
   const mayBeStatic = workload.versionsBack === 0;
   const some = topics.map((topic) => topic.name).filter(() => random.int(2) === 0);
-  const selection = drawOne(
+  const selection = pickOne(
     [{}, {}, some.length > 0 ? { topics: some } : {}, { pattern: '[a-z].*' }],
     random,
   );
-  const remoteAssignor = drawOne([undefined, 'uniform', 'range'] as const, random);
-  const heartbeatIntervalMs = Math.floor(sessionTimeoutMs / drawOne([3, 5, 10], random));
+  const remoteAssignor = pickOne([undefined, 'uniform', 'range'] as const, random);
+  const heartbeatIntervalMs = Math.floor(sessionTimeoutMs / pickOne([3, 5, 10], random));
   return groupSchema.parse({
     ...given,
-    members: drawOne([1, 2, 3, 3, 5], random),
-    assignors: drawOne(
+    members: pickOne([1, 2, 3, 3, 5], random),
+    assignors: pickOne(
       [
         ['range'],
         ['roundrobin'],
@@ -107,19 +108,19 @@ function drawGroup(
     ...(remoteAssignor === undefined ? {} : { remoteAssignor }),
     static: mayBeStatic && random.int(3) > 0,
     ...selection,
-    commits: drawOne(['after', 'after', 'auto', 'before'] as const, random),
-    commitEveryMs: drawOne([200, 1_000, 5_000], random),
-    processingMs: drawOne([0, 5, 50, 400], random),
-    maxPollRecords: drawOne([1, 10, 500, 500], random),
+    commits: pickOne(['after', 'after', 'auto', 'before'] as const, random),
+    commitEveryMs: pickOne([200, 1_000, 5_000], random),
+    processingMs: pickOne([0, 5, 50, 400], random),
+    maxPollRecords: pickOne([1, 10, 500, 500], random),
     heartbeatIntervalMs,
     // A group waits as long for its members to join anew, who hear of that by a heartbeat.
-    maxPollIntervalMs: Math.max(2 * heartbeatIntervalMs, drawOne([3_000, 8_000, 30_000], random)),
-    autoOffsetReset: drawOne(['earliest', 'earliest', 'latest'] as const, random),
-    closeTimeoutMs: drawOne([200, 1_000, 3_000, 10_000], random),
+    maxPollIntervalMs: Math.max(2 * heartbeatIntervalMs, pickOne([3_000, 8_000, 30_000], random)),
+    autoOffsetReset: pickOne(['earliest', 'earliest', 'latest'] as const, random),
+    closeTimeoutMs: pickOne([200, 1_000, 3_000, 10_000], random),
   });
 }
 
-function drawSettings(
+function generateSettings(
   { cluster, topics }: ClusterScenario,
   sessionTimeoutMs: number,
   random: RandomStream,
@@ -129,23 +130,23 @@ function drawSettings(
   const minInsync = Number(topics[0]!.configs['min.insync.replicas'] ?? 1);
   return {
     groupMinSessionTimeoutMs: Math.min(1_000, sessionTimeoutMs),
-    groupInitialRebalanceDelayMs: drawOne([0, 200, 1_000, 3_000], random),
+    groupInitialRebalanceDelayMs: pickOne([0, 200, 1_000, 3_000], random),
     groupConsumerSessionTimeoutMs: sessionTimeoutMs,
-    groupConsumerHeartbeatIntervalMs: Math.floor(sessionTimeoutMs / drawOne([3, 5, 10], random)),
-    groupConsumerAssignors: drawOne(['uniform,range', 'range,uniform', 'uniform', 'range'], random),
-    groupConsumerMigrationPolicy: drawOne(
+    groupConsumerHeartbeatIntervalMs: Math.floor(sessionTimeoutMs / pickOne([3, 5, 10], random)),
+    groupConsumerAssignors: pickOne(['uniform,range', 'range,uniform', 'uniform', 'range'], random),
+    groupConsumerMigrationPolicy: pickOne(
       ['bidirectional', 'bidirectional', 'upgrade', 'downgrade', 'disabled'] as const,
       random,
     ),
     offsetsTopicNumPartitions: 1 + random.int(8),
     offsetsTopicReplicationFactor: replicationFactor,
-    offsetsTopicSegmentBytes: drawOne([1_048_576, 104_857_600], random),
-    offsetsRetentionMinutes: drawOne([1, 10_080, 10_080], random),
-    offsetsRetentionCheckIntervalMs: drawOne([1_000, 5_000, 600_000], random),
-    offsetsLoadBufferSize: drawOne([1_000, 5_242_880], random),
+    offsetsTopicSegmentBytes: pickOne([1_048_576, 104_857_600], random),
+    offsetsRetentionMinutes: pickOne([1, 10_080, 10_080], random),
+    offsetsRetentionCheckIntervalMs: pickOne([1_000, 5_000, 600_000], random),
+    offsetsLoadBufferSize: pickOne([1_000, 5_242_880], random),
     topicDefaults: {
       minInsyncReplicas: Math.min(replicationFactor, minInsync),
-      segmentMs: drawOne([2_000, weekMs, weekMs], random),
+      segmentMs: pickOne([2_000, weekMs, weekMs], random),
     },
   };
 }

@@ -1,9 +1,9 @@
 /**
- * Draws limits for a swarm that Kafka's defaults put beyond the reach of a trial: full answers, full
- * queues, too few fetch sessions, idle connections, files that are longer than what they hold,
+ * Choices limits for a swarm that Kafka's defaults put beyond the reach of a trial: full answers,
+ * full queues, too few fetch sessions, idle connections, files that are longer than what they hold,
  * batches that must be split, producers that brokers forget. Only the last takes a promise away.
  */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import { microsPerSecond } from '../../base/time.ts';
 import { latencyOf } from '../../harness/scenario/scenario.ts';
 import type { RandomStream } from '../../host/random.ts';
@@ -31,7 +31,7 @@ const ofBrokers = {
   transactionStateLogLoadBufferSize: [1, 1_000],
 };
 
-/** Drawn half as often as the others: who is forgotten is promised less. */
+/** Generated half as often as the others: who is forgotten is promised less. */
 const ofMemory = {
   producerIdExpirationMs: [1_000, 5_000],
   transactionalIdExpirationMs: [1_000, 5_000],
@@ -102,6 +102,6 @@ const fewRecordsBytes = ({ recordBytes }: ClusterScenario['workload']): number =
 
 function someOf<All extends Choices>(all: All, random: RandomStream) {
   const tight = Object.entries(all).filter(() => random.int(oneInTight) === 0);
-  const drawn = tight.map(([name, values]) => [name, drawOne(values, random)]);
-  return Object.fromEntries(drawn) as { [Name in keyof All]?: All[Name][number] };
+  const generated = tight.map(([name, values]) => [name, pickOne(values, random)]);
+  return Object.fromEntries(generated) as { [Name in keyof All]?: All[Name][number] };
 }

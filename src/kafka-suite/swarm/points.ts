@@ -4,7 +4,7 @@
  */
 
 import * as z from 'zod';
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import { listMachines } from '../../harness/faults/topology.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type KafkaPoint, kafkaPoints } from '../../kafka/points.ts';
@@ -56,51 +56,53 @@ const shares = [20, 200, 1_000] as const;
  * Of five seeds one has none, two have a few, each as often and as long as it comes, and two have
  * all of them on all machines, seldom and for long: whatever is under way may be overtaken.
  */
-export function drawPoints(
+export function generatePoints(
   nodes: readonly string[],
   workload: Workload,
   random: RandomStream,
 ): PlannedPoint[] {
-  return random.int(5) === 0 ? [] : drawActive(nodes, workload, random);
+  return random.int(5) === 0 ? [] : generateActive(nodes, workload, random);
 }
 
-function drawActive(
+function generateActive(
   nodes: readonly string[],
   workload: Workload,
   random: RandomStream,
 ): PlannedPoint[] {
   const names = namesFor(workload);
   if (random.int(2) === 0) {
-    const longestMs = drawOne([200, 1_000, 3_000], random);
-    return names.map((name) => ({ name, perMille: drawOne([5, 20], random), longestMs }));
+    const longestMs = pickOne([200, 1_000, 3_000], random);
+    return names.map((name) => ({ name, perMille: pickOne([5, 20], random), longestMs }));
   }
-  return Array.from({ length: 1 + random.int(mostActive) }, () => drawPoint(nodes, names, random));
+  return Array.from({ length: 1 + random.int(mostActive) }, () =>
+    generatePoint(nodes, names, random),
+  );
 }
 
-function drawPoint(
+function generatePoint(
   nodes: readonly string[],
   names: readonly KafkaPoint[],
   random: RandomStream,
 ): PlannedPoint {
   const isOfOne = random.int(3) === 0 && nodes.length > 0;
-  const machine = isOfOne ? drawOne(nodes, random) : undefined;
+  const machine = isOfOne ? pickOne(nodes, random) : undefined;
   const point = {
-    name: drawOne(names, random),
-    perMille: drawOne(shares, random),
-    longestMs: drawOne(holdsMs, random),
+    name: pickOne(names, random),
+    perMille: pickOne(shares, random),
+    longestMs: pickOne(holdsMs, random),
   };
   return machine === undefined ? point : { ...point, machine };
 }
 
 /** Others in their place, on the same machines; where the plan tells of none, it stays so. */
-export function redrawPoints(
+export function regeneratePoints(
   points: readonly PlannedPoint[] | undefined,
   workload: Workload,
   random: RandomStream,
 ): PlannedPoint[] | undefined {
   if (points === undefined) return undefined;
   const machines = points.flatMap(({ machine }) => machine ?? []);
-  return drawActive(machines, workload, random);
+  return generateActive(machines, workload, random);
 }
 
 /** Points on machines that the cluster does not have. */

@@ -1,5 +1,5 @@
 /** Generates share groups whose locks, sessions and limits run out within a trial. */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { ClusterScenario } from '../config/scenario.ts';
 import { nodeSettings } from '../config/settings.ts';
@@ -20,7 +20,7 @@ export function withRandomShareGroups<S extends ClusterScenario>(
 ): S {
   const { cluster, workload, network } = scenario;
   if (!workload.shareGroups?.some((group) => group.random)) return scenario;
-  const oneOf = <const T>(...all: T[]): T => drawOne(all, random);
+  const oneOf = <const T>(...all: T[]): T => pickOne(all, random);
   const isFast = isFastNetwork(network);
   const lockMs = (): number => (isFast ? oneOf(1_000, 2_000, 4_000) : 6_000);
   const settings = {

@@ -1,9 +1,10 @@
 /**
- * Swarm: a configuration drawn from a seed, over the ranges that `docs/guides/apache-kafka.md` lists. Extremes
- * are drawn more often than users have them: what is dangerous happens where things are small,
- * short and few. What a draw promises follows from the table of guarantees, as for any other.
+ * Swarm: a configuration generated from a seed, over the ranges that `docs/guides/apache-kafka.md`
+ * lists. Extremes are generated more often than users have them: what is dangerous happens where
+ * things are small, short and few. What a generate promises follows from the table of guarantees,
+ * as for any other.
  */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import { latencyOf, networkSchema, phasesSchema } from '../../harness/scenario/scenario.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { defaultBatchBytes } from '../../kafka/client/produce/producer-types.ts';
@@ -24,28 +25,32 @@ export function isFastNetwork({ latencyUs, jitterUs }: Configuration['network'])
  */
 type Tempo = 'slow' | 'usual' | 'brisk';
 
-/** How soon drawn faults follow each other, and how long they last: about a fail-over's time. */
+/**
+ * How soon generated faults follow each other, and how long they last: about a fail-over's time.
+ */
 export interface Pace {
   readonly everyMs: number;
   readonly durationMs: readonly [shortest: number, longest: number];
 }
 
-export function drawConfiguration(random: RandomStream): Configuration & { readonly pace: Pace } {
-  const network = drawNetwork(random);
+export function generateConfiguration(
+  random: RandomStream,
+): Configuration & { readonly pace: Pace } {
+  const network = generateNetwork(random);
   const tempo = isFastNetwork(network)
     ? weighted<Tempo>(random, [2, 'brisk'], [1, 'usual'])
     : 'slow';
-  const cluster = drawCluster(tempo, random);
-  const topics = drawTopics(cluster.brokers, random);
+  const cluster = generateCluster(tempo, random);
+  const topics = generateTopics(cluster.brokers, random);
   const chaosMs = 30_000 + random.int(60_001);
-  const workload = drawWorkload(random);
-  const pace = drawPace(tempo, random);
+  const workload = generateWorkload(random);
+  const pace = generatePace(tempo, random);
   const phases = phasesSchema.parse({
     warmUpMs: 4_000,
     chaosMs,
     healsIdle: random.int(oneInIdle) === 0,
   });
-  const versionsBack = drawOne(versionsBackDrawn, random);
+  const versionsBack = pickOne(versionsBackGenerated, random);
   return {
     cluster: fetchingEnough(cluster, workload, network),
     topics: topics.map(fitting(workload, network)),
@@ -60,14 +65,14 @@ export function drawConfiguration(random: RandomStream): Configuration & { reado
 const oneInIdle = 3;
 
 /** More, and clients know no zstd. */
-const versionsBackDrawn = [0, 0, 0, 0, 0, 1, 2, 3, 5, 6] as const;
+const versionsBackGenerated = [0, 0, 0, 0, 0, 1, 2, 3, 5, 6] as const;
 
-function drawPace(tempo: Tempo, random: RandomStream): Pace {
+function generatePace(tempo: Tempo, random: RandomStream): Pace {
   if (tempo !== 'brisk')
-    return { everyMs: drawOne([1_500, 3_000], random), durationMs: [500, 8_000] };
+    return { everyMs: pickOne([1_500, 3_000], random), durationMs: [500, 8_000] };
   return {
-    everyMs: drawOne([400, 800, 1_600], random),
-    durationMs: [50, drawOne([1_000, 3_000, 6_000], random)],
+    everyMs: pickOne([400, 800, 1_600], random),
+    durationMs: [50, pickOne([1_000, 3_000, 6_000], random)],
   };
 }
 
@@ -139,9 +144,9 @@ export function weighted<T>(
 const between = (least: number, most: number, random: RandomStream): number =>
   least + random.int(most - least + 1);
 
-function drawCluster(tempo: Tempo, random: RandomStream): Configuration['cluster'] {
+function generateCluster(tempo: Tempo, random: RandomStream): Configuration['cluster'] {
   const brokers = weighted(random, [1, 1], [1, 2], [10, 3], [5, 4], [3, 5], [1, 7]);
-  const racks = drawOne([[], [], ['east', 'west'], ['east', 'west', 'north']], random);
+  const racks = pickOne([[], [], ['east', 'west'], ['east', 'west', 'north']], random);
   const controllers = weighted<'combined' | number>(
     random,
     [6, 'combined'],
@@ -154,7 +159,7 @@ function drawCluster(tempo: Tempo, random: RandomStream): Configuration['cluster
     controllers,
     logDirectories: weighted(random, [4, 1], [1, 2], [1, 3]),
     racks,
-    settings: drawSettings(tempo, random),
+    settings: generateSettings(tempo, random),
   });
 }
 
@@ -196,32 +201,32 @@ const timeOuts: Readonly<Record<Tempo, TimeOuts>> = {
   },
 };
 
-function drawSettings(tempo: Tempo, random: RandomStream): object {
+function generateSettings(tempo: Tempo, random: RandomStream): object {
   const choices = timeOuts[tempo];
-  const heartbeat = drawOne(choices.heartbeat, random);
-  const election = drawOne(choices.election, random);
-  const fetchTimeout = drawOne(choices.quorumFetch, random);
+  const heartbeat = pickOne(choices.heartbeat, random);
+  const election = pickOne(choices.election, random);
+  const fetchTimeout = pickOne(choices.quorumFetch, random);
   return {
-    replicaLagTimeMaxMs: drawOne(choices.lag, random),
-    replicaFetchWaitMaxMs: drawOne(choices.fetchWait, random),
-    replicaFetchBackoffMs: drawOne(choices.backoff, random),
+    replicaLagTimeMaxMs: pickOne(choices.lag, random),
+    replicaFetchWaitMaxMs: pickOne(choices.fetchWait, random),
+    replicaFetchBackoffMs: pickOne(choices.backoff, random),
     // A batch at a time on a slow network would never catch up with the load.
     replicaFetchMaxBytes:
-      tempo === 'slow' ? 1_048_576 : drawOne([1_000, 20_000, 1_048_576], random),
-    replicaHighWatermarkCheckpointIntervalMs: drawOne([200, 1_000, 5_000, 30_000], random),
-    leaderImbalanceCheckIntervalSeconds: drawOne([1, 2, 10, 300], random),
+      tempo === 'slow' ? 1_048_576 : pickOne([1_000, 20_000, 1_048_576], random),
+    replicaHighWatermarkCheckpointIntervalMs: pickOne([200, 1_000, 5_000, 30_000], random),
+    leaderImbalanceCheckIntervalSeconds: pickOne([1, 2, 10, 300], random),
     brokerHeartbeatIntervalMs: heartbeat,
-    brokerSessionTimeoutMs: heartbeat * drawOne([3, 4, 5], random),
+    brokerSessionTimeoutMs: heartbeat * pickOne([3, 4, 5], random),
     controllerQuorumElectionTimeoutMs: election,
     controllerQuorumElectionBackoffMaxMs: election,
     controllerQuorumFetchTimeoutMs: fetchTimeout,
     controllerQuorumRequestTimeoutMs: fetchTimeout,
-    controllerQuorumAppendLingerMs: drawOne([0, 5, 25], random),
-    logScrubIntervalMs: drawOne([1_000, 5_000, 86_400_000], random),
+    controllerQuorumAppendLingerMs: pickOne([0, 5, 25], random),
+    logScrubIntervalMs: pickOne([1_000, 5_000, 86_400_000], random),
   };
 }
 
-function drawTopics(brokers: number, random: RandomStream): Configuration['topics'] {
+function generateTopics(brokers: number, random: RandomStream): Configuration['topics'] {
   const names = ['orders', 'payments', 'audit'].slice(0, weighted(random, [6, 1], [3, 2], [1, 3]));
   return names.map((name) => {
     const replicationFactor = Math.min(
@@ -234,18 +239,18 @@ function drawTopics(brokers: number, random: RandomStream): Configuration['topic
       [8, Math.min(2, replicationFactor)],
       [1, Math.max(1, replicationFactor - 1)],
     );
-    const configs = { 'min.insync.replicas': String(minInsync), ...drawConfigs(random) };
+    const configs = { 'min.insync.replicas': String(minInsync), ...generateConfigs(random) };
     const partitions = weighted(random, [4, 1], [4, 3], [3, 6], [1, 16]);
     return topicSchema.parse({ name, partitions, replicationFactor, configs });
   });
 }
 
-function drawConfigs(random: RandomStream): Record<string, string> {
+function generateConfigs(random: RandomStream): Record<string, string> {
   const configs: Record<string, string> = {};
   const sometimes = (perCent: number, name: string, values: readonly string[]): void => {
-    const drawn = random.int(100) < perCent;
-    const value = drawOne(values, random);
-    if (drawn) configs[name] = value;
+    const generated = random.int(100) < perCent;
+    const value = pickOne(values, random);
+    if (generated) configs[name] = value;
   };
   sometimes(50, 'internal.segment.bytes', ['2048', '8192', '65536']);
   sometimes(20, 'segment.ms', ['1000', '10000']);
@@ -256,30 +261,30 @@ function drawConfigs(random: RandomStream): Record<string, string> {
   return configs;
 }
 
-function drawNetwork(random: RandomStream): Configuration['network'] {
-  const latencyUs = drawOne([100, 300, 2_000, 20_000], random);
+function generateNetwork(random: RandomStream): Configuration['network'] {
+  const latencyUs = pickOne([100, 300, 2_000, 20_000], random);
   return networkSchema.parse({
     latencyUs,
-    jitterUs: drawOne([0, latencyUs, latencyUs * 5], random),
-    tailPerMille: drawOne([0, 5, 50], random),
+    jitterUs: pickOne([0, latencyUs, latencyUs * 5], random),
+    tailPerMille: pickOne([0, 5, 50], random),
   });
 }
 
-function drawWorkload(random: RandomStream): Configuration['workload'] {
+function generateWorkload(random: RandomStream): Configuration['workload'] {
   const acks = weighted<'all' | 0 | 1>(random, [8, 'all'], [1, 1], [1, 0]);
-  const requestTimeoutMs = drawOne([1_000, 5_000, 30_000], random);
+  const requestTimeoutMs = pickOne([1_000, 5_000, 30_000], random);
   const recordBytes: number = weighted(random, [2, 16], [5, 100], [2, 1_000], [1, 20_000]);
   return workloadSchema.parse({
     producers: between(1, 6, random),
     consumers: between(1, 4, random),
-    recordsPerSecond: recordBytes > 1_000 ? 10 : drawOne([5, 30, 100, 200], random),
+    recordsPerSecond: recordBytes > 1_000 ? 10 : pickOne([5, 30, 100, 200], random),
     recordBytes,
-    keysPerProducer: drawOne([1, 12, 1_000], random),
+    keysPerProducer: pickOne([1, 12, 1_000], random),
     acks,
     idempotent: acks === 'all' && random.int(5) > 0,
-    maxInFlight: drawOne([1, 2, 5], random),
-    lingerMs: drawOne([0, 5, 50], random),
+    maxInFlight: pickOne([1, 2, 5], random),
+    lingerMs: pickOne([0, 5, 50], random),
     requestTimeoutMs,
-    deliveryTimeoutMs: requestTimeoutMs + drawOne([5_000, 30_000, 90_000], random),
+    deliveryTimeoutMs: requestTimeoutMs + pickOne([5_000, 30_000, 90_000], random),
   });
 }

@@ -1,9 +1,9 @@
 /**
- * Draws transactions for a swarm: in a part of the seeds some producers write in transactions, of
+ * Choices transactions for a swarm: in a part of the seeds some producers write in transactions, of
  * either protocol, with time-outs short enough to run out within a trial; and where there are
  * consumer groups, the application of one writes results and commits with them.
  */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type GroupWorkload, groupsOf } from '../config/group.ts';
 import { type ClusterScenario, topicSchema } from '../config/scenario.ts';
@@ -34,19 +34,21 @@ export function withTransactions<S extends ClusterScenario>(scenario: S, random:
   // An unclean leader may lack the end of a transaction, and nobody writes that again.
   if (scenario.topics.some(({ configs }) => configs[unclean] === 'true')) return scenario;
   const timeoutsMs = isFastNetwork(network) ? [1_000, 3_000, 10_000] : [10_000];
-  // Drawn one by one, hardly a seed would have all as Kafka 4 has it, which promises most.
+  // Generated one by one, hardly a seed would have all as Kafka 4 has it, which promises most.
   const isNewest = random.int(2) === 0;
   const hasPipeline = groups.length > 0 && random.int(4) > 0;
-  const oneInWrites = hasPipeline ? drawOne([1, 2, 4], random) : 1 + random.int(2);
+  const oneInWrites = hasPipeline ? pickOne([1, 2, 4], random) : 1 + random.int(2);
   const each = Array.from({ length: workload.producers }, (_, index) => {
     const own = workload.each?.[index] ?? {};
     const writes = (index === 0 && !hasPipeline) || random.int(oneInWrites) === 0;
-    return writes ? { ...own, ...drawTransacting(workload, timeoutsMs, isNewest, random) } : own;
+    return writes
+      ? { ...own, ...generateTransacting(workload, timeoutsMs, isNewest, random) }
+      : own;
   });
   const [first, ...others] = groups;
   const pipeline = hasPipeline && {
     ...first!,
-    ...drawPipeline(scenario, timeoutsMs, random),
+    ...generatePipeline(scenario, timeoutsMs, random),
     maxPollIntervalMs: Math.max(first!.maxPollIntervalMs, isFastNetwork(network) ? 0 : farPollMs),
   };
   const mostBack = hasPipeline ? mostBackWithResults : mostBackWithTransactions;
@@ -55,9 +57,9 @@ export function withTransactions<S extends ClusterScenario>(scenario: S, random:
     ...scenario,
     cluster: {
       ...cluster,
-      settings: { ...cluster.settings, ...drawSettings(scenario, isNewest, random) },
+      settings: { ...cluster.settings, ...generateSettings(scenario, isNewest, random) },
     },
-    topics: pipeline ? [...scenario.topics, drawResults(scenario, random)] : scenario.topics,
+    topics: pipeline ? [...scenario.topics, generateResults(scenario, random)] : scenario.topics,
     workload: {
       ...workload,
       ...isolation,
@@ -71,7 +73,7 @@ export function withTransactions<S extends ClusterScenario>(scenario: S, random:
 /** Transactions need both. */
 const careful = { acks: 'all', idempotent: true } as const;
 
-function drawTransacting(
+function generateTransacting(
   { producers, recordsPerSecond }: Workload,
   timeoutsMs: readonly number[],
   isNewest: boolean,
@@ -79,19 +81,19 @@ function drawTransacting(
 ): Own {
   // One that takes longer than a second hardly ever ends between faults.
   const mostRecords = Math.max(1, Math.floor(recordsPerSecond / producers));
-  const abortPerMille = drawOne([0, 200, 500], random);
+  const abortPerMille = pickOne([0, 200, 500], random);
   const transactions = {
-    records: Math.min(mostRecords, drawOne([1, 3, 10, 40], random)),
+    records: Math.min(mostRecords, pickOne([1, 3, 10, 40], random)),
     // From far away one producer ends a handful of them: with all aborted nothing would be proved.
     abortPerMille: producers === 1 ? 0 : abortPerMille,
-    timeoutMs: drawOne(timeoutsMs, random),
-    protocol: isNewest ? (2 as const) : drawOne([1, 2, 2] as const, random),
+    timeoutMs: pickOne(timeoutsMs, random),
+    protocol: isNewest ? (2 as const) : pickOne([1, 2, 2] as const, random),
   };
   return { ...careful, transactions };
 }
 
 /** It reads all topics but the one that it writes to. */
-function drawPipeline(
+function generatePipeline(
   { topics }: ClusterScenario,
   timeoutsMs: readonly number[],
   random: RandomStream,
@@ -101,25 +103,25 @@ function drawPipeline(
     pattern: undefined,
     results,
     commits: 'with-results',
-    transactionTimeoutMs: drawOne(timeoutsMs, random),
-    maxPollRecords: drawOne([1, 10, 100], random),
+    transactionTimeoutMs: pickOne(timeoutsMs, random),
+    maxPollRecords: pickOne([1, 10, 100], random),
   };
 }
 
-function drawResults(
+function generateResults(
   { topics }: ClusterScenario,
   random: RandomStream,
 ): ClusterScenario['topics'][number] {
   const { replicationFactor, configs } = topics[0]!;
   return topicSchema.parse({
     name: results,
-    partitions: drawOne([1, 3], random),
+    partitions: pickOne([1, 3], random),
     replicationFactor,
     configs,
   });
 }
 
-function drawSettings(
+function generateSettings(
   { cluster, topics }: ClusterScenario,
   isNewest: boolean,
   random: RandomStream,
@@ -128,12 +130,12 @@ function drawSettings(
   // As careful with how transactions end as the topic is with its records.
   const minInsync = Number(topics[0]!.configs['min.insync.replicas'] ?? 1);
   return {
-    transactionVersion: isNewest ? 2 : drawOne([0, 1, 2], random),
+    transactionVersion: isNewest ? 2 : pickOne([0, 1, 2], random),
     transactionStateLogNumPartitions: 1 + random.int(4),
     transactionStateLogReplicationFactor: replicationFactor,
     transactionStateLogMinIsr: Math.min(replicationFactor, minInsync),
-    transactionStateLogSegmentBytes: drawOne([1_048_576, 104_857_600], random),
-    transactionAbortTimedOutTransactionCleanupIntervalMs: drawOne([500, 5_000], random),
+    transactionStateLogSegmentBytes: pickOne([1_048_576, 104_857_600], random),
+    transactionAbortTimedOutTransactionCleanupIntervalMs: pickOne([500, 5_000], random),
   };
 }
 
@@ -149,12 +151,12 @@ export function withFailures<S extends ClusterScenario>(scenario: S, random: Ran
       (kind) => random.int(3) > 0 && (kind !== 'late-commit' || timeoutMs <= longestAbandonedMs),
     );
     const disruptions = known && { disruptions: { ...known, kinds: [...known.kinds, ...added] } };
-    const probe = index === first && { probeEveryMs: drawOne([150, 400], random) };
+    const probe = index === first && { probeEveryMs: pickOne([150, 400], random) };
     return { ...own, transactions: { ...own.transactions, ...disruptions, ...probe } };
   });
   const groups = workload.groups?.map((group) => {
     if (group.commits !== 'with-results' || random.int(4) === 0) return group;
-    return { ...group, transactionFailEveryMs: drawOne([2_000, 6_000], random) };
+    return { ...group, transactionFailEveryMs: pickOne([2_000, 6_000], random) };
   });
   return { ...scenario, workload: { ...workload, each, ...(groups && { groups }) } };
 }
@@ -177,14 +179,14 @@ export function withDisruptions<S extends ClusterScenario>(scenario: S, random: 
       (kind) => random.int(4) > 0 && (kind !== 'abandon' || timeoutMs <= longestAbandonedMs),
     );
     if (kinds.length === 0) return own;
-    const everyMs = Math.max(timeoutMs, drawOne([2_000, 5_000], random));
+    const everyMs = Math.max(timeoutMs, pickOne([2_000, 5_000], random));
     return { ...own, transactions: { ...own.transactions, disruptions: { everyMs, kinds } } };
   });
   const groups = workload.groups?.map((group) => {
     if (group.commits !== 'with-results' || random.int(3) === 0) return group;
     return { ...group, transactionStallEveryMs: Math.max(5_000, 3 * group.transactionTimeoutMs) };
   });
-  const expiry = { transactionalIdExpirationMs: drawOne([2_000, 5_000], random) };
+  const expiry = { transactionalIdExpirationMs: pickOne([2_000, 5_000], random) };
   const settings = { ...cluster.settings, ...(random.int(4) === 0 ? expiry : {}) };
   return {
     ...scenario,

@@ -1,6 +1,7 @@
 /** Decides when a transactional producer of the workload misbehaves, and how. */
-import { drawOne } from '../../base/draw.ts';
+
 import type { Micros } from '../../base/ids.ts';
+import { pickOne } from '../../base/pick.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import type { RandomStream } from '../../host/random.ts';
@@ -43,12 +44,12 @@ export class Disruptions {
   take(): Disruption | null {
     if (this.#host.clock.monotonicUs() < this.#dueUs || this.#isHealing()) return null;
     this.#schedule();
-    return drawOne(this.#settings.kinds, this.#random);
+    return pickOne(this.#settings.kinds, this.#random);
   }
 
   /** Waits for less or more than the timeout, but not beyond the start of healing. */
   async stall(timeoutMs: number): Promise<void> {
-    let leftUs = Math.floor((msToMicros(timeoutMs) * drawOne(stallPercents, this.#random)) / 100);
+    let leftUs = Math.floor((msToMicros(timeoutMs) * pickOne(stallPercents, this.#random)) / 100);
     for (; leftUs > 0 && !this.#isHealing(); leftUs -= pollUs)
       await sleep(this.#host, Math.min(leftUs, pollUs));
     this.#schedule();
@@ -61,7 +62,7 @@ export class Disruptions {
 
   /** Waits for about as long as a part of one commit takes. */
   moment(): Promise<void> {
-    return sleep(this.#host, this.#random.int(drawOne(momentsUs, this.#random)));
+    return sleep(this.#host, this.#random.int(pickOne(momentsUs, this.#random)));
   }
 
   #schedule(): void {

@@ -193,7 +193,7 @@ class Writer {
     const random = this.#random;
     const names = topics();
     const topic = names[random.int(names.length)]!;
-    const number = this.#skewedKeys?.draw(random) ?? random.int(workload.keysPerProducer);
+    const number = this.#skewedKeys?.generate(random) ?? random.int(workload.keysPerProducer);
     this.#sendTo(topic, this.#chance(workload.nullKeysPerMille) ? null : number, recordBytes);
   }
 
@@ -231,7 +231,7 @@ class Writer {
     });
   }
 
-  /** Drawn only where the workload has such records. */
+  /** Generated only where the workload has such records. */
   #chance(perMille: number | undefined): boolean {
     return perMille !== undefined && perMille > 0 && this.#random.int(1000) < perMille;
   }

@@ -1,7 +1,7 @@
 /**
  * The workload as foreign clients carry it out: what the programs in `scenarios/clients/` import as
  * `ordeal:workload`. What they send and read goes through it into the history, so that the same
- * checkers judge them as judge clients of our own. What a client cannot say of a failed send counts
+ * checkers check them as check clients of our own. What a client cannot say of a failed send counts
  * as unknown.
  */
 import type { Micros, Offset } from '../../base/ids.ts';

@@ -268,7 +268,7 @@ export class BrokerRole {
       fetchSessions: new FetchSessions({
         slots: settings.maxIncrementalFetchSessionCacheSlots,
         nowUs: () => host.clock.monotonicUs(),
-        draw: (bound) => host.random.stream('fetch-sessions').int(bound),
+        generate: (bound) => host.random.stream('fetch-sessions').int(bound),
       }),
       forwarder: new Forwarder(this.#forwarding, withinUs),
       autoCreation: new AutoCreation(host, this.#forwarding, withinUs),

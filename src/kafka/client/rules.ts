@@ -1,6 +1,6 @@
 /**
  * The client's decisions that Kafka's history got wrong at first, each a small pure function. They
- * are handed in as one object, so that a museum of old bugs can swap one of them; the right ones
+ * are handed in as one object, so that a catalogue of old bugs can swap one of them; the right ones
  * are the default.
  */
 

@@ -54,7 +54,7 @@ export class ClassicMembers implements Members {
     transactional: boolean,
   ): number {
     const claim = { memberId, instanceId: groupInstanceId, generation, transactional };
-    return this.#machine.judgeCommit(claim);
+    return this.#machine.checkCommit(claim);
   }
 
   commitTaken({ memberId }: Committer): void {
@@ -62,7 +62,7 @@ export class ClassicMembers implements Members {
   }
 
   deleteProblem(): number {
-    return this.#machine.judgeDelete();
+    return this.#machine.checkDelete();
   }
 
   /** A classic member's fetch says nothing of its generation. */

@@ -72,17 +72,17 @@ export class ConsumerMembers implements Members {
     { memberId, generation: epoch }: Committer,
     partitions: readonly PartitionCommit[],
   ): number {
-    return this.#machine.judgeCommit({ memberId, epoch, partitions });
+    return this.#machine.checkCommit({ memberId, epoch, partitions });
   }
 
   commitTaken(): void {}
 
   fetchProblem(memberId: string | null, epoch: number): number {
-    return this.#machine.judgeFetch(memberId, epoch);
+    return this.#machine.checkFetch(memberId, epoch);
   }
 
   deleteProblem(): number {
-    return this.#machine.judgeDelete();
+    return this.#machine.checkDelete();
   }
 
   describe(): ConsumerGroupDescription {

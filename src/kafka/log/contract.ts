@@ -34,8 +34,8 @@ export interface LogOptions {
   readonly wallMs: () => WallMs;
   readonly replica: ReplicaName;
   readonly observe: Observe;
-  /** Draws a number in [0, below); always 0 by default. */
-  readonly draw?: (below: number) => number;
+  /** Choices a number in [0, below); always 0 by default. */
+  readonly generate?: (below: number) => number;
   /** Delay points; without them none holds. */
   readonly points?: Points;
   readonly rules?: LogRules;

@@ -130,7 +130,7 @@ export class Log {
     this.#points = options.points ?? immediatePoints;
     this.#durability = durability;
     const { disk, directory } = options;
-    this.#segments = new Segments(disk, directory, durability, opened.segments, options.draw);
+    this.#segments = new Segments(disk, directory, durability, opened.segments, options.generate);
     this.#epochs = opened.epochs;
     this.#logStart = opened.logStart;
     this.wasIntact = opened.isIntact;

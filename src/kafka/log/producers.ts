@@ -110,8 +110,8 @@ export class Producers {
       }
     }
     const verdict = isClients
-      ? this.#rules.judgeSequence(entry ?? null, epoch, first, logEnd === 0)
-      : judgeEpoch(entry, epoch);
+      ? this.#rules.checkSequence(entry ?? null, epoch, first, logEnd === 0)
+      : checkEpoch(entry, epoch);
     if (verdict === 'stale-epoch') {
       mark('producer-fenced');
       throw new KafkaError(errorCode.invalidProducerEpoch, describe(entry, epoch, first));
@@ -285,7 +285,7 @@ export class Producers {
 }
 
 /** What coordinators write for a producer has no sequence. */
-function judgeEpoch(entry: ProducerEntry | undefined, epoch: ProducerEpoch): SequenceVerdict {
+function checkEpoch(entry: ProducerEntry | undefined, epoch: ProducerEpoch): SequenceVerdict {
   return epoch < (entry?.producerEpoch ?? -1) ? 'stale-epoch' : 'in-order';
 }
 

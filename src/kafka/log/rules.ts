@@ -1,6 +1,6 @@
 /**
  * Decisions of the log that Kafka's history got wrong at first. Each is pure and stands alone; the
- * correct ones are the default, and a museum of bugs swaps one at a time.
+ * correct ones are the default, and a catalogue of bugs swaps one at a time.
  */
 import type { LeaderEpoch, Offset, ProducerEpoch, WallMs } from '../../base/ids.ts';
 import { maxSequence } from '../records/batch.ts';
@@ -70,7 +70,7 @@ export interface LogRules extends CompactionRules {
    * KIP-98: whether a batch continues its producer's sequence. `known` is null for an unknown
    * producer. `logIsNew`: the log has never held a record, which Kafka 4.3 does not consider.
    */
-  judgeSequence(
+  checkSequence(
     known: KnownSequence | null,
     producerEpoch: ProducerEpoch,
     firstSequence: number,
@@ -106,7 +106,7 @@ function endOfEpoch(epochs: readonly EpochStart[], epoch: LeaderEpoch, logEnd: O
   return { leaderEpoch, endOffset };
 }
 
-function judgeSequence(
+function checkSequence(
   known: KnownSequence | null,
   producerEpoch: ProducerEpoch,
   firstSequence: number,
@@ -132,7 +132,7 @@ export const kafkaLogRules: LogRules = {
   recordsEpochOfNewLeader: () => true,
   endOfEpoch,
   recognisesDuplicates: () => true,
-  judgeSequence,
+  checkSequence,
   demandsVerification: () => true,
   acceptsMarker: ({ producerEpoch, knownEpoch, isOpen, transactionVersion }) =>
     producerEpoch > knownEpoch ||

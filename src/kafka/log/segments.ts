@@ -19,7 +19,7 @@ export class Segments {
   readonly #disk: Disk;
   readonly #directory: string;
   readonly #durability: Durability;
-  readonly #draw: (below: number) => number;
+  readonly #generate: (below: number) => number;
   readonly #all: Segment[];
   #active: Segment;
   #changes = 0;
@@ -29,9 +29,9 @@ export class Segments {
     directory: string,
     durability: Durability,
     found: readonly Segment[],
-    draw: (below: number) => number = () => 0,
+    generate: (below: number) => number = () => 0,
   ) {
-    this.#draw = draw;
+    this.#generate = generate;
     this.#disk = disk;
     this.#directory = directory;
     this.#durability = durability;
@@ -227,7 +227,7 @@ export class Segments {
     const segment = Segment.open(this.#disk, this.#directory, offset, interval, nowMs);
     this.#durability.entriesChanged();
     const jitterMs = Math.min(settings.segmentJitterMs, longestSegmentMs(settings));
-    if (jitterMs > 0) segment.jitterMs = this.#draw(jitterMs);
+    if (jitterMs > 0) segment.jitterMs = this.#generate(jitterMs);
     this.#all.push(segment);
     this.#active = segment;
   }

@@ -1,5 +1,5 @@
 /**
- * Log directories as the metadata knows them (KIP-858): each by an id of its own, drawn when a
+ * Log directories as the metadata knows them (KIP-858): each by an id of its own, generated when a
  * broker first used it. A few ids stand for none.
  */
 import { type NodeId, type Uuid, zeroUuid } from '../../base/ids.ts';

@@ -20,7 +20,7 @@ export interface BrokerState {
   readonly epoch: BrokerEpoch;
   /** Offset of its newest registration record: above `epoch` where it registered again. */
   readonly registrationOffset: Offset;
-  /** Drawn anew by each process: tells a repeated registration from a restart. */
+  /** Generated anew by each process: tells a repeated registration from a restart. */
   readonly incarnationId: Uuid;
   readonly host: string;
   readonly port: number;

@@ -1,6 +1,6 @@
 /**
  * What the state machine sees of its log: synchronous, and always as it stands after all that was
- * asked before. What is durable is told to the machine separately. `fetch-position.ts` judges
+ * asked before. What is durable is told to the machine separately. `fetch-position.ts` checks
  * positions in it.
  */
 import type { LeaderEpoch, Offset } from '../../base/ids.ts';

@@ -1,5 +1,5 @@
 /**
- * The quorum's APIs as a node serves them: each request is judged as far as that needs no state,
+ * The quorum's APIs as a node serves them: each request is checked as far as that needs no state,
  * then handed on flat.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Between the quorum's flat messages and Kafka's requests: one topic, `__cluster_metadata`, one
- * partition, 0. What comes in is judged here as far as it needs no state: cluster id, topic,
+ * partition, 0. What comes in is checked here as far as it needs no state: cluster id, topic,
  * partition.
  */
 import { type NodeId, type Uuid, zeroUuid } from '../../base/ids.ts';

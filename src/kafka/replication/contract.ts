@@ -92,7 +92,7 @@ export interface ProduceResult extends PartitionName {
   readonly baseOffset: Offset;
   /** −1 unless the topic stamps records itself, or the batch was there already. */
   readonly logAppendTimeMs: WallMs;
-  /** −1 where there is no log to speak of, or the bytes were none that a log could judge. */
+  /** −1 where there is no log to speak of, or the bytes were none that a log could check. */
   readonly logStartOffset: Offset;
   /** The records for which the batch was refused (KIP-467). */
   readonly recordErrors: readonly RecordError[];

@@ -6,13 +6,13 @@
 
 import * as z from 'zod';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
-import { planVersion } from '../../harness/scenario/plan.ts';
+import { planVersion } from '../../stored/plan.ts';
 import { brokerName, conditionSchema } from '../condition.ts';
 import { liveFaultSchema, simulationOnly } from '../faults/registry.ts';
+import { reportSchema } from '../injections.ts';
 import type { LiveCluster } from '../live-cluster.ts';
 import { mostNodeId } from '../settings/identity-settings.ts';
 import { stateSchema } from '../state.ts';
-import { reportSchema } from '../strikes.ts';
 
 export interface Operation<In extends z.ZodType = z.ZodType, Out extends z.ZodType = z.ZodType> {
   readonly method: 'GET' | 'POST' | 'DELETE';
@@ -52,13 +52,13 @@ export const operations = {
     output: stateSchema,
     run: ({ until, timeoutMs }, cluster) => cluster.waitFor(until, timeoutMs),
   }),
-  strike: operation({
+  inject: operation({
     method: 'POST',
     path: '/faults',
     does: 'Injects a fault now. It lasts for `durationMs`, or until it is ended',
     input: liveFaultSchema,
     output: reportSchema,
-    run: (fault, cluster) => cluster.strikes.strike(fault),
+    run: (fault, cluster) => cluster.injections.inject(fault),
   }),
   faults: operation({
     method: 'GET',
@@ -66,7 +66,7 @@ export const operations = {
     does: 'Lists all faults, including ended ones, with their effects',
     input: nothing,
     output: reports,
-    run: (_, cluster) => cluster.strikes.reports(),
+    run: (_, cluster) => cluster.injections.reports(),
   }),
   end: operation({
     method: 'DELETE',
@@ -75,7 +75,7 @@ export const operations = {
     input: z.strictObject({ id: z.coerce.number().int().min(1) }),
     output: reportSchema,
     run({ id }, cluster) {
-      const report = cluster.strikes.end(id);
+      const report = cluster.injections.end(id);
       if (report === null) throw new RangeError(`there is no fault ${id}`);
       return report;
     },
@@ -86,7 +86,7 @@ export const operations = {
     does: 'Ends all active faults and cancels the scheduled ones',
     input: nothing,
     output: reports,
-    run: (_, cluster) => cluster.strikes.endAll(),
+    run: (_, cluster) => cluster.injections.endAll(),
   }),
   play: operation({
     method: 'POST',
@@ -97,7 +97,7 @@ export const operations = {
       faults: z.array(liveFaultSchema).min(1).max(10_000),
     }),
     output: reports,
-    run: ({ faults }, cluster) => cluster.strikes.play(faults),
+    run: ({ faults }, cluster) => cluster.injections.play(faults),
   }),
   addBroker: operation({
     method: 'POST',

@@ -1,8 +1,8 @@
 import { fullDisk as fullInTrial } from '../../harness/faults/kinds/full-disk.ts';
-import { together } from './arena.ts';
+import { together } from './context.ts';
 import { asInTrial } from './kind.ts';
 
 export const fullDisk = asInTrial(fullInTrial, {
-  strike: (_, { machines }, arena) =>
-    together(machines.map((machine) => arena.order(machine, { does: 'fill-disk' }))),
+  inject: (_, { machines }, faultContext) =>
+    together(machines.map((machine) => faultContext.order(machine, { does: 'fill-disk' }))),
 });

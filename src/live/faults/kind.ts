@@ -9,7 +9,7 @@ import type { ActiveFault, Kind } from '../../harness/faults/kind.ts';
 import { sightOf } from '../../kafka-suite/faults/sights.ts';
 import { whenSchema } from '../../kafka-suite/faults/trigger.ts';
 import { isTold } from '../machines/machine.ts';
-import type { FaultContext } from './arena.ts';
+import type { FaultContext } from './context.ts';
 
 const time = z.int().min(0).max(43_200_000);
 
@@ -17,7 +17,7 @@ const commonFields = {
   /** In a plan: milliseconds since the plan started. With `when`, when the trigger is armed. */
   atMs: time.default(0),
   when: whenSchema
-    .refine(({ seen }) => isTold(sightOf(seen)), {
+    .refine(({ event }) => isTold(sightOf(event)), {
       error: 'this event is available only in a simulated cluster',
     })
     .optional(),
@@ -34,22 +34,22 @@ type SchemaOf<Name extends string, F extends z.ZodRawShape> = z.ZodObject<
   z.core.$strict
 >;
 
-/** Whom it strikes: brokers, or one client wherever it is connected. */
-export interface Struck {
+/** Whom it hits: brokers, or one client wherever it is connected. */
+export interface Affected {
   readonly machines: readonly string[];
   readonly client: string | null;
 }
 
 interface LiveKindInput<Name extends string, F extends z.ZodRawShape> {
   readonly name: Name;
-  readonly does: string;
+  readonly description: string;
   readonly fields: F;
-  /** Whether it can strike a client too. */
+  /** Whether its target can be a client too. */
   readonly onClients?: boolean;
-  strike(
+  inject(
     fault: z.output<SchemaOf<Name, F>>,
-    struck: Struck,
-    arena: FaultContext,
+    affected: Affected,
+    faultContext: FaultContext,
   ): ActiveFault | Promise<ActiveFault>;
 }
 
@@ -68,8 +68,8 @@ export function liveKind<const Name extends string, F extends z.ZodRawShape>(
 
 /** A kind of a trial, as it is done to real processes and connections. */
 export function asInTrial<const Name extends string, F extends z.ZodRawShape>(
-  { name, does, fields }: Pick<Kind<Name, F>, 'name' | 'does' | 'fields'>,
-  how: Omit<LiveKindInput<Name, F>, 'name' | 'does' | 'fields'>,
+  { name, description, fields }: Pick<Kind<Name, F>, 'name' | 'description' | 'fields'>,
+  how: Omit<LiveKindInput<Name, F>, 'name' | 'description' | 'fields'>,
 ): LiveKind<Name, F> {
-  return liveKind({ name, does, fields, ...how });
+  return liveKind({ name, description, fields, ...how });
 }

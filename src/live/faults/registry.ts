@@ -5,11 +5,11 @@
 import * as z from 'zod';
 import type { ActiveFault } from '../../harness/faults/kind.ts';
 import { acceptedKindNames } from '../../trial/faults/registry.ts';
-import { errorAnswer, errorResponse, lostAnswer, lostResponse } from './answers.ts';
-import type { FaultContext } from './arena.ts';
-import { clog, cut, disconnect, isolate, lag, oneWayPartition } from './connections.ts';
+import { errorResponse, lostResponse } from './answers.ts';
+import { clog, disconnect, isolate, lag, oneWayPartition } from './connections.ts';
+import type { FaultContext } from './context.ts';
 import { fullDisk } from './full-disk.ts';
-import type { Struck } from './kind.ts';
+import type { Affected } from './kind.ts';
 import { moveLeader } from './move-leader.ts';
 import { crash, pause, restart } from './processes.ts';
 
@@ -41,9 +41,6 @@ export const liveFaultSchema = z.discriminatedUnion('kind', [
   errorResponse.schema,
   fullDisk.schema,
   moveLeader.schema,
-  cut.schema,
-  lostAnswer.schema,
-  errorAnswer.schema,
 ]);
 
 export type LiveFault = z.output<typeof liveFaultSchema>;
@@ -53,16 +50,18 @@ export type LiveFaultInput = z.input<typeof liveFaultSchema>;
 /** Any kind, its parameters unknown. */
 export interface AnyLiveKind {
   readonly name: string;
-  readonly does: string;
+  readonly description: string;
   readonly onClients?: boolean;
-  strike(fault: LiveFault, struck: Struck, arena: FaultContext): ActiveFault | Promise<ActiveFault>;
+  inject(
+    fault: LiveFault,
+    affected: Affected,
+    faultContext: FaultContext,
+  ): ActiveFault | Promise<ActiveFault>;
 }
 
 export const liveKinds = kinds as unknown as readonly AnyLiveKind[];
 
-const formerKinds = [cut, lostAnswer, errorAnswer] as unknown as readonly AnyLiveKind[];
-
-const byName = new Map([...liveKinds, ...formerKinds].map((kind) => [kind.name, kind]));
+const byName = new Map(liveKinds.map((kind) => [kind.name, kind]));
 
 export const liveKindOf = ({ kind }: LiveFault): AnyLiveKind => byName.get(kind)!;
 

@@ -9,7 +9,7 @@ import {
   targetProblem,
 } from '../../kafka-suite/faults/targets/registry.ts';
 import type { Stage } from '../../kafka-suite/faults/targets/target.ts';
-import type { Struck } from './kind.ts';
+import type { Affected } from './kind.ts';
 
 const client = /^client (.+)$/;
 
@@ -26,15 +26,15 @@ export const clientTarget = {
 };
 
 /** Throws a RangeError that says what targets there are. */
-export function struckBy(target: string, stage: Stage): Struck {
-  const { roster, view } = stage;
+export function affectedBy(target: string, stage: Stage): Affected {
+  const { topology, view } = stage;
   const id = client.exec(target)?.[1];
-  if (id !== undefined) return { machines: roster.brokers, client: id };
+  if (id !== undefined) return { machines: topology.brokers, client: id };
   const transactional = transactionCoordinatorOf.match(target);
   if (transactional !== null) {
     return { machines: transactionCoordinatorOf.resolve(transactional, stage), client: null };
   }
-  const problem = targetProblem(target, { roster, partitions: [...view.partitions.keys()] });
+  const problem = targetProblem(target, { topology, partitions: [...view.partitions.keys()] });
   if (problem !== null) throw new RangeError(`${problem}, or ${clientTarget.form}`);
   return { machines: resolveTarget(target, stage), client: null };
 }

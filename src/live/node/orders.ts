@@ -47,7 +47,7 @@ interface Counted {
 /** What an order has done so far, counted by name. */
 export type Counts = Readonly<Record<string, number>>;
 
-/** The admin of whoever strikes the faults: nothing is done to its requests. */
+/** The admin of whoever hits the faults: nothing is done to its requests. */
 export const controlClientId = 'ordeal-control';
 
 const ofBroker = /^broker-(\d+)-[a-z-]+$/;

@@ -78,7 +78,7 @@ async function start(given: ClusterOptions): Promise<Started> {
   );
   cluster = made;
   made.start();
-  await made.waitFor({ isWhole: true }, startTimeoutMs);
+  await made.waitFor({ isHealthy: true }, startTimeoutMs);
   const state = await createMissing(made, topics, Math.min(3, brokerIds(layout).length));
   const door = control === undefined ? null : await openDoor(made, control);
   return {
@@ -105,7 +105,7 @@ async function createMissing(
     made.waitFor({ leader: { of: `${name}-0` } }, startTimeoutMs),
   );
   await Promise.all(led);
-  return made.waitFor({ isWhole: true }, startTimeoutMs);
+  return made.waitFor({ isHealthy: true }, startTimeoutMs);
 }
 
 const startTimeoutMs = 30_000;

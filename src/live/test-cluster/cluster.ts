@@ -7,8 +7,8 @@ import { existsSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Condition } from '../condition.ts';
 import type { LiveFaultInput } from '../faults/registry.ts';
+import type { FaultReport } from '../injections.ts';
 import type { ClusterState } from '../state.ts';
-import type { FaultReport } from '../strikes.ts';
 import type { Answer, Call, Started } from './messages.ts';
 import type { ClusterOptions } from './options.ts';
 
@@ -17,9 +17,6 @@ export interface InjectedFault extends FaultReport, AsyncDisposable {
   /** Ends the fault and returns its effect. */
   end(): Promise<FaultReport>;
 }
-
-/** @deprecated Use `InjectedFault`. */
-export type FaultInForce = InjectedFault;
 
 /** A live cluster on this computer, as `cluster()` returns it. */
 export interface Cluster extends AsyncDisposable {
@@ -40,8 +37,6 @@ export interface Cluster extends AsyncDisposable {
    * if the target matches no broker.
    */
   inject(fault: LiveFaultInput): Promise<InjectedFault>;
-  /** @deprecated Use `inject`. */
-  strike(fault: LiveFaultInput): Promise<InjectedFault>;
   /** Schedules the faults of a plan, each `atMs` from now. Does not wait for them. */
   play(plan: { readonly faults: readonly LiveFaultInput[] }): Promise<FaultReport[]>;
   /** Lists all faults so far, with their effects. */
@@ -89,7 +84,7 @@ function clusterOver(link: Link, started: Started): Cluster {
     await link.end();
   };
   const inject = async (fault: LiveFaultInput): Promise<InjectedFault> => {
-    const report = await ask<FaultReport>('strike', fault);
+    const report = await ask<FaultReport>('inject', fault);
     const end = () => ask<FaultReport>('end', { id: report.id });
     return { ...report, end, [Symbol.asyncDispose]: async () => void (await end()) };
   };
@@ -104,7 +99,6 @@ function clusterOver(link: Link, started: Started): Cluster {
     data: directory,
     control,
     inject,
-    strike: inject,
     play: ({ faults }) => ask('play', { faults }),
     faults: () => ask('faults'),
     endFaults: () => ask('endAll'),

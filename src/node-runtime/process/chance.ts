@@ -1,4 +1,4 @@
-/** What a process draws: all from its host's streams, by purpose. */
+/** What a process generates: all from its host's streams, by purpose. */
 import type { Host } from '../../host/host.ts';
 import type { RandomStream } from '../../host/random.ts';
 
@@ -19,10 +19,10 @@ export class Chance {
 
   fill(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length; at += 4) {
-      let drawn = this.#bytes.int(word);
+      let generated = this.#bytes.int(word);
       for (let i = at; i < Math.min(at + 4, bytes.length); i++) {
-        bytes[i] = drawn & 0xff;
-        drawn = Math.floor(drawn / 256);
+        bytes[i] = generated & 0xff;
+        generated = Math.floor(generated / 256);
       }
     }
   }
@@ -31,7 +31,8 @@ export class Chance {
   integer(low: number, high: number): number {
     const range = high - low;
     if (range <= word) return low + this.#bytes.int(range);
-    // Two draws make up to 2^53; what exceeds the range is drawn anew in effect by the division.
+    // Two generates make up to 2^53; what exceeds the range is generated anew in effect by the
+    // division.
     const wide = this.#bytes.int(0x20_0000) * word + this.#bytes.int(word);
     return low + (wide % range);
   }

@@ -7,7 +7,7 @@ import type { Link, Message } from '../virtual/link.ts';
 import type { Outcome } from './step.ts';
 
 const versionDigits = 16;
-/** A path in a temporary folder, up to a name with a random long, as the JDK draws it. */
+/** A path in a temporary folder, up to a name with a random long, as the JDK generates it. */
 const randomName = /^\/(?:ordeal\/)?tmp\/.*?(?<!\d)[1-9]\d{16}[^/]*/;
 
 const pathOf = ({ bytes }: Message): string => bytes.toString('latin1', versionDigits);
@@ -69,8 +69,9 @@ export function editsOf({ outputs }: Outcome): Buffer[] {
 }
 
 /**
- * Each memoised start-up of a machine draws the same random names for its temporary files, where
- * real ones would draw new names. So the files of earlier start-ups are renamed, as if they had.
+ * Each memoised start-up of a machine generates the same random names for its temporary files,
+ * where real ones would generate new names. So the files of earlier start-ups are renamed, as if
+ * they had.
  */
 export class Leftovers {
   /** By path, the mode. */

@@ -153,7 +153,7 @@ export class Timeline {
       const open = this.faults.findLast(({ what }) => what.id === id);
       if (open !== undefined) open.untilUs = atUs;
     }
-    if (step !== 'strikes') return;
+    if (step !== 'begins') return;
     const taken = new Set(
       this.faults.filter(({ untilUs }) => untilUs > atUs).map(({ row }) => row),
     );

@@ -71,9 +71,9 @@ export class ClusterState {
         this.#process(record.machine, record.change);
         return;
       case 'fault':
-        if (record.step === 'strikes') this.faults.set(record.id, record);
+        if (record.step === 'begins') this.faults.set(record.id, record);
         else this.faults.delete(record.id);
-        if (record.step === 'strikes' && damaging.has(record.kind)) this.#damage(record);
+        if (record.step === 'begins' && damaging.has(record.kind)) this.#damage(record);
         return;
       case 'disk':
         if (record.error !== undefined) {

@@ -1,7 +1,6 @@
 /** The cluster at a moment, for a terminal. */
 
 import { table } from '../format.ts';
-import { currentName } from '../text/fault-words.ts';
 import { partsAt, type Replica } from './replica.ts';
 import type { ClusterState, PartitionState } from './state.ts';
 
@@ -34,7 +33,7 @@ export function clusterInWords(state: ClusterState): string {
     return [name, String(generation), coordinator, has.join('; ')];
   });
   const faults = [...state.faults.values()].map(
-    ({ kind, action, target }) => `${action ?? currentName(kind)} on ${currentName(target)}`,
+    ({ kind, action, target }) => `${action ?? kind} on ${target}`,
   );
   const parts = [
     table(['machine', 'state', 'quorum', 'disk'], machines),

@@ -151,8 +151,8 @@ function faultEvents(
   { step, id, kind, target }: Extract<TraceRecord, { is: 'fault' }>,
   ts: number,
 ): PerfettoEvent[] {
-  if (step === 'withheld') return [];
+  if (step === 'skipped') return [];
   const name = `${kind} ${target}`;
-  const ph = step === 'strikes' ? 'b' : 'e';
+  const ph = step === 'begins' ? 'b' : 'e';
   return [{ ph, name, cat: 'fault', id: String(id), pid: trialPid, tid: threads.events, ts }];
 }

@@ -2,7 +2,6 @@
 import { exampleOf, exercisedHeader, exercisedRows, reasonOf } from '../anomalies.ts';
 import type { AnomalySum, Checked } from '../checked.ts';
 import { counted, grouped } from '../format.ts';
-import { propertyLabel } from '../text/words.ts';
 import { html, type Markup } from './markup.ts';
 
 export const head = (...titles: readonly string[]): Markup =>
@@ -31,9 +30,7 @@ const capitalized = (text: string): string => `${text[0]!.toUpperCase()}${text.s
 function anomalies(title: string, all: readonly AnomalySum[]): Markup | null {
   if (all.length === 0) return null;
   const lines = all.map(
-    (
-      one,
-    ) => html`<tr><th scope="row">${propertyLabel(one.property)}</th><td>${grouped(one.count)}</td>
+    (one) => html`<tr><th scope="row">${one.property}</th><td>${grouped(one.count)}</td>
 <td>${grouped(one.trials)}</td>
 <td>${one.kind === 'excused' ? html`<code>${one.rule}</code> ` : null}${reasonOf(one)}
 <br><small>${exampleOf(one)}</small></td></tr>`,

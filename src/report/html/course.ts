@@ -1,6 +1,6 @@
 /**
  * The picture of a story: a row for each machine, a column for each line. It shows who had the
- * record, who led, and what struck, so that one sees where they part. Time is as the story has it:
+ * record, who led, and what hit, so that one sees where they part. Time is as the story has it:
  * columns stand equally far apart, whatever lies between.
  */
 import { microsToMs } from '../../base/time.ts';
@@ -55,7 +55,7 @@ function placing(moments: readonly Moment[]): (atUs: number) => number {
 
 /** Where each sort stands in its row, and how tall it is. */
 const shapes: Readonly<Record<BarSort, readonly [top: number, height: number]>> = {
-  struck: [2, 30],
+  affected: [2, 30],
   down: [2, 30],
   paused: [2, 30],
   leads: [3, 4],
@@ -68,7 +68,7 @@ function barOf({ is, what, fromUs, toUs }: Bar, y: number, place: (atUs: number)
   // What is over between two columns and is not told of would only be a speck.
   if (to - from < 0.004) return null;
   const [top, height] = shapes[is];
-  const said = is === 'struck' ? what.replaceAll('-', ' ') : names[is];
+  const said = is === 'affected' ? what.replaceAll('-', ' ') : names[is];
   return html`<rect class="${is}" x="${percent(from)}" y="${y + top}" width="${percent(to - from)}"
 height="${height}"><title>${said}</title></rect>`;
 }
@@ -96,7 +96,7 @@ const leadsAt =
 
 /** A fault that took a machine down, or froze it, is seen by that. */
 const isOwn = ({ is, fromUs }: Bar, _: number, bars: readonly Bar[]): boolean =>
-  is !== 'struck' || !bars.some((one) => isStill(one) && Math.abs(one.fromUs - fromUs) < 1000);
+  is !== 'affected' || !bars.some((one) => isStill(one) && Math.abs(one.fromUs - fromUs) < 1000);
 
 const isStill = ({ is }: Bar): boolean => is === 'down' || is === 'paused';
 
@@ -111,7 +111,7 @@ const names: Readonly<Record<BarSort, string>> = {
   has: 'has the record',
   leads: 'leads',
   owns: 'owns the partition',
-  struck: 'affected by a fault',
+  affected: 'affected by a fault',
   down: 'down',
   paused: 'frozen',
 };

@@ -18,7 +18,6 @@ import {
   evidenceInWords,
   headlineOf,
   propertyInWords,
-  propertyLabel,
   timeOf,
   violationInWords,
 } from '../text/words.ts';
@@ -191,11 +190,11 @@ function proof(violation: ViolationReport): Markup {
   const { property, evidence, brokeWith } = violation;
   const more =
     brokeWith.length > mostBrokeWith ? ` and ${brokeWith.length - mostBrokeWith} more` : '';
-  const named = brokeWith.slice(0, mostBrokeWith).map(propertyLabel).join(', ');
+  const named = brokeWith.slice(0, mostBrokeWith).join(', ');
   const also = html`<p class="note">Also violated as a consequence: ${named}${more}.</p>`;
   return html`<section aria-labelledby="proof">
   <h2 id="proof">Evidence</h2>
-  <p><code>${propertyLabel(property)}</code>: ${propertyInWords(violation)}.</p>
+  <p><code>${property}</code>: ${propertyInWords(violation)}.</p>
   <ul class="proof">${evidence.toSorted(byTime).map(evidenceItem)}</ul>
   ${brokeWith.length === 0 ? null : also}
 </section>`;
@@ -215,7 +214,7 @@ function others({ violations }: RunRecord): Markup | null {
   const [, ...more] = violations;
   if (more.length === 0) return null;
   const lines = more.map(
-    (one) => html`<li><code>${propertyLabel(one.property)}</code> ${violationInWords(one)}</li>`,
+    (one) => html`<li><code>${one.property}</code> ${violationInWords(one)}</li>`,
   );
   return html`<details class="others"><summary>${counted(more.length, 'more violation')} in this
 trial</summary><ul>${lines}</ul></details>`;

@@ -21,7 +21,7 @@ import {
   type SweepStart,
 } from '../reporter.ts';
 import { smallestInWords } from '../terminal.ts';
-import { headlineOf, propertyLabel, violationInWords } from '../text/words.ts';
+import { headlineOf, violationInWords } from '../text/words.ts';
 import { checkedSection, head } from './checked.ts';
 import { documentOf, type PageAssets } from './document.ts';
 import { html, Markup } from './markup.ts';
@@ -124,9 +124,7 @@ function failureLine(
   const record = records.find((one) => one.scenario === scenario && one.seed === first);
   const violation = record?.violations.find((one) => one.property === property);
   const [what, how] =
-    violation === undefined
-      ? [propertyLabel(property), '']
-      : [headlineOf(violation), violationInWords(violation)];
+    violation === undefined ? [property, ''] : [headlineOf(violation), violationInWords(violation)];
   const link = record === undefined ? what : html`<a href="${pageOf(record)}">${what}</a>`;
   return html`<tr><td>${link}<small> ${status}</small></td>
 <td>${scenario} seed ${first}${andMore(seeds - 1)}</td>
@@ -187,20 +185,20 @@ ${head('Scenario', 'Verdicts', 'Seeds', 'Speed')}
 function faultMap(records: readonly RunRecord[]): Markup | null {
   const counts = new Map<string, number>();
   const kinds = new Set<string>();
-  for (const { scenario, strikes } of records)
-    for (const [kind, { effective }] of Object.entries(strikes)) {
+  for (const { scenario, injections } of records)
+    for (const [kind, { effective }] of Object.entries(injections)) {
       if (effective === 0) continue;
       kinds.add(kind);
       counts.set(`${scenario} ${kind}`, (counts.get(`${scenario} ${kind}`) ?? 0) + effective);
     }
   if (kinds.size === 0) return null;
   const names = [...new Set(records.map(({ scenario }) => scenario))];
-  const struck = names.filter((name) => [...kinds].some((kind) => counts.has(`${name} ${kind}`)));
-  const columns = struck.map(
+  const affected = names.filter((name) => [...kinds].some((kind) => counts.has(`${name} ${kind}`)));
+  const columns = affected.map(
     (name) => html`<th scope="col" class="tilted"><span>${name}</span></th>`,
   );
   const lines = [...kinds].sort().map((kind) => {
-    const cells = struck.map((name) => heat(counts.get(`${name} ${kind}`) ?? 0));
+    const cells = affected.map((name) => heat(counts.get(`${name} ${kind}`) ?? 0));
     return html`<tr><th scope="row">${kind}</th>${cells}</tr>`;
   });
   return html`<section aria-labelledby="faults"><h2 id="faults">Faults that took effect</h2><div class="scrolls">

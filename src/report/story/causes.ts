@@ -8,7 +8,7 @@ const few = 3;
 /** A fault that ended longer ago explains nothing. */
 const longestAfterUs = 30_000_000;
 
-interface Struck {
+interface Affected {
   readonly fault: FaultRecord;
   readonly role: string;
   readonly place: number;
@@ -16,7 +16,7 @@ interface Struck {
 }
 
 export class Causes {
-  readonly #faults: Struck[] = [];
+  readonly #faults: Affected[] = [];
   readonly #subject: Subject;
   readonly #state: ClusterState;
 
@@ -28,7 +28,7 @@ export class Causes {
   /** Called before what the fault does is seen. */
   see(fault: FaultRecord): void {
     const { step, id, atUs } = fault;
-    if (step === 'strikes') {
+    if (step === 'begins') {
       const role = this.#roleOf(fault.machines ?? []);
       const { place } = this.#state;
       this.#faults.push({ fault, role, place, endUs: Number.POSITIVE_INFINITY });
@@ -38,7 +38,7 @@ export class Causes {
   }
 
   /**
-   * For each moment the last fault before it that struck a machine concerned, and the last of each
+   * For each moment the last fault before it that hit a machine concerned, and the last of each
    * machine that was left behind; each is told once. Where there are few, all are.
    */
   of(moments: readonly Moment[]): Moment[] {
@@ -67,7 +67,7 @@ export class Causes {
     return isLeader ? `leader of ${partition}` : '';
   }
 
-  #lastOn(machines: readonly string[], atUs: number): Struck | undefined {
+  #lastOn(machines: readonly string[], atUs: number): Affected | undefined {
     return this.#faults.findLast(
       ({ fault, endUs }) =>
         fault.atUs <= atUs &&
@@ -83,8 +83,8 @@ function leftBehind(moment: Moment): readonly string[] {
   return moment.is === 'refused' ? moment.out : [];
 }
 
-function told({ fault, role, place }: Struck, weight: number): Moment {
+function told({ fault, role, place }: Affected, weight: number): Moment {
   const { atUs, kind, machines = [], durationMs = 0 } = fault;
   const about = { kind, machines, role, durationMs };
-  return { place, atUs, weight, is: 'fault', step: 'strikes', ...about };
+  return { place, atUs, weight, is: 'fault', step: 'begins', ...about };
 }

@@ -33,8 +33,8 @@ export class Lanes {
     const { atUs, machine } = entry;
     if (entry.is === 'fault')
       for (const name of entry.machines ?? [])
-        this.#put(name, 'struck', {
-          isOn: entry.step === 'strikes',
+        this.#put(name, 'affected', {
+          isOn: entry.step === 'begins',
           atUs,
           what: entry.action ?? entry.kind,
         });

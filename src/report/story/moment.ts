@@ -13,7 +13,7 @@ export interface At {
 export type Fact =
   | {
       readonly is: 'fault';
-      readonly step: 'strikes' | 'ends';
+      readonly step: 'begins' | 'ends';
       readonly kind: string;
       readonly machines: readonly string[];
       /** What the machine was then to the story, such as `leader of orders-0`; empty: nothing. */
@@ -150,7 +150,7 @@ export type Fact =
 
 export type Moment = At &
   Fact & {
-    /** Machines that it concerns: a fault that struck one of them may be why it happened. */
+    /** Machines that it concerns: a fault that hit one of them may be why it happened. */
     readonly machines: readonly string[];
     /** How much the story would miss it. */
     readonly weight: number;
@@ -167,7 +167,7 @@ export interface Story {
 
 export const noStory: Story = { moments: [], turn: null, lanes: [] };
 
-export type BarSort = 'struck' | 'down' | 'paused' | 'leads' | 'has' | 'owns';
+export type BarSort = 'affected' | 'down' | 'paused' | 'leads' | 'has' | 'owns';
 
 export interface Bar {
   readonly is: BarSort;

@@ -1,7 +1,7 @@
 /**
  * Cuts out of a trace what led to a violation. What concerns its records, its partition, its group
  * and its clients is followed through the trace; of all that the weightiest moments are told, and
- * before them the faults that struck the machines concerned.
+ * before them the faults that hit the machines concerned.
  */
 
 import type { TraceRecord } from '../../harness/trace/record.ts';

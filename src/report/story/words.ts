@@ -1,7 +1,7 @@
 /** A failure's story in sentences. */
 import type { FaultReport } from '../../trial/run/result.ts';
 import { duration } from '../format.ts';
-import { evidenceInWords, listInWords, strikeInWords } from '../text/words.ts';
+import { evidenceInWords, injectionInWords, listInWords } from '../text/words.ts';
 import type { Fact, Moment } from './moment.ts';
 
 type Of<Is extends Fact['is']> = Extract<Fact, { is: Is }>;
@@ -72,9 +72,9 @@ function tell(fact: Moment): string {
 }
 
 function faultInWords({ kind, role, machines, durationMs }: Of<'fault'>): string {
-  const struck = strikeInWords(kind as FaultReport['kind'], machines);
+  const affected = injectionInWords(kind as FaultReport['kind'], machines);
   const [machine] = machines;
-  const whose = role === '' ? struck : struck.replace(machine!, `${machine}, ${role},`);
+  const whose = role === '' ? affected : affected.replace(machine!, `${machine}, ${role},`);
   return whose.replace(/,$/, '').replace('~', lasting(durationMs));
 }
 

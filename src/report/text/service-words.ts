@@ -1,7 +1,6 @@
 /** The steps of a service's story in words. */
 
 import type { ServiceStep } from '../../kafka-services/steps.ts';
-import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import { commitInWords } from './commit-words.ts';
 
@@ -161,7 +160,7 @@ export function withoutSite(step: ServiceStep): string {
         ? `${machine} crashes (injected fault)`
         : `${machine} is killed by an injected ${step.fault}`;
     case 'fault':
-      return `injected fault: ${currentName(step.kind)} of ${machine}${step.operation ? ` at ${step.operation}` : ''}${step.durationMs > 0 ? ` for ${seconds(step.durationMs)}` : ''}`;
+      return `injected fault: ${step.kind} of ${machine}${step.operation ? ` at ${step.operation}` : ''}${step.durationMs > 0 ? ` for ${seconds(step.durationMs)}` : ''}`;
     case 'assert':
       return `${machine} fails ${step.call}`;
     case 'throw':

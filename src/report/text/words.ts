@@ -6,7 +6,6 @@
 import { microsToMs } from '../../base/time.ts';
 import { effectInWords } from '../../harness/faults/kind.ts';
 import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
-import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { symptoms } from '../../services/checks/symptoms.ts';
 import { propertyOf } from '../../trial/checks/registry.ts';
 import { kindOf } from '../../trial/faults/registry.ts';
@@ -15,8 +14,6 @@ import { shortened } from '../format.ts';
 import { factsInWords } from './observation-words.ts';
 import { answerInWords, seenInWords } from './seen-words.ts';
 import { stepInWords } from './service-words.ts';
-
-export { propertyLabel } from '../../kafka-suite/checks/names.ts';
 
 /** `words` are those of a scenario's own property. */
 type Named = Pick<ViolationReport, 'property' | 'words'>;
@@ -51,15 +48,15 @@ export function headlineOf(violation: Named): string {
 export function faultInWords(fault: FaultReport): string {
   const at = fault.operation === undefined ? '' : ` at ${fault.operation}`;
   const [action] =
-    fault.kind === 'at-each-effect' ? Object.keys(fault.struck[0]?.effect ?? {}) : [];
+    fault.kind === 'at-each-effect' ? Object.keys(fault.affected[0]?.effect ?? {}) : [];
   if (action) return `${action} ${targetInWords(fault)}${at}`;
-  return `${currentName(fault.kind)} ${targetInWords(fault)}: ${faultEffectInWords(fault)}${at}`;
+  return `${fault.kind} ${targetInWords(fault)}: ${faultEffectInWords(fault)}${at}`;
 }
 
-/** `b1 is cut off`: what one sees when a fault strikes. */
-export function strikeInWords(kind: FaultReport['kind'], machines: readonly string[]): string {
+/** `b1 is cut off`: what one sees when a fault hits. */
+export function injectionInWords(kind: FaultReport['kind'], machines: readonly string[]): string {
   const number = machines.length > 1 ? '$2' : '$1';
-  const seen = kindOf({ kind }).seen ?? `${kind} is injected on % for ~`;
+  const seen = kindOf({ kind }).story ?? `${kind} is injected on % for ~`;
   return seen.replaceAll(/(\w+)\|(\w+)/g, number).replace('%', listInWords(machines));
 }
 
@@ -72,22 +69,20 @@ export function listInWords(all: readonly string[]): string {
 }
 
 /** The target as planned, and the machines it was resolved to where that says more. */
-export function targetInWords({ target, struck }: FaultReport): string {
-  const machines = shortened(struck.map(({ machine }) => machine)).join(', ');
-  return machines === '' || machines === target
-    ? currentName(target)
-    : `${currentName(target)} (${machines})`;
+export function targetInWords({ target, affected }: FaultReport): string {
+  const machines = shortened(affected.map(({ machine }) => machine)).join(', ');
+  return machines === '' || machines === target ? target : `${target} (${machines})`;
 }
 
 /** `no effect: …` if the fault affected nothing or was skipped. */
 export function faultEffectInWords(fault: FaultReport): string {
-  const kind = fault.words === undefined ? kindOf(fault) : { words: fault.words };
-  const effects = fault.struck
+  const kind = fault.words === undefined ? kindOf(fault) : { messages: fault.words };
+  const effects = fault.affected
     .map(({ machine, effect }) => ({ machine, text: effectInWords(kind, effect) }))
     .filter(({ text }) => text !== '')
-    .map(({ machine, text }) => (fault.struck.length > 1 ? `${machine}: ${text}` : text));
+    .map(({ machine, text }) => (fault.affected.length > 1 ? `${machine}: ${text}` : text));
   if (effects.length > 0) return shortened(effects).join('; ');
-  return `no effect: ${fault.withheld ?? 'nothing was affected'}`;
+  return `no effect: ${fault.skipped ?? 'nothing was affected'}`;
 }
 
 /** When it happened, virtual microseconds; null for what has no time. */

@@ -22,7 +22,7 @@ import { excusesStartUp, hasStarted, wasStarting } from './start-up.ts';
 import { shutdownErrorCause, shutdownStory } from './stops.ts';
 import { unreachedBy } from './works.ts';
 
-/** This many exits end the trial at once. Fewer are judged at its end. */
+/** This many exits end the trial at once. Fewer are checked at its end. */
 const exitsThatFail = 3;
 /** The same for restarts by a probe, which needs 30 s by default to cause one. */
 const probeRestartsThatFail = 2;
@@ -188,7 +188,7 @@ export class RunsCheck {
     this.#concludeEnds(loadUs);
   }
 
-  /** Judges the exits and restarts that were too few to end the trial. */
+  /** Checks the exits and restarts that were too few to end the trial. */
   #concludeEnds(loadUs: Micros): void {
     const context = this.#context;
     const failures: ServiceProcess[] = [];

@@ -13,7 +13,7 @@ export const firstStartsEveryUs = 5_000_000;
 export const bootsAheadUs = 200_000;
 
 /**
- * Replaces a value that a server draws for each connection, such as a key, so that one stored
+ * Replaces a value that a server generates for each connection, such as a key, so that one stored
  * start-up fits every start. It serves one process, and sees all connections that it opens.
  */
 export interface ResponseMask {

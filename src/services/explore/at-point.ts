@@ -3,7 +3,7 @@ import { kindWith } from '../faults/kind.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
 import { actionNames, appliesTo, pointFaultFields } from './point.ts';
 
-export const atPoint = kindWith<ServiceTrial['arena']>()({
+export const atPoint = kindWith<ServiceTrial['faultContext']>()({
   name: 'at-point',
   description:
     'waits for up to `durationMs` until a service reaches a [fault point](explore.md), and carries out `action` there once',

@@ -27,11 +27,11 @@ export function pointsOf(
   services: Services,
   watched: ServiceProcess,
 ): ProcessPoints {
-  const { arena, world, scenario } = trial;
+  const { faultContext, world, scenario } = trial;
   const { entry } = scenario.machines[watched.service]!;
   return new ProcessPoints({
-    points: arena.faultPoints,
-    supervisor: arena.supervisor,
+    points: faultContext.faultPoints,
+    supervisor: faultContext.supervisor,
     machine: world.machine(watched.machine),
     watched,
     entry: entry === undefined ? '' : realPath(entryPath(entry)),
@@ -54,21 +54,21 @@ export function pointsOf(
 
 /** Chaos does not last for the rest of the time for which a fault could have waited. */
 export function chaosEndOf(trial: ServiceTrial): ((plannedUs?: Micros) => boolean) | undefined {
-  const { plan, arena, times } = trial;
+  const { plan, faultContext, times } = trial;
   const { length } = plan.faults.filter(waitsForEffect);
   if (length === 0) return undefined;
   const ends = plan.faults.map((one) => (waitsForEffect(one) ? 0 : one.atMs + one.durationMs));
-  const { armed, effects } = arena.faultPoints;
+  const { armed, effects } = faultContext.faultPoints;
   return (plannedUs = trial.world.now) =>
     plannedUs >= times.chaosUs + msToMicros(Math.max(...ends)) &&
     [...armed, ...effects.armed, ...effects.each].filter(({ isOver }) => isOver).length === length;
 }
 
-export function surveyOf({ arena }: ServiceTrial, { all }: ServiceProcesses): Survey {
+export function surveyOf({ faultContext }: ServiceTrial, { all }: ServiceProcesses): Survey {
   const sessions = all.flatMap(({ service, sessionMs }) =>
     sessionMs ? [[service, sessionMs]] : [],
   );
-  return { points: arena.faultPoints.reached, sessionMs: Object.fromEntries(sessions) };
+  return { points: faultContext.faultPoints.reached, sessionMs: Object.fromEntries(sessions) };
 }
 
 /** Whether a fault tells effects apart by their lines, or must see an error reach a handling. */

@@ -4,7 +4,7 @@ import { eachEffectFields } from './each-effect.ts';
 import { effectFaultFields } from './effect-faults.ts';
 import { kindWith, unlessService } from './kind.ts';
 
-export const atEffect = kindWith<ServiceTrial['arena']>()({
+export const atEffect = kindWith<ServiceTrial['faultContext']>()({
   name: 'at-effect',
   description:
     'waits for up to `durationMs` for an effect of a service, and carries out one of `actions` there. See [the service mix](#the-service-mix)',
@@ -20,7 +20,7 @@ export const atEffect = kindWith<ServiceTrial['arena']>()({
   messages: Object.fromEntries(Object.keys(effectActions).map((one) => [one, `injected ${one}`])),
 });
 
-export const atEachEffect = kindWith<ServiceTrial['arena']>()({
+export const atEachEffect = kindWith<ServiceTrial['faultContext']>()({
   name: 'at-each-effect',
   description:
     'carries out each of `actions` at each effect of a service in turn, for up to `durationMs`. Between its turns, an endless load runs at a tenth of its rate. See [the service mix](#the-service-mix)',
@@ -33,5 +33,5 @@ export const atEachEffect = kindWith<ServiceTrial['arena']>()({
   unsupported: unlessService,
   inject: ({ fault, machine, context, announce }) =>
     context.faultPoints.armEach(fault, machine, announce),
-  messages: atEffect.words,
+  messages: atEffect.messages,
 });

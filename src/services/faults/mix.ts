@@ -3,7 +3,7 @@
  * hides others: a service that keeps crashing never shows what it does with a failed request.
  */
 
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { effectActions } from '../explore/point.ts';
 import type { HasMachines } from '../machines/schema.ts';
@@ -54,7 +54,7 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
   const planned: PatternFault[] = [];
   let atMs = 0;
   const has = (...all: PartName[]): boolean => !all.some((one) => isLeftOut(one, without));
-  const anyService = (): string => (names.length > 0 ? drawOne(names, random) : '');
+  const anyService = (): string => (names.length > 0 ? pickOne(names, random) : '');
   const add = (pattern: Pattern, service: string, { name, rest }: Slot, endMs = chaosMs): void => {
     const instances = services.get(service) ?? [];
     const faults = pattern({ random, service, instances, between, has });
@@ -127,9 +127,9 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
     const left = (chosen.some(isLeft) ? chosen : parts).filter(isLeft);
     if (left.length === 0) atMs += everyMs;
     else {
-      const part = drawOne(left, random);
+      const part = pickOne(left, random);
       used.push(part);
-      add(drawOne(part.patterns, random), anyService(), part);
+      add(pickOne(part.patterns, random), anyService(), part);
     }
   }
   if (isBrief || chaosMs === 0) return planned;

@@ -1,6 +1,6 @@
 /** The events of production from which the service mix chooses. A correct service survives all. */
 
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Dependency } from '../dependency.ts';
 import type { EffectAction } from '../explore/point.ts';
@@ -46,7 +46,7 @@ export interface Finale {
 const atEffect =
   (action: EffectAction, ...mostMs: number[]): Pattern =>
   ({ service, random, between }) => {
-    const most = drawOne(mostMs, random);
+    const most = pickOne(mostMs, random);
     const forMs = between(Math.ceil(most * 0.7), most);
     // The only effect of a plain HTTP server is its response.
     const actions = [...new Set([action, 'lost-response'])];
@@ -58,7 +58,7 @@ const atEffect =
 const onInstance =
   (kind: string, leastMs: number, mostMs: number): Pattern =>
   ({ instances, random, between }) => [
-    { kind, target: drawOne(instances, random), durationMs: between(leastMs, mostMs) },
+    { kind, target: pickOne(instances, random), durationMs: between(leastMs, mostMs) },
   ];
 
 export const deploy: Pattern = ({ service, instances, between }) => [

@@ -23,7 +23,7 @@ export async function startDependencies(
   services: Services,
   commandEnv: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const { scenario, world, arena } = trial;
+  const { scenario, world, faultContext } = trial;
   const { context } = services;
   const { findings, dependencies } = context;
   for (const [name, dependency] of dependenciesOf(scenario)) {
@@ -45,11 +45,11 @@ export async function startDependencies(
         context.effects.writes.of('dependency', name).add(write);
       },
       losesCommitResponse: (client) =>
-        [...arena.commitLosses].some(
+        [...faultContext.commitLosses].some(
           (loss) => loss.left > 0 && [name, client].includes(loss.machine) && loss.left-- > 0,
         ),
       commitDelayMs(client, random) {
-        const delay = [...arena.commitDelays].find(
+        const delay = [...faultContext.commitDelays].find(
           ({ machine, oneIn }) => [name, client].includes(machine) && random.int(oneIn) === 0,
         );
         if (delay !== undefined) delay.held++;
@@ -69,11 +69,12 @@ export async function startDependencies(
     if (dependency.server === undefined) findings.standIn(name, dependency.standIn);
     const running = await dependency.create(own);
     dependencies.set(name, running);
-    if (running.warmRestart) arena.warmRestarts?.set(name, running.warmRestart.bind(running));
+    if (running.warmRestart)
+      faultContext.warmRestarts?.set(name, running.warmRestart.bind(running));
     const { program } = running;
     const isHttp = !dependency.reportsWrites && dependency.protocol === undefined;
     const requests = servingHttp(context, name);
-    arena.supervisor.run(
+    faultContext.supervisor.run(
       world.addMachine(name),
       isHttp ? (host) => program(intercepted(host, [requests])) : program,
     );
@@ -109,7 +110,7 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
   const real = Object.keys(trial.commands.machines);
   const own = [...instancesOf(trial.scenario).values()].flat();
   for (const name of real.filter((one) => own.includes(one))) {
-    trial.arena.supervisor.hold(trial.world.machine(name));
+    trial.faultContext.supervisor.hold(trial.world.machine(name));
     trial.world.machine(name).crash();
   }
   if (real.every((one) => own.includes(one))) await trial.commands.close();
@@ -117,13 +118,13 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
 
 /** Throws Inconclusive if one does not become ready. */
 export async function awaitDependencies(trial: ServiceTrial, services: Services): Promise<void> {
-  const { world, scenario, arena } = trial;
+  const { world, scenario, faultContext } = trial;
   let hasTime = timeLimit(trial, readyWithinUs);
   for (const name of startOrderOf(scenario)) {
     const running = services.context.dependencies.get(name);
     if (running === undefined) continue;
     if (services.waitingServers.delete(name)) {
-      arena.supervisor.release(world.machine(name));
+      faultContext.supervisor.release(world.machine(name));
       hasTime = timeLimit(trial, readyWithinUs);
     }
     while (world.machine(name).state !== 'running' || !running.isReady()) {

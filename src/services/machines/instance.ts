@@ -82,9 +82,9 @@ export class Instance {
 
   async start(instance: number): Promise<void> {
     const { trial, services, surroundings, machine } = this.#parts;
-    const { arena } = trial;
+    const { faultContext } = trial;
     if (this.#settings.livenessProbe) trial.world.addMachine(proberOf(machine.name));
-    machine.disk.syncsFromUs = arena.faultPoints.control?.syncsFromUs;
+    machine.disk.syncsFromUs = faultContext.faultPoints.control?.syncsFromUs;
     machine.disk.onLoss = () => findLostWrites(machine.disk, services.context);
     machine.onEnd = () => {
       surroundings.onEnd(machine.name);
@@ -92,15 +92,19 @@ export class Instance {
     };
     const program = this.#watched(await this.#deployed(instance));
     const delays = trial.plannedFor(machine.name, 'late-start');
-    for (const _ of delays.slice(1)) arena.supervisor.hold(machine);
-    arena.supervisor[delays.length > 0 ? 'runLater' : 'run'](machine, program, (code, reason) => {
-      surroundings.onExit(machine.name, code, reason);
-      const exited = services.context.processes.on(machine.name).findLast(({ end }) => end)!;
-      services.exited(exited);
-      if (!this.#isComplete(exited)) return;
-      arena.supervisor.hold(machine);
-      services.completed.add(machine.name);
-    });
+    for (const _ of delays.slice(1)) faultContext.supervisor.hold(machine);
+    faultContext.supervisor[delays.length > 0 ? 'runLater' : 'run'](
+      machine,
+      program,
+      (code, reason) => {
+        surroundings.onExit(machine.name, code, reason);
+        const exited = services.context.processes.on(machine.name).findLast(({ end }) => end)!;
+        services.exited(exited);
+        if (!this.#isComplete(exited)) return;
+        faultContext.supervisor.hold(machine);
+        services.completed.add(machine.name);
+      },
+    );
   }
 
   /** A consumer whose event loop runs empty exits with 0 too, but it is not done. */
@@ -193,7 +197,7 @@ export class Instance {
 
   #terminates(stopping: ServiceProcess): void {
     const { trial, services, machine } = this.#parts;
-    const { arena, history, world } = trial;
+    const { faultContext, history, world } = trial;
     const { stopWithinMs } = this.#settings;
     stopping.sigtermUs = world.now;
     this.#record('sigterm');
@@ -205,9 +209,9 @@ export class Instance {
       const reason = `killed: it had not ended ${stopWithinMs / 1000} s after SIGTERM`;
       world.note('process ended', `${machine.name} ${reason}`);
       history.processes.ends.push({ machine: machine.name, atUs: world.now, code: 137, reason });
-      arena.supervisor.hold(machine);
+      faultContext.supervisor.hold(machine);
       machine.crash();
-      arena.supervisor.release(machine);
+      faultContext.supervisor.release(machine);
     });
   }
 

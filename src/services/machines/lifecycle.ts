@@ -109,12 +109,12 @@ export async function stopOwnMachines(
   services: Services,
   isHealthy: boolean,
 ): Promise<void> {
-  const { scenario, world, arena } = trial;
+  const { scenario, world, faultContext } = trial;
   services.finalStop = isHealthy ? 'checked' : 'unchecked';
   for (const [service, names] of ownMachinesOf(scenario)) {
     const machines = names.map((name) => world.machine(name));
     for (const machine of machines) {
-      arena.supervisor.hold(machine);
+      faultContext.supervisor.hold(machine);
       machine.stop();
     }
     const areUp = (): boolean => machines.some(({ state }) => state === 'running');

@@ -1,6 +1,6 @@
 /**
- * Machines of the scenario's own: what runs on them, and what they are called. Faults strike them
- * as they strike any other, by their names and as `a billing` or `every billing`.
+ * Machines of the scenario's own: what runs on them, and what they are called. Faults inject them
+ * as they inject any other, by their names and as `a billing` or `every billing`.
  */
 
 import * as z from 'zod';
@@ -84,8 +84,9 @@ export const machineSchema = z.strictObject({
   /** By path, the file or folder that a `command` finds there. Both can be relative to `cwd`. */
   mounts: z.record(z.string().min(1), fileSchema).optional(),
   /**
-   * Under root, the `command` runs as this user, such as `nobody`, who then owns `{{scratch}}`. With
-   * an `image`, it replaces the image's user, needs no root, and may be numeric, as in `1000:1000`.
+   * Under root, the `command` runs as this user, such as `nobody`, who then owns `{{scratch}}`.
+   * With an `image`, it replaces the image's user, needs no root, and may be numeric, as in
+   * `1000:1000`.
    */
   user: z
     .string()

@@ -27,7 +27,7 @@ export interface ServiceTrial
       readonly snapshots?: boolean | undefined;
       readonly fileSystem?: FileSystem | undefined;
     };
-  readonly arena: {
+  readonly faultContext: {
     readonly supervisor: Supervisor;
     readonly faultPoints: FaultPoints;
     readonly commitLosses: Set<{ readonly machine: string; left: number }>;

@@ -51,7 +51,7 @@ export async function startServer(
   // `awaitDependencies` releases it.
   const run = settings.dependsOn?.length ? 'runLater' : 'run';
   if (run === 'runLater') services.waitingServers.add(name);
-  trial.arena.supervisor[run](machine, running.program, (_, reason) => {
+  trial.faultContext.supervisor[run](machine, running.program, (_, reason) => {
     // A server may exit when its disk fails.
     const before = diskErrors;
     diskErrors = effects.writesRefused + effects.syncsRefused + effects.readsFailed;

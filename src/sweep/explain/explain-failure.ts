@@ -120,7 +120,7 @@ export async function outcomeOf(
 
 /** Whether a fault affected a broker or controller. A user's machine cannot have such a name. */
 export const hitsNodes = ({ faults }: TrialResult): boolean =>
-  faults.some(({ struck }) => struck.some(({ machine }) => /^[bk]\d+$/.test(machine)));
+  faults.some(({ affected }) => affected.some(({ machine }) => /^[bk]\d+$/.test(machine)));
 
 /** In real time, a failure can stay away by chance, and that would look like a cause. */
 export const needsExactReplays =

@@ -5,7 +5,7 @@ import type { MixedFault } from '../../services/faults/disturbance.ts';
 import { ownMachinesOf } from '../../services/machines/schema.ts';
 import { SimRandom } from '../../sim/random.ts';
 import { faultSchema } from '../../trial/faults/registry.ts';
-import { drawPlan } from '../../trial/generate/draw.ts';
+import { generatePlan } from '../../trial/generate/plan.ts';
 import type { Plan } from '../../trial/scenario/plan.ts';
 import { type AnyScenario, isKafka } from '../systems.ts';
 
@@ -22,7 +22,7 @@ export function explorationPlan(
   const random = new SimRandom(`${scenario.name}/${seed}`, 'plan/');
   const { service: _mix, ...rest } = scenario.faults;
   const unmixed = { ...scenario, faults: rest };
-  const { points: _, limp: __, ...plan } = drawPlan(unmixed, seed, random);
+  const { points: _, limp: __, ...plan } = generatePlan(unmixed, seed, random);
   // The fault-free trial has the whole length, so that it reaches rare points too.
   const isWhole = faults.length === 0 || plan.activities !== undefined;
   return {

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { coarsePasses, finePasses } from '../../harness/search/shrink/passes.ts';
-import { propertyLabel } from '../../kafka-suite/checks/names.ts';
 import { counted } from '../../report/format.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { planName, runFolder } from '../results/output.ts';
@@ -58,7 +57,7 @@ export async function confirm(
   const { scenario, number, property } = failure;
   const folder = runFolder(options.outputDir ?? 'reports', scenario.name, `hunt-${number}`);
   const seen = new Set<Outcome>();
-  options.print(`trial ${number} of ${scenario.name} violates ${propertyLabel(property)}`);
+  options.print(`trial ${number} of ${scenario.name} violates ${property}`);
   try {
     for (const variant of await prepare(failure, folder, options)) {
       seen.add(await runOnKafka(failure, variant, `${folder}-${variant.name}`, options));
@@ -130,7 +129,7 @@ async function runOnKafka(
   const violated: string[] = record.violations
     .filter((one) => !scenario.allowed.includes(one.property))
     .flatMap((one) => [one.property, ...(one.brokeWith ?? [])]);
-  const names = [...new Set(violated)].map(propertyLabel).join(', ');
+  const names = [...new Set(violated)].join(', ');
   if (violated.length > 0)
     return report(
       violated.includes(property) ? 'confirmed' : 'failed differently',
@@ -138,6 +137,6 @@ async function runOnKafka(
     );
   if (record.verdict === 'inconclusive') return report('undecided', record.reason!);
   if (record.apacheKafka?.notChecked.some((one) => one === property))
-    return report('undecided', `${propertyLabel(property)} is not checked there`);
+    return report('undecided', `${property} is not checked there`);
   return report('not confirmed', 'no guarantee was violated');
 }

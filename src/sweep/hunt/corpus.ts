@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
-import { readPlanText, versionOfPlan } from '../../harness/scenario/plan.ts';
+import { readPlanText } from '../../harness/scenario/plan.ts';
+import { planVersion } from '../../stored/plan.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';
@@ -61,7 +62,7 @@ export function writeCorpus(folder: string, plans: readonly BasePlan[]): string 
   const lines = new Map<string, string>();
   for (const plan of plans) {
     const name = fileOf(plan.scenario);
-    const line = JSON.stringify({ version: versionOfPlan(plan), ...plan });
+    const line = JSON.stringify({ version: planVersion, ...plan });
     lines.set(name, `${lines.get(name) ?? header}${line}\n`);
   }
   return writeAside(folder, Object.fromEntries(lines));

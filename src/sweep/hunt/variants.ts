@@ -28,10 +28,10 @@ export function variantsOf(
 function pinned(plan: BasePlan, reports: RunRecord['faults'], chaosAtMs: number): BasePlan {
   const faults = plan.faults.map((fault, id) => {
     const [report, ...turns] = reports.filter((one) => one.id === id);
-    if (report?.struck.length !== 1 || turns.length > 0) return fault;
+    if (report?.affected.length !== 1 || turns.length > 0) return fault;
     const { when, ...rest } = fault;
     const atMs = when ? Math.max(0, Math.round(report.at - chaosAtMs)) : fault.atMs;
-    return { ...rest, atMs, target: report.struck[0]!.machine };
+    return { ...rest, atMs, target: report.affected[0]!.machine };
   });
   return { ...plan, faults: faults.toSorted((a, b) => a.atMs - b.atMs) };
 }

@@ -1,8 +1,8 @@
 /** The plan files that commands write and take. */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import type { BasePlan } from '../../harness/scenario/plan.ts';
-import { type StoredPlan, versionOfPlan } from '../../harness/scenario/plan.ts';
+import type { BasePlan, StoredPlan } from '../../harness/scenario/plan.ts';
+import { planVersion } from '../../stored/plan.ts';
 import { isPlanWithoutKafka } from '../../trial/scenario/no-cluster.ts';
 import type { Plan } from '../../trial/scenario/plan.ts';
 import { packageVersion } from '../about.ts';
@@ -13,7 +13,7 @@ import { readStoredPlan } from './read-plan.ts';
 export function planText(plan: BasePlan, digest = ''): string {
   const recorded = { ordealVersion: packageVersion(), ...(digest === '' ? {} : { digest }) };
   const shown = isPlanWithoutKafka(plan as Plan) ? { ...plan, workload: undefined } : plan;
-  return `${JSON.stringify({ version: versionOfPlan(plan), ...recorded, ...shown }, null, 2)}\n`;
+  return `${JSON.stringify({ version: planVersion, ...recorded, ...shown }, null, 2)}\n`;
 }
 
 /** The plan kept in a file, which must be for this scenario and seed. Throws a UsageError. */

@@ -7,12 +7,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { NewerFormatError } from '../../base/format-version.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { printable } from '../../report/printable.ts';
-import {
-  evidenceLine,
-  faultInWords,
-  propertyLabel,
-  violationInWords,
-} from '../../report/text/words.ts';
+import { evidenceLine, faultInWords, violationInWords } from '../../report/text/words.ts';
 import {
   changedFiles,
   otherToolchain,
@@ -174,7 +169,7 @@ function recordedLines({ record }: RecordedRun): string[] {
   return [
     `The recorded verdict was: ${verdict}${reason === null ? '' : ` (${reason})`}`,
     ...firsts.flatMap((one) => [
-      `  ${propertyLabel(one.property)}: ${violationInWords(one)}`,
+      `  ${one.property}: ${violationInWords(one)}`,
       ...one.evidence.map((evidence) => `    ${evidenceLine(evidence)}`),
     ]),
     ...(firsts.length === 0 ? [] : faults.map((fault) => `  fault: ${faultInWords(fault)}`)),

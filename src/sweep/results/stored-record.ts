@@ -6,7 +6,7 @@ import * as z from 'zod';
 import { toolchainSchema } from '../../services/commands/toolchain.ts';
 import { needsStrict, propertyOf } from '../../trial/checks/registry.ts';
 import type { FaultReport } from '../../trial/run/result.ts';
-import { type RunRecord, strikesOf, type ViolationReport } from '../../trial/run/result.ts';
+import { injectionsOf, type RunRecord, type ViolationReport } from '../../trial/run/result.ts';
 
 const firstFault = z.object({
   kind: z.string(),
@@ -53,7 +53,7 @@ export function storedRecordOf(json: unknown): RunRecord {
     run.verdict === 'fail' &&
     violations.some(({ property }) => needsStrict(property));
   return {
-    strikes: strikesOf(faults),
+    strikes: injectionsOf(faults),
     ...(wasStrict && { strict: true }),
     ...run,
     faults,
@@ -70,8 +70,8 @@ function faultOf(stored: z.output<typeof firstFault>, id: number): FaultReport {
     kind: stored.kind as FaultReport['kind'],
     at: stored.at,
     target,
-    struck: [{ machine, effect: { described: Number(tookEffect) } }],
-    withheld: tookEffect ? null : stored.effect.slice('none: '.length),
+    affected: [{ machine, effect: { described: Number(tookEffect) } }],
+    skipped: tookEffect ? null : stored.effect.slice('none: '.length),
     tookEffect,
     words: { described: stored.effect },
   };

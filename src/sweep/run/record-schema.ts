@@ -15,7 +15,7 @@ export const recordSchema = z.object({
   virtualMs: z.number(),
   wallMs: z.number(),
   operations: z.object({ acknowledged: z.number() }),
-  strikes: z.record(z.string(), z.object({})),
+  injections: z.record(z.string(), z.object({})),
   faults: z.array(z.object({})),
   violations: z.array(z.object({ property: z.string(), evidence: z.array(z.object({})) })),
 });

@@ -79,7 +79,7 @@ export function candidateOptions(
   // The passes of other systems keep a plan valid.
   if (isKafka(scenario) && !fits(scenario, plan as Plan, survives))
     throw new UsageError('the plan is invalid, or exceeds the fault budget');
-  const custom = (isKafka(scenario) ? scenario.judge : scenario.system.definition)
+  const custom = (isKafka(scenario) ? scenario.checks : scenario.system.definition)
     .properties as readonly OwnProperty[];
   // A violation whose cause may be detected later does not end the trial.
   const causes = propertyOf(property as PropertyName, custom)?.follows ?? [];

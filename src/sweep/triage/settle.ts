@@ -9,7 +9,6 @@ import { entryOf } from '../../harness/run/accepted-gaps.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { combined } from '../../report/merge.ts';
 import { type DistinctFailure, runKey } from '../../report/reporter.ts';
-import { propertyLabel } from '../../report/text/words.ts';
 import { needsStrict } from '../../trial/checks/registry.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { overlaps, type Signature, signatureOf } from '../../trial/search/shrink/signature.ts';
@@ -99,9 +98,7 @@ function withMutedRuns(
     !mutedSubjects.includes(one) &&
     !allowed.some((property) => one.startsWith(`${property} `));
   const newIn = ({ violated, subjects }: Alike['seeds'][number]): string[] =>
-    violated.some(isNew)
-      ? violated.filter(isNew).map(propertyLabel)
-      : subjects.filter(isNewSubject);
+    violated.some(isNew) ? violated.filter(isNew) : subjects.filter(isNewSubject);
   const mutedRuns = seeds
     .filter((one) => newIn(one).length === 0)
     .map(({ seed }) => runKey({ scenario, seed }));

@@ -29,7 +29,7 @@ export function inconclusiveResponse(
       violations: [],
       expected: null,
       wallMs: Math.round(wallMs),
-      strikes: {},
+      injections: {},
     },
     difference: null,
     failure: null,

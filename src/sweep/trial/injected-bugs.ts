@@ -1,8 +1,8 @@
 /** The decision rules of a trial with historical bugs. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { swapped } from '../../kafka-suite/bugs/exhibit.ts';
-import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
+import { swapped } from '../../kafka-suite/bugs/historical-bug.ts';
+import { historicalBugOf } from '../../kafka-suite/bugs/registry.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import type { RulesOnTrial } from '../../trial/search/coverage/decisions.ts';
 import { UsageError } from '../exit.ts';
@@ -11,7 +11,7 @@ import { type AnyScenario, isKafka } from '../systems.ts';
 /** Throws a UsageError for an unknown id. */
 export function injectedRules(id: string | null): Partial<RulesOnTrial> {
   if (id === null) return {};
-  const bug = exhibitOf(id);
+  const bug = historicalBugOf(id);
   if (bug === undefined) throw new UsageError(`--bug: unknown bug "${id}": see ordeal bugs`);
   const { nodes, clients } = swapped(bug.rules);
   return { rules: nodes, clientRules: clients };
@@ -22,7 +22,7 @@ export function injectedRules(id: string | null): Partial<RulesOnTrial> {
  * with services asks what those would meet on Kafka, so only a guarantee fails its trials.
  */
 export const impliesStrict = (id: string | null): boolean =>
-  id !== null && exhibitOf(id)?.id !== 'current-kafka';
+  id !== null && historicalBugOf(id)?.id !== 'current-kafka';
 
 type Rules = Record<string, (...inputs: unknown[]) => unknown>;
 
@@ -39,7 +39,7 @@ export function shadowRules(
   const { nodes, clients } = swapped({});
   const modules: Record<string, object> = { ...nodes, client: clients };
   for (const id of ids) {
-    for (const [module, wrongRules] of Object.entries(exhibitOf(id)!.rules)) {
+    for (const [module, wrongRules] of Object.entries(historicalBugOf(id)!.rules)) {
       const rules = modules[module] as Rules;
       for (const [name, wrong] of Object.entries(wrongRules as Rules)) {
         const correct = rules[name]!;

@@ -6,7 +6,7 @@ import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { recordOf, traceVersion } from '../../harness/trace/record.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { realServers } from '../../processes/lock-step/servers.ts';
-import { propertyLabel, symptomOf } from '../../report/text/words.ts';
+import { symptomOf } from '../../report/text/words.ts';
 import { traceLine } from '../../report/trace.ts';
 import type { TraceSink } from '../../sim/trace.ts';
 import { hasServices } from '../../trial/scenario/service-fields.ts';
@@ -91,7 +91,7 @@ const announcer =
     if (outcome.result.verdict !== 'fail' || outcome.result.violations.length === 0) return;
     const { result } = withoutCredentials(outcome as AnyOutcome, redactFor(scenario));
     const failure = failureOf(result, scenario.mayBreak)!;
-    const property = propertyLabel(failure.property);
+    const property = failure.property;
     if (failure.property === result.expected) return;
     report(`${result.scenario} seed ${result.seed} violates ${property}: ${symptomOf(failure)}`);
   };

@@ -12,7 +12,7 @@ import type { AnyOutcome } from '../systems.ts';
 import { comparedFolder, type TrialRequest, type TrialRunner } from './request.ts';
 
 /** Fields that a record adds to the result. */
-const ofRecord = ['wallMs', 'strikes'];
+const ofRecord = ['wallMs', 'injections'];
 
 /** Runs each request on `runner` and then on `other`. It must have `files.digests`. */
 export const verifying = (runner: TrialRunner, other: TrialRunner): TrialRunner => ({

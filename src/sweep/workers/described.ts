@@ -118,7 +118,7 @@ function digestOf(value: unknown): string {
 
 function bringsCode(scenario: AnyScenario): boolean {
   if (!isKafka(scenario)) return true;
-  const { machines, load, faults, judge } = scenario;
-  const own = [Object.keys(machines), load, faults.kinds, ...Object.values(judge)];
+  const { machines, load, faults, checks } = scenario;
+  const own = [Object.keys(machines), load, faults.kinds, ...Object.values(checks)];
   return own.some(({ length }) => length > 0);
 }

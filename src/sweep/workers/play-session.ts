@@ -22,10 +22,10 @@ import { timedTrial } from '../trial/timed-trial.ts';
 
 export type PlayMove =
   | { readonly begin: { readonly scenario: string; readonly seed: string } }
-  /** Goes on for so long, then strikes. */
-  | { readonly onMs: number; readonly strike: Fault | null }
-  /** Chaos is over: the cluster heals and is judged, and the plan is kept in this folder. */
-  | { readonly judge: string };
+  /** Goes on for so long, then hits. */
+  | { readonly onMs: number; readonly inject: Fault | null }
+  /** Chaos is over: the cluster heals and is checked, and the plan is kept in this folder. */
+  | { readonly checks: string };
 
 export interface PlayNews {
   /** What has happened since the last move, but for disks and events of the kernel. */
@@ -89,12 +89,12 @@ class Session implements Hand {
   }
 
   /** Until the trial waits for its next move, or is over. */
-  async go(onMs: number | null, strike: Fault | null): Promise<string | null> {
+  async go(onMs: number | null, inject: Fault | null): Promise<string | null> {
     const ready = new Promise<string | null>((resolve) => {
       this.#ready = resolve;
     });
     this.#atMs += onMs ?? 0;
-    this.#move(onMs === null ? null : { atMs: this.#atMs, strike });
+    this.#move(onMs === null ? null : { atMs: this.#atMs, inject });
     return Promise.race([ready, this.over.then(() => null)]);
   }
 
@@ -116,11 +116,11 @@ export async function play(move: PlayMove): Promise<PlayNews> {
   }
   if (session === null) throw new Error('no trial is running');
   if ('onMs' in move) {
-    const problem = await session.go(move.onMs, move.strike);
+    const problem = await session.go(move.onMs, move.inject);
     return { records: session.taken(), problem, result: null };
   }
   await session.go(null, null);
   const { record, plan } = await session.over;
   const kept = filesOf({ file: nameToGive(session.file), record, plan });
-  return { records: session.taken(), problem: writeAside(move.judge, kept), result: record };
+  return { records: session.taken(), problem: writeAside(move.checks, kept), result: record };
 }

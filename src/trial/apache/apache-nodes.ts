@@ -50,7 +50,8 @@ export class ApacheNodes {
 
   /** Returns when all brokers have joined. Throws Inconclusive. */
   async start(): Promise<void> {
-    const { world, cluster, commands, nodes, model, arena, view, scenario } = this.#experiment;
+    const { world, cluster, commands, nodes, model, faultContext, view, scenario } =
+      this.#experiment;
     const realNodes = this.#experiment.realNodes!;
     const machines: OwnMachines = Object.fromEntries(
       cluster.nodes.map((one) => [
@@ -138,7 +139,7 @@ export class ApacheNodes {
       realNodes,
       seesWrites: !commands!.isRealTime,
       model,
-      wallMs: (node) => world.machine(cluster.roster.machineOf(node)).clock.wallAt(world.now),
+      wallMs: (node) => world.machine(cluster.topology.machineOf(node)).clock.wallAt(world.now),
       observe: (observation) => nodes.report(world, observation),
     });
     (model.logs.storage as RealStorage).folderOf = (...replica) => watcher.folderOf(...replica);
@@ -152,14 +153,17 @@ export class ApacheNodes {
     };
     poll();
     nodes.startReal(world, programs, (name) => this.#stopped.has(name));
-    const isStarting = (): boolean => view.controller < 0 || arena.health.obstacle() !== null;
+    const isStarting = (): boolean =>
+      view.controller < 0 || faultContext.health.obstacle() !== null;
     await this.#experiment.runWhile(
       () => isStarting() && this.problem === null,
       world.now + startsWithinUs,
     );
     if (this.problem !== null) throw new Inconclusive(this.problem);
     if (isStarting())
-      throw new Inconclusive(`Apache Kafka did not start within 180 s: ${arena.health.obstacle()}`);
+      throw new Inconclusive(
+        `Apache Kafka did not start within 180 s: ${faultContext.health.obstacle()}`,
+      );
     for (const settle of settles) settle();
   }
 

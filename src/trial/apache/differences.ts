@@ -94,7 +94,7 @@ export const differences: readonly Difference[] = [
   {
     // The client gets an error, and the coordinator continues from the state before that write.
     name: "Kafka's giving up of a replicated write to the transaction log, at its timeout",
-    properties: ['transaction-goes-on'],
+    properties: ['legal-transaction-transitions'],
     applies: (_, { wasGivenUp }) => wasGivenUp,
   },
   {
@@ -106,7 +106,7 @@ export const differences: readonly Difference[] = [
   {
     // A loss that follows is still reported.
     name: "Kafka's keeping of the last member of an ISR",
-    properties: ['in-sync-lives', 'unclean-return-noticed'],
+    properties: ['no-fenced-broker-in-isr', 'unclean-restart-detected'],
     applies: ({ isLast }, { hasEligibleLeaders }) => isLast === true && !hasEligibleLeaders,
   },
   {
@@ -135,7 +135,7 @@ export const differences: readonly Difference[] = [
   {
     // The coordinator delays its responses until those records are committed, which is checked.
     name: "Kafka's loading of group records that are not committed yet",
-    properties: ['answers-what-is-kept'],
+    properties: ['responds-after-replication'],
     applies: (_, { isLoaded }) => isLoaded,
   },
   {
@@ -184,7 +184,7 @@ export function reportOnApache(
     const wasStalled = (withinMs: number): boolean =>
       node !== undefined &&
       impairments.hadFault(
-        cluster.roster.machineOf(node as NodeId),
+        cluster.topology.machineOf(node as NodeId),
         atUs - msToMicros(withinMs),
         atUs,
         ofThreads,

@@ -1,6 +1,5 @@
 /** The scenarios, faults and triggers that need the simulation. */
 
-import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { hasServices } from '../scenario/service-fields.ts';
 import { lackedFeature } from './features.ts';
@@ -23,7 +22,7 @@ const virtualKinds: ReadonlySet<string> = new Set([
 const swarmKinds: ReadonlySet<string> = new Set([
   ...['crash', 'power-loss', 'pause', 'restart'],
   ...['isolate', 'one-way-partition', 'clog', 'flapping-link', 'stragglers', 'slow-connection'],
-  ...['lost-answer', 'late-request'],
+  ...['lost-response', 'late-request'],
   ...['full-disk', 'slow-disk', 'stalled-disk', 'failed-sync', 'read-error'],
 ]);
 
@@ -40,14 +39,14 @@ const internalEvents: ReadonlySet<string> = new Set([
 
 interface PlannedFault {
   readonly kind: string;
-  readonly when?: { readonly seen: string } | undefined;
+  readonly when?: { readonly event: string } | undefined;
 }
 
 /** The fault's kind or trigger, if a real node cannot have it. */
 export function simulatedPartOf({ kind, when }: PlannedFault, isRealTime = false): string | null {
-  const name = currentName(kind);
+  const name = kind;
   if (simulatedKinds.has(name) || (isRealTime && virtualKinds.has(name))) return name;
-  return when && internalEvents.has(currentName(when.seen)) ? currentName(when.seen) : null;
+  return when && internalEvents.has(when.event) ? when.event : null;
 }
 
 const mostNodes = 9;
@@ -58,7 +57,7 @@ export function whySimulatedOnly(
   isRealTime = false,
   version = '4.4',
 ): string | null {
-  const { faults, cluster, topics, requires = [], judge } = scenario;
+  const { faults, cluster, topics, requires = [], checks } = scenario;
   // The first kind of a list is the scenario's subject.
   const main = [
     ...faults.script,
@@ -80,7 +79,7 @@ export function whySimulatedOnly(
       isCompacted && scenario.workload.producers > 0 && isRealTime,
       'its checks must see each compaction, which needs the virtual clock',
     ],
-    [judge.invariants.length > 0, "its invariants read the nodes' own events"],
+    [checks.invariants.length > 0, "its invariants read the nodes' own events"],
     [lacked, `it needs ${lacked?.name}, which Kafka has from ${lacked?.since} on`],
     [scenario.security, 'it has users or quotas'],
     [nodes > mostNodes, `it has more than ${mostNodes} nodes`],

@@ -1,10 +1,10 @@
-/** The properties that a trial on Apache Kafka cannot judge, each with the reason. */
+/** The properties that a trial on Apache Kafka cannot check, each with the reason. */
 
 import { type PropertyName, properties } from '../checks/registry.ts';
 
 type Reasons = readonly (readonly [why: string, names: readonly PropertyName[]])[];
 
-/** A trial can judge these, but they describe only Ordeal's own broker. */
+/** A trial can check these, but they describe only Ordeal's own broker. */
 const ofOwnBroker: Reasons = [
   [
     "It describes the heartbeat at which Ordeal's own coordinator takes each step. Kafka may compute an assignment later, and on another thread (KIP-1263). `group-converges` checks the result.",
@@ -15,8 +15,8 @@ const ofOwnBroker: Reasons = [
     ['transaction-change-has-cause', 'transaction-error-has-cause'],
   ],
   [
-    "Ordeal's own broker computes in no time, so it must respond within milliseconds of the moment that is due. Kafka promises no such bound. `sends-complete` and `serves-when-calm` check that requests end.",
-    ['wakes-waiting-requests', 'responds-at-timeout', 'prompt-when-calm'],
+    "Ordeal's own broker computes in no time, so it must respond within milliseconds of the moment that is due. Kafka promises no such bound. `sends-complete` and `available-after-recovery` check that requests end.",
+    ['wakes-waiting-requests', 'responds-at-timeout', 'low-latency-after-recovery'],
   ],
   [
     "It compares a response with the controller's log when the request arrived. Kafka's controller also decides by records that it has not written yet.",
@@ -28,7 +28,7 @@ export const uncheckedOnApache: Reasons = [
   [
     'No file or message shows when a broker applies a metadata record.',
     [
-      'answers-in-epoch',
+      'responds-in-current-epoch',
       'fenced-by-leader-epoch',
       'epoch-end-as-written',
       'throttle-respected',
@@ -40,7 +40,7 @@ export const uncheckedOnApache: Reasons = [
     ['isr-superset', 'isr-shrinks-in-time', 'caught-up-rejoins', 'high-watermark-moves'],
   ],
   [
-    'Ordeal derives the high watermark from the logs by this rule. `acked-when-committed` and `shows-what-is-committed` hold the responses against it.',
+    'Ordeal derives the high watermark from the logs by this rule. `acked-when-committed` and `reads-stop-at-high-watermark` hold the responses against it.',
     ['high-watermark-replicated', 'acked-by-min-isr', 'monotonic-high-watermark'],
   ],
   [
@@ -63,7 +63,7 @@ export const uncheckedOnApache: Reasons = [
       'metadata-as-logged',
       'settings-as-committed',
       'snapshot-as-logged',
-      'tells-what-is',
+      'admin-api-consistent',
     ],
   ],
   [
@@ -73,7 +73,7 @@ export const uncheckedOnApache: Reasons = [
       'flushed-survives',
       'flushes-as-set',
       'synced-when-acknowledged',
-      'chores-done',
+      'background-tasks-complete',
     ],
   ],
   [
@@ -95,7 +95,7 @@ export const uncheckedOnApache: Reasons = [
   [
     "A voter's role is only in its memory, until it leads.",
     [
-      'asked-before-elected',
+      'pre-vote-before-election',
       'healthy-controller-stays',
       'leads-with-majority',
       'quorum-response-matches-state',
@@ -106,7 +106,7 @@ export const uncheckedOnApache: Reasons = [
     ['one-voter-at-a-time', 'only-voters-vote', 'voter-change-committed', 'voters-as-logged'],
   ],
   ...ofOwnBroker,
-  ["Its limits are those of Ordeal's own broker, and Kafka promises none.", ['quiet-at-rest']],
+  ["Its limits are those of Ordeal's own broker, and Kafka promises none.", ['stable-when-idle']],
 ];
 
 const unchecked: ReadonlySet<string> = new Set(uncheckedOnApache.flatMap(([, names]) => names));

@@ -69,7 +69,7 @@ export class Upgrade {
   }
 
   *#roll(name: string, release: ApacheKafka): Generator<string> {
-    const { world, arena, impairments } = this.#experiment;
+    const { world, faultContext, impairments } = this.#experiment;
     const machine = world.machine(name);
     yield* this.#health();
     const { incarnation } = machine;
@@ -85,7 +85,7 @@ export class Upgrade {
       };
       impairments.unplanned.push(period);
       machine.stop();
-      while (machine.incarnation === incarnation && arena.health.isInUse(name))
+      while (machine.incarnation === incarnation && faultContext.health.isInUse(name))
         yield `the shutdown of ${name}`;
       yield* this.#health();
       period.toUs = world.now;
@@ -95,7 +95,7 @@ export class Upgrade {
   }
 
   *#health(): Generator<string> {
-    const { health } = this.#experiment.arena;
+    const { health } = this.#experiment.faultContext;
     for (let why = health.obstacle(); why !== null; why = health.obstacle())
       yield `a healthy cluster: ${why}`;
   }

@@ -28,4 +28,4 @@ export interface Case extends cluster.Case {
 export type Checker = (given: Case, report: cluster.Report) => void;
 
 /** A scenario's custom `checks`. */
-export type OwnJudging = cluster.OwnJudging<Case>;
+export type OwnChecks = cluster.OwnChecks<Case>;

@@ -40,7 +40,7 @@ export async function withBaseline(trial: TrialStart, plan: Plan): Promise<Plan>
     // The seed has no verdict yet, and would be another run without its baseline.
     if (done instanceof Error) throw done;
     if (baselines.size === mostKept) baselines.clear();
-    baselines.set(key, done.experiment.arena.faultPoints.baseline);
+    baselines.set(key, done.experiment.faultContext.faultPoints.baseline);
   }
   const services = Object.keys(scenario.machines);
   const faults = plan.faults.map((one) => {

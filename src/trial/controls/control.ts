@@ -3,7 +3,7 @@
 import { getOrCreate } from '../../base/collections.ts';
 import { SimRandom } from '../../sim/random.ts';
 import { isCovered, leastCalmMs, smallOf } from '../generate/cover.ts';
-import { drawPlan } from '../generate/draw.ts';
+import { generatePlan } from '../generate/plan.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -42,9 +42,8 @@ const unwatched = ({ options: { servers } }: TrialStart): KafkaOptions => ({
   brokerChecks: false,
 });
 
-export const withoutOwnChecks = ({ judge }: Scenario): Pick<Scenario, 'judge' | 'checks'> => ({
-  judge: { ...judge, checkers: [], invariants: [] },
-  checks: undefined,
+export const withoutOwnChecks = ({ checks }: Scenario): Pick<Scenario, 'checks'> => ({
+  checks: { ...checks, checkers: [], invariants: [] },
 });
 
 const functionIds = new WeakMap<object, number>();
@@ -64,8 +63,14 @@ export const sharedSeed = 'control';
 export function sharedPlan({ scenario, options }: TrialStart, chaosMs: number): Plan {
   const random = new SimRandom(`${scenario.name}/${sharedSeed}`, 'plan/');
   const sized = isCovered(scenario) ? smallOf(scenario) : scenario;
-  const drawn = drawPlan(sized, sharedSeed, random, options.isRealTime, options.apache?.version);
-  return { ...drawn, phases: { ...scenario.phases, chaosMs, calmMs: leastCalmMs(scenario) } };
+  const generated = generatePlan(
+    sized,
+    sharedSeed,
+    random,
+    options.isRealTime,
+    options.apache?.version,
+  );
+  return { ...generated, phases: { ...scenario.phases, chaosMs, calmMs: leastCalmMs(scenario) } };
 }
 
 /** The key of its result. `settings` are the other values on which that result depends. */

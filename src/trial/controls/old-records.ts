@@ -7,7 +7,7 @@
  */
 
 import { projectCache } from '../../base/project-cache.ts';
-import { judge } from '../../harness/run/execute.ts';
+import { decide } from '../../harness/run/execute.ts';
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { flowAtLeastOnce } from '../../services/checks/properties.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
@@ -110,7 +110,7 @@ export async function withOldRecordsControl(
   const isOpen = (read: CheckedRead): boolean => !acceptsOldRecords(subjectOf(read), accepted);
   const reads = readsOf(done);
   if (!reads.some(isOpen)) return done;
-  const { verdict } = judge(done).result;
+  const { verdict } = decide(done).result;
   if (verdict === 'inconclusive') return done;
   const trial = { scenario, seed: sharedSeed, options: done.trial.options as KafkaOptions, run };
   const { facts, measured } = done;

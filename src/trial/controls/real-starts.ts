@@ -1,13 +1,13 @@
 /**
- * Restored processes share all that their start-up has drawn, such as an id, and their clock jumps.
- * That must not fail a trial. So one that does not pass with snapshots runs again with real starts.
- * If the same failure recurs, the quicker trial is reported. Otherwise the second one is, with a
- * gap: the failure may be real, and depend on timing.
+ * Restored processes share all that their start-up has generated, such as an id, and their clock
+ * jumps. That must not fail a trial. So one that does not pass with snapshots runs again with real
+ * starts. If the same failure recurs, the quicker trial is reported. Otherwise the second one is,
+ * with a gap: the failure may be real, and depend on timing.
  */
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
-import { judge } from '../../harness/run/execute.ts';
+import { decide } from '../../harness/run/execute.ts';
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
 import { canUseSnapshots } from '../../services/commands/snapshots.ts';
@@ -43,10 +43,10 @@ async function decided(trial: TrialStart): Promise<FinishedTrial> {
   const { scenario, seed, options, run } = trial;
   const first = await run(scenario, seed, options);
   if (!first.measured.snapshots) return first;
-  const { verdict, violations } = judge(first, gapsOf(first)).result;
+  const { verdict, violations } = decide(first, gapsOf(first)).result;
   if (verdict === 'pass' && violations.length === 0) return first;
   const resultOf = (done: FinishedTrial): TrialResult =>
-    options.withStories?.(done) ?? (judge(done).result as TrialResult);
+    options.withStories?.(done) ?? (decide(done).result as TrialResult);
   const told = resultOf(first);
   const failure = failureOf(told, scenario.mayBreak);
   if (failure && options.isConfirmed?.(told)) return first;
@@ -64,7 +64,7 @@ async function decided(trial: TrialStart): Promise<FinishedTrial> {
   const second = await real({});
   if (second instanceof Error) throw second;
   if (recursIn(second)) return first;
-  const other = judge(second, gapsOf(second)).result;
+  const other = decide(second, gapsOf(second)).result;
   const isAlike =
     other.verdict === verdict &&
     violations.every(({ property }) => other.violations.some((one) => one.property === property));

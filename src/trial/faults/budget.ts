@@ -1,7 +1,7 @@
 /**
- * The budget while a trial runs: what a fault needs is checked when it strikes, since only then can
+ * The budget while a trial runs: what a fault needs is checked when it hits, since only then can
  * it be known who has caught up with what was destroyed before. It goes by partitions: each keeps
- * a replica in sync that has lost nothing and that nothing stops, so that others may be struck
+ * a replica in sync that has lost nothing and that nothing stops, so that others may be hit
  * again and again while one is still recovering.
  */
 import type { NodeId } from '../../base/ids.ts';
@@ -11,8 +11,8 @@ import type { FaultContext } from '../../kafka-services/faults/context.ts';
 import { sparesVoter } from '../../kafka-suite/config/guarantees.ts';
 import type { AnyFaultKind } from '../../kafka-suite/faults/kind.ts';
 import type { ClusterView } from '../../kafka-suite/model/cluster-view.ts';
-import type { Roster } from '../../kafka-suite/model/roster.ts';
-import type { Wholeness } from '../../kafka-suite/model/wholeness.ts';
+import type { ClusterHealth } from '../../kafka-suite/model/health.ts';
+import type { ClusterTopology } from '../../kafka-suite/model/topology.ts';
 import { type Fault, kindOf } from './registry.ts';
 
 const overBudget = (label: string, reason: string = label): Skip => ({
@@ -21,13 +21,13 @@ const overBudget = (label: string, reason: string = label): Skip => ({
 });
 
 export class Budget implements FaultBudget {
-  readonly #wholeness: Wholeness;
+  readonly #health: ClusterHealth;
   readonly #view: ClusterView;
-  readonly #roster: Roster;
+  readonly #topology: ClusterTopology;
   readonly #kinds: readonly AnyFaultKind[];
   /** Voters whose disks were replaced: they vote no more. */
   readonly #replaced = new Set<string>();
-  /** Faults in force that may cost something, and whom they strike. */
+  /** Faults in force that may cost something, and whom they inject. */
   readonly #inForce = new Map<Fault, readonly string[]>();
   /** Machines whose data was destroyed, and that have not caught up since. */
   readonly #bereft = new Set<string>();
@@ -36,16 +36,16 @@ export class Budget implements FaultBudget {
 
   /** `kinds`: those that the scenario brings. */
   constructor(
-    { wholeness, view, roster }: Pick<FaultContext, 'wholeness' | 'view' | 'roster'>,
+    { health, view, topology }: Pick<FaultContext, 'health' | 'view' | 'topology'>,
     kinds: readonly AnyFaultKind[] = [],
   ) {
-    this.#wholeness = wholeness;
+    this.#health = health;
     this.#view = view;
-    this.#roster = roster;
+    this.#topology = topology;
     this.#kinds = kinds;
   }
 
-  struck(fault: Fault, machines: readonly string[]): void {
+  injected(fault: Fault, machines: readonly string[]): void {
     if (!this.#concerns(machines)) return;
     const { harm, onRequests } = kindOf(fault, this.#kinds);
     if (delays(onRequests) && 'api' in fault && fault.api === 'BrokerRegistration')
@@ -64,13 +64,13 @@ export class Budget implements FaultBudget {
   unmetNeed(fault: Fault, machines: readonly string[]): Skip | null {
     const { needs } = fault;
     if (!this.#concerns(machines)) return null;
-    if (!machines.some((machine) => this.#wholeness.isInUse(machine))) {
+    if (!machines.some((machine) => this.#health.isInUse(machine))) {
       const reason = `${machines[0]} is not in the cluster at that time`;
       return { label: reason, reason };
     }
     if (kindOf(fault, this.#kinds).harm === 'replaces-disk' && needs !== 'nothing') {
       const replaced = new Set([...this.#replaced, ...machines]);
-      const { voters, spareControllers = [], machineOf } = this.#roster;
+      const { voters, spareControllers = [], machineOf } = this.#topology;
       const isController = (name: string) => [...voters, ...spareControllers].includes(name);
       if (spareControllers.length > 0 && machines.some(isController))
         return overBudget('the voters may change', 'a voter change may rely on this controller');
@@ -89,39 +89,40 @@ export class Budget implements FaultBudget {
     // That of a dead process counts as an unclean return, and costs the living one its eligibility.
     if (this.#lateRegistrations.size > 0)
       return overBudget('registrations come late', 'broker registrations are delayed');
-    if (needs !== 'whole' && needs !== 'healthy')
+    if (needs !== 'healthy')
       return this.#missingCopy(machines) ?? this.#secondDamage(fault, machines);
     const threat = this.#threat(destroysData) ?? this.#threat((harm) => harm === 'ends-process');
     if (threat !== null)
       return overBudget(`${threat.kind} is in force`, `${threat.kind} is active`);
-    const obstacle = this.#wholeness.obstacle();
+    const obstacle = this.#health.obstacle();
     return obstacle === null ? null : overBudget(obstacle);
   }
 
   /** The cluster loses nothing with a machine that is none of its nodes. */
   #concerns(machines: readonly string[]): boolean {
-    return machines.some((machine) => this.#roster.nodes.includes(machine));
+    return machines.some((machine) => this.#topology.nodes.includes(machine));
   }
 
   /**
    * Each partition of these machines must have other replicas in sync, all of which are there and
    * stopped by no fault in force. One that is not there stands in the ISR by virtue of what it was,
    * until it registers again: if the good one were fenced meanwhile, those that lost all would be
-   * left as the ISR. So no good one is struck together with such a one either. One of the others
+   * left as the ISR. So no good one is hit together with such a one either. One of the others
    * must stay, whether a reassignment ends or is taken back.
    */
   #missingCopy(machines: readonly string[]): Skip | null {
-    const { machineOf } = this.#roster;
+    const { machineOf } = this.#topology;
     const endangered = new Set(machines);
-    for (const strike of this.#inForce.values()) for (const name of strike) endangered.add(name);
-    const isPresent = (node: NodeId): boolean => this.#wholeness.isPresent(node);
+    for (const injection of this.#inForce.values())
+      for (const name of injection) endangered.add(name);
+    const isPresent = (node: NodeId): boolean => this.#health.isPresent(node);
     const isSafe = (node: NodeId): boolean => !endangered.has(machineOf(node)) && isPresent(node);
     for (const { partition, replicas, isr, adding, removing } of this.#view.partitions.values()) {
       if (!replicas.some((node) => machines.includes(machineOf(node)))) continue;
       const others = isr.filter((node) => !machines.includes(machineOf(node)));
       const stays = (node: NodeId): boolean => !adding.includes(node) && !removing.includes(node);
-      const struck = isr.filter((node) => !others.includes(node));
-      const takesGoodOne = struck.length > 1 && !struck.every(isPresent);
+      const affected = isr.filter((node) => !others.includes(node));
+      const takesGoodOne = affected.length > 1 && !affected.every(isPresent);
       if (!others.some(stays) || !others.every(isSafe) || takesGoodOne)
         return overBudget(
           `others may lack ${partition}`,
@@ -138,11 +139,11 @@ export class Budget implements FaultBudget {
   #secondDamage(fault: Fault, machines: readonly string[]): Skip | null {
     const damages = (one: Fault): boolean => kindOf(one, this.#kinds).harm === 'damages-records';
     if (!damages(fault)) return null;
-    const { machineOf } = this.#roster;
+    const { machineOf } = this.#topology;
     const active = [...this.#inForce].flatMap(([one, names]) => (damages(one) ? names : []));
     const isTarget = (node: NodeId): boolean => machines.includes(machineOf(node));
     const isDamaged = (node: NodeId): boolean =>
-      !isTarget(node) && (active.includes(machineOf(node)) || this.#wholeness.isDamaged(node));
+      !isTarget(node) && (active.includes(machineOf(node)) || this.#health.isDamaged(node));
     for (const { partition, replicas } of this.#view.partitions.values())
       if (replicas.some(isTarget) && replicas.some(isDamaged))
         return overBudget(`another replica of ${partition} may be damaged`);
@@ -160,9 +161,9 @@ export class Budget implements FaultBudget {
   /** In sync in every partition that it has: not by virtue of what it was before. */
   #hasCaughtUp(machine: string): boolean {
     for (const { replicas, isr } of this.#view.partitions.values()) {
-      const node = replicas.find((replica) => this.#roster.machineOf(replica) === machine);
+      const node = replicas.find((replica) => this.#topology.machineOf(replica) === machine);
       if (node === undefined) continue;
-      if (!isr.includes(node) || !this.#wholeness.isPresent(node)) return false;
+      if (!isr.includes(node) || !this.#health.isPresent(node)) return false;
     }
     return true;
   }

@@ -6,9 +6,9 @@ import { place, unsupportedOn } from '../../harness/faults/placement.ts';
 import { loadMachine } from '../../kafka-services/load/load.ts';
 import type { AnyFaultKind } from '../../kafka-suite/faults/kind.ts';
 import { candidatesOf } from '../../kafka-suite/faults/targets/registry.ts';
-import type { Roster } from '../../kafka-suite/model/roster.ts';
+import type { ClusterTopology } from '../../kafka-suite/model/topology.ts';
 
-export const isLoad = (target: string, { loadTopics }: Roster): boolean =>
+export const isLoad = (target: string, { loadTopics }: ClusterTopology): boolean =>
   target === loadMachine && loadTopics !== undefined;
 
 const onLoad = ['bad-record', 'burst', 'grow-topic'];
@@ -18,30 +18,38 @@ const notOnLoad = `the load takes only ${onLoad.join(', ')}: target a broker or 
 export function unsupportedTarget(
   kind: AnyFaultKind,
   fault: BaseFault,
-  roster: Roster,
+  topology: ClusterTopology,
 ): string | null {
-  if (isLoad(fault.target, roster) && !onLoad.includes(kind.name)) return notOnLoad;
-  const machines = candidatesOf(fault.target, roster);
-  const reasons = machines.map((machine) => unsupportedOn(kind, fault, machine, roster));
+  if (isLoad(fault.target, topology) && !onLoad.includes(kind.name)) return notOnLoad;
+  const machines = candidatesOf(fault.target, topology);
+  const reasons = machines.map((machine) => unsupportedOn(kind, fault, machine, topology));
   return reasons.includes(null) ? null : (reasons[0] ?? null);
 }
 
 /** The same for a fault that a seed has yet to generate: the kind's default parameters count. */
-export function unsupportedPair(kind: AnyFaultKind, target: string, roster: Roster): string | null {
-  if (isLoad(target, roster) && !onLoad.includes(kind.name)) return notOnLoad;
+export function unsupportedPair(
+  kind: AnyFaultKind,
+  target: string,
+  topology: ClusterTopology,
+): string | null {
+  if (isLoad(target, topology) && !onLoad.includes(kind.name)) return notOnLoad;
   if (kind.unsupported === undefined) return null;
   const { data } = kind.schema.safeParse({ kind: kind.name, target, durationMs: 0 });
-  return data === undefined ? null : unsupportedTarget(kind, data as BaseFault, roster);
+  return data === undefined ? null : unsupportedTarget(kind, data as BaseFault, topology);
 }
 
 const onAllNodes = new Set(['split', 'bridge', 'majority-ring', 'swizzle']);
 
 /**
- * Seeds repeat a fault on a node with the target `last struck`, and by then another fault may have
- * hit a built-in client. Existing seeds and saved plans must replay, so such a repeat keeps the
- * effect that it always had, and the report says where that was.
+ * Seeds repeat a fault on a node with the target `previous target`, and by then another fault may
+ * have hit a built-in client. Existing seeds and saved plans must replay, so such a repeat keeps
+ * the effect that it always had, and the report says where that was.
  */
-function repeatOnClients(kind: AnyFaultKind, usual: Placement, { nodes }: Roster): Placement {
+function repeatOnClients(
+  kind: AnyFaultKind,
+  usual: Placement,
+  { nodes }: ClusterTopology,
+): Placement {
   const { counted } = usual;
   if (onAllNodes.has(kind.name)) {
     const first = counted.map(() => nodes[0]!);
@@ -58,12 +66,12 @@ export function placeOnKafka(
   kind: AnyFaultKind,
   fault: BaseFault,
   machines: readonly string[],
-  roster: Roster,
+  topology: ClusterTopology,
 ): Placement {
-  if (isLoad(machines[0]!, roster) && !onLoad.includes(kind.name))
+  if (isLoad(machines[0]!, topology) && !onLoad.includes(kind.name))
     return { counted: [], injected: [], affected: [], reason: notOnLoad };
-  const usual = place(kind, fault, machines, roster);
-  const isRepeat = fault.target === 'last struck' && roster.own.size === 0;
-  if (!isRepeat || kind.onClients === true || roster.nodes.includes(machines[0]!)) return usual;
-  return repeatOnClients(kind, { ...usual, counted: machines, injected: machines }, roster);
+  const usual = place(kind, fault, machines, topology);
+  const isRepeat = fault.target === 'previous target' && topology.own.size === 0;
+  if (!isRepeat || kind.onClients === true || topology.nodes.includes(machines[0]!)) return usual;
+  return repeatOnClients(kind, { ...usual, counted: machines, injected: machines }, topology);
 }

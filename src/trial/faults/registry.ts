@@ -18,7 +18,6 @@ import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { badRecord } from '../../kafka-services/faults/bad-record.ts';
 import { burst } from '../../kafka-services/faults/burst.ts';
 import { growTopic } from '../../kafka-services/faults/grow-topic.ts';
-import { storedName } from '../../kafka-suite/faults/aliases.ts';
 import { commonFields } from '../../kafka-suite/faults/fields.ts';
 import type { AnyFaultKind } from '../../kafka-suite/faults/kind.ts';
 import { onKafka } from '../../kafka-suite/faults/kind.ts';
@@ -27,7 +26,7 @@ import { expiredSessions, revokedCredentials } from '../../kafka-suite/faults/ki
 import { failedDirectory } from '../../kafka-suite/faults/kinds/failed-directory.ts';
 import { kafkaError } from '../../kafka-suite/faults/kinds/kafka-error.ts';
 import { lateRequest } from '../../kafka-suite/faults/kinds/late-request.ts';
-import { lostAnswer, lostResponse } from '../../kafka-suite/faults/kinds/lost-response.ts';
+import { lostResponse } from '../../kafka-suite/faults/kinds/lost-response.ts';
 import { misdirectedWrite } from '../../kafka-suite/faults/kinds/misdirected-write.ts';
 import { partitionError } from '../../kafka-suite/faults/kinds/partition-error.ts';
 import { reconfigure } from '../../kafka-suite/faults/kinds/reconfigure.ts';
@@ -82,7 +81,9 @@ const kinds = [
   revokedCredentials,
 ] as const;
 
-/** Kinds for the user's services. Scenarios draw from `faultKindNames`, so these are not in it. */
+/**
+ * Kinds for the user's services. Scenarios generate from `faultKindNames`, so these are not in it.
+ */
 const forServices = [
   onKafka(atPoint),
   onKafka(lostCommitResponse),
@@ -100,17 +101,15 @@ const forServices = [
   onKafka(warmRestart),
 ] as const;
 
-const aliases = [onKafka(general.cutLink), lostAnswer] as const;
-
 // The inferred type of the joined lists is too long for a declaration file.
-type ListedKind = (typeof kinds | typeof forServices | typeof aliases)[number];
+type ListedKind = (typeof kinds | typeof forServices)[number];
 type Schema = ListedKind['schema'];
 
-const withAliases: readonly ListedKind[] = [...kinds, ...forServices, ...aliases];
+const listed: readonly ListedKind[] = [...kinds, ...forServices];
 
 const stockSchema = z.discriminatedUnion(
   'kind',
-  withAliases.map(({ schema }) => schema) as [Schema, ...Schema[]],
+  listed.map(({ schema }) => schema) as [Schema, ...Schema[]],
 );
 
 /** A fault in a plan. The fault reference lists the kinds and their parameters. */
@@ -121,18 +120,17 @@ export type FaultKindName = Fault['kind'];
 export const faultKinds: readonly AnyFaultKind[] = kinds;
 export const serviceFaultKinds: readonly AnyFaultKind[] = forServices;
 
-/** One name for each kind, spelled as the plans of built-in scenarios store it. */
-export const faultKindNames = kinds.map(({ name }) => storedName(name)) as readonly FaultKindName[];
+/** The names of the kinds for the cluster. */
+export const faultKindNames = kinds.map(({ name }) => name) as readonly FaultKindName[];
 
 /** The kinds that seeds can generate, except two that scenarios opt in to. */
-export const drawnKindNames: readonly FaultKindName[] = faultKindNames.filter(
+export const generatedKindNames: readonly FaultKindName[] = faultKindNames.filter(
   (name, at) =>
-    kinds[at]!.notDrawn === undefined && name !== partitionError.name && name !== throttle.name,
+    kinds[at]!.notGenerated === undefined && name !== partitionError.name && name !== throttle.name,
 );
 
-const byName = new Map<string, AnyFaultKind>(withAliases.map((kind) => [kind.name, kind]));
+const byName = new Map<string, AnyFaultKind>(listed.map((kind) => [kind.name, kind]));
 
-/** Current and former names. */
 export const acceptedKindNames: readonly string[] = [...byName.keys()];
 
 /**

@@ -46,14 +46,14 @@ export function roundOf(
   if (!isCovered(scenario)) return { parts: [] };
   const without = leftOutOf(scenario);
   const allowed = tableActions(without).filter((action) => !(isBrief && needsWork(action)));
-  const drawn = (): Round =>
+  const generated = (): Round =>
     random.int(2) === 0 || allowed.length === 0
       ? { parts: [] }
       : {
           actions: [0, 1, 2].map(() => allowed[random.int(allowed.length)]!),
           once: random.int(2) === 0,
         };
-  const round = (/^[1-9]\d?$/.test(seed) && rounds[Number(seed) - 1]) || drawn();
+  const round = (/^[1-9]\d?$/.test(seed) && rounds[Number(seed) - 1]) || generated();
   if ('parts' in round) return round;
   const actions = round.actions.filter((action) => allowed.includes(action));
   const once = round.once && !without.includes('deploys');
@@ -89,8 +89,8 @@ export function faultsOfRound(
 }
 
 /** A custom checker may wait for something that no flow declares. */
-export const leastCalmMs = ({ judge, phases }: Scenario): number =>
-  judge.checkers.length > 0 ? phases.calmMs : Math.min(phases.calmMs, 500);
+export const leastCalmMs = ({ checks, phases }: Scenario): number =>
+  checks.checkers.length > 0 ? phases.calmMs : Math.min(phases.calmMs, 500);
 
 /**
  * No broker fails in such a seed, so topics need no replicas. The three brokers stay: a service may

@@ -1,5 +1,5 @@
 /** Generates for a swarm what Kafka's defaults never reach in a trial: snapshots and new voters. */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type Activity, administratorName } from '../../kafka-suite/activities/registry.ts';
 import { isFastNetwork } from '../../kafka-suite/swarm/swarm.ts';
@@ -17,12 +17,12 @@ export function withSnapshots(scenario: Scenario, random: RandomStream): Scenari
   const chunks = isFastNetwork(network) ? [512, 1_048_576] : [1_048_576];
   const settings = {
     ...cluster.settings,
-    metadataLogMaxRecordBytesBetweenSnapshots: drawOne([200, 1_000, 5_000], random),
-    metadataLogMaxSnapshotIntervalMs: drawOne([0, 3_000], random),
-    metadataLogSegmentMs: drawOne([1_000, 10_000], random),
-    metadataMaxRetentionBytes: drawOne([1, 1, 20_000, -1], random),
-    metadataMaxRetentionMs: drawOne([5_000, -1], random),
-    controllerQuorumFetchSnapshotMaxBytes: drawOne(chunks, random),
+    metadataLogMaxRecordBytesBetweenSnapshots: pickOne([200, 1_000, 5_000], random),
+    metadataLogMaxSnapshotIntervalMs: pickOne([0, 3_000], random),
+    metadataLogSegmentMs: pickOne([1_000, 10_000], random),
+    metadataMaxRetentionBytes: pickOne([1, 1, 20_000, -1], random),
+    metadataMaxRetentionMs: pickOne([5_000, -1], random),
+    controllerQuorumFetchSnapshotMaxBytes: pickOne(chunks, random),
   };
   return { ...scenario, cluster: { ...cluster, settings } };
 }
@@ -63,7 +63,7 @@ function interruption(
   random: RandomStream,
 ): Fault[] {
   const timeoutMs = cluster.settings.controllerQuorumFetchTimeoutMs ?? 2_000;
-  const fault = drawOne(
+  const fault = pickOne(
     [
       { kind: 'late-request', api: 'Fetch', requests: 1_000, durationMs: 1.5 * timeoutMs },
       { kind: 'isolate', from: 'nodes', durationMs: 3 * timeoutMs },
@@ -72,6 +72,6 @@ function interruption(
   );
   const fits = atMs + fault.durationMs <= 0.9 * phases.chaosMs;
   if (random.int(2) === 0 || !fits || !faults.random?.kinds.includes(fault.kind)) return [];
-  const when = { seen: 'voter-change-appended' };
-  return [faultSchema.parse({ ...fault, atMs, when, target: 'who was seen', waitMs })];
+  const when = { event: 'voter-change-appended' };
+  return [faultSchema.parse({ ...fault, atMs, when, target: 'trigger node', waitMs })];
 }

@@ -1,6 +1,6 @@
 /** Kafka's part of the service mix. Brokers fail only in ways that destroy no data. */
 
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { loadMachine } from '../../kafka-services/load/load.ts';
 import { endsOfExpected, isFlow, isHandled } from '../../kafka-services/results/declare.ts';
@@ -21,7 +21,7 @@ function brokerOutages(partitions: readonly string[], hasServices: boolean): Mix
   const onLeader =
     (kind: string, leastMs: number, mostMs: number): Pattern =>
     ({ random, between }) => {
-      const target = `leader of ${drawOne(partitions, random)}`;
+      const target = `leader of ${pickOne(partitions, random)}`;
       return [{ kind, target, durationMs: between(leastMs, mostMs), needs: 'healthy' }];
     };
   // Clients still reach it, for longer than the 9 s after which another leader is elected. No other
@@ -29,10 +29,10 @@ function brokerOutages(partitions: readonly string[], hasServices: boolean): Mix
   const isolate = onLeader('isolate', 11_000, 16_000);
   // The service dies while its requests wait for a broker.
   const crashWhileWaiting: Pattern = (c) => [
-    ...onLeader(drawOne(['pause', 'crash'], c.random), 3_000, 3_000)(c),
+    ...onLeader(pickOne(['pause', 'crash'], c.random), 3_000, 3_000)(c),
     {
       kind: 'crash',
-      target: drawOne(c.instances, c.random),
+      target: pickOne(c.instances, c.random),
       atMs: c.between(500, 2_500),
       durationMs: 1_000,
     },
@@ -103,7 +103,7 @@ const endsInFiles = ({ expect, machines }: Scenario): boolean =>
         kind === 'file' || (read && !Object.values(machines).some(({ server }) => server)),
     );
 
-export function drawServiceFaults(
+export function generateServiceFaults(
   scenario: Scenario,
   { partitions }: Cast,
   random: RandomStream,

@@ -60,7 +60,10 @@ export class ApacheRunning extends KafkaRunning {
       ...usual,
       place(fault, machines) {
         const part = simulatedPartOf({ kind: fault.kind }, options.isRealTime);
-        if (part === null || !machines.some((one) => experiment.cluster.roster.nodes.includes(one)))
+        if (
+          part === null ||
+          !machines.some((one) => experiment.cluster.topology.nodes.includes(one))
+        )
           return usual.place(fault, machines);
         return { counted: [], injected: [], affected: [], reason: `${part} needs the simulation` };
       },

@@ -17,12 +17,12 @@ import { ClusterView } from '../../kafka-suite/model/cluster-view.ts';
 import type { KafkaEvents } from '../../kafka-suite/model/events.ts';
 import { observationsTo } from '../../kafka-suite/model/events.ts';
 import type { NodeFacts } from '../../kafka-suite/model/groups/served/served-groups.ts';
+import { ClusterHealth } from '../../kafka-suite/model/health.ts';
 import { Impairments } from '../../kafka-suite/model/impairments.ts';
 import { Incarnations } from '../../kafka-suite/model/incarnations.ts';
 import { Membership } from '../../kafka-suite/model/membership.ts';
-import type { Seen } from '../../kafka-suite/model/seen.ts';
+import type { ClusterEvent } from '../../kafka-suite/model/seen.ts';
 import { SimStorage } from '../../kafka-suite/model/stored/storage.ts';
-import { Wholeness } from '../../kafka-suite/model/wholeness.ts';
 import type { NodesWatch } from '../../kafka-suite/run/nodes.ts';
 import { Nodes } from '../../kafka-suite/run/nodes.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
@@ -48,14 +48,14 @@ export function clusterParts(
   world.tap = tap;
   const { rules, clientRules = {} } = options.coverage?.rules(options) ?? options;
   const cluster = clusterOf(scenario);
-  const { roster } = cluster;
+  const { topology } = cluster;
   const controls = faultControls(world);
   let observations = 0;
   const watch: NodesWatch = {
     observe(observation, boot) {
       // A node survives a bug that a request brings to light; a trial does not.
       if (observation.kind === 'request-failed') world.fail(observation.error);
-      const seen: Seen = { id: observations++, atUs: world.now, boot, observation };
+      const seen: ClusterEvent = { id: observations++, atUs: world.now, boot, observation };
       events.emit(observation.kind, seen as never);
     },
     started: (node, former) => events.emit('node started', { node, former, atUs: world.now }),
@@ -71,8 +71,15 @@ export function clusterParts(
   const healsDamage = findsDamage(scenario.cluster.settings);
   const changes = (plan.activities ?? []).filter(isBrokerChange).sort((a, b) => a.atMs - b.atMs);
   const membership = new Membership(cluster.spares, changes);
-  const health = new Wholeness(world, view, controls.supervisor, watched, healsDamage, membership);
-  const observe = ({ observation }: Seen): void => {
+  const health = new ClusterHealth(
+    world,
+    view,
+    controls.supervisor,
+    watched,
+    healsDamage,
+    membership,
+  );
+  const observe = ({ observation }: ClusterEvent): void => {
     view.observe(observation);
     health.observe(observation);
   };
@@ -81,13 +88,13 @@ export function clusterParts(
   const incarnations = new Incarnations();
   const history = new TrialHistory(incarnations);
   if (scenario.startDate !== undefined) history.startMs = trial.world.network.kernel.wallStartMs;
-  const diskOf = (node: NodeId): SimDisk => world.machine(roster.machineOf(node)).disk;
+  const diskOf = (node: NodeId): SimDisk => world.machine(topology.machineOf(node)).disk;
   const storage = options.apache
     ? new RealStorage(options.apache.files, diskOf)
     : new SimStorage(diskOf);
   const facts: NodeFacts = {
-    localUs: (node, atUs) => world.machine(roster.machineOf(node)).clock.monotonicAt(atUs),
-    settingsOf: (node) => nodes.settingsOf(roster.machineOf(node)),
+    localUs: (node, atUs) => world.machine(topology.machineOf(node)).clock.monotonicAt(atUs),
+    settingsOf: (node) => nodes.settingsOf(topology.machineOf(node)),
   };
   const guarantees = guaranteesOf(scenario, plan);
   return {
@@ -112,9 +119,12 @@ export function clusterParts(
       topicDefaults,
       !(options.apache && options.isRealTime),
     ),
-    impairments: new Impairments(trial, roster),
-    arena: {
-      ...{ ...controls, view, health, topology: roster, roster, wholeness: health },
+    impairments: new Impairments(trial, topology),
+    faultContext: {
+      ...controls,
+      view,
+      health,
+      topology,
       content: new ContentFaults(),
       requests: nodes.requests,
       commitLosses: new Set(),

@@ -4,7 +4,7 @@ import type { NodeId } from '../../base/ids.ts';
 import type { Check } from '../../harness/check/check.ts';
 import * as ofServices from '../../kafka-services/checks/properties.ts';
 import { caseOf, createChecks } from '../../kafka-suite/checks/all.ts';
-import type { OwnJudging } from '../../kafka-suite/checks/contract.ts';
+import type { OwnChecks } from '../../kafka-suite/checks/contract.ts';
 import type { CheckContext, Ending, NodeProbe } from '../../kafka-suite/checks/definition.ts';
 import type { Calm } from '../../kafka-suite/checks/liveness/calm.ts';
 import { whyUnhealthy } from '../../kafka-suite/checks/liveness/recovery.ts';
@@ -51,9 +51,10 @@ export function checksOf(
     deletableBelow: (partition) => history.operations.deletableBelow(partition),
     timeouts: {
       quorumFetchMs: settings.controllerQuorumFetchTimeoutMs,
-      replicaLagMs: (node) => nodes.settingsOf(cluster.roster.machineOf(node)).replicaLagTimeMaxMs,
+      replicaLagMs: (node) =>
+        nodes.settingsOf(cluster.topology.machineOf(node)).replicaLagTimeMaxMs,
       brokerSessionMs: (node) =>
-        nodes.settingsOf(cluster.roster.machineOf(node)).brokerSessionTimeoutMs,
+        nodes.settingsOf(cluster.topology.machineOf(node)).brokerSessionTimeoutMs,
       heldAtPointMs: (point) =>
         world.points.held.has(point) ? longestHoldAt(point, plan.points) : 0,
     },
@@ -61,20 +62,20 @@ export function checksOf(
     ending: () => (ending ??= endingOf(trial)),
   };
   // The history that custom checkers get is this trial's, which has what was observed too.
-  const custom = scenario.judge as unknown as OwnJudging;
+  const custom = scenario.checks as unknown as OwnChecks;
   return createChecks(context, custom, calm.checks(), checksBrokers);
 }
 
 function probeOf(trial: Setting): NodeProbe {
   const { world, nodes, cluster } = trial;
-  const nameOf = (node: NodeId): string => cluster.roster.machineOf(node);
+  const nameOf = (node: NodeId): string => cluster.topology.machineOf(node);
   return {
     wallMs(node) {
       const { clock, localNow } = world.machine(nameOf(node));
       return { min: clock.wallAt(world.now), max: clock.wallAt(localNow) };
     },
     settings: (node) => nodes.settingsOf(nameOf(node)),
-    wasStruck: (node, ...span) => trial.impairments.hadFault(nameOf(node), ...span),
+    wasAffected: (node, ...span) => trial.impairments.hadFault(nameOf(node), ...span),
   };
 }
 
@@ -85,9 +86,9 @@ function endingOf(trial: Setting): Ending {
   const { logs, copies } = model;
   const endUs = world.now;
   return {
-    given: caseOf(model, { history, guarantees, endUs, wasStruck: impairments.hadFault }),
+    given: caseOf(model, { history, guarantees, endUs, wasAffected: impairments.hadFault }),
     atRest: { logs, copies, live, endUs, isSettled: whyUnhealthy(trial) === null },
     isLive: (node) => live.some(({ config }) => config.nodeId === node),
-    struckUntil: new Map(ids.map((node) => [node, impairments.affectedUntil(node)])),
+    affectedUntil: new Map(ids.map((node) => [node, impairments.affectedUntil(node)])),
   };
 }

@@ -80,7 +80,7 @@ export interface Setting extends ClusterSetting {
   readonly scenario: Scenario;
   readonly plan: Plan;
   readonly history: TrialHistory;
-  readonly arena: FaultContext;
+  readonly faultContext: FaultContext;
   /** Set if the nodes are processes of Apache Kafka. */
   readonly realNodes?: RealNodeFacts;
   /** Why brokers rejected services. */

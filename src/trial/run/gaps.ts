@@ -2,7 +2,6 @@
 
 import { faultWithoutEffect, generalGaps } from '../../harness/run/gaps.ts';
 import type { Gap } from '../../harness/run/result.ts';
-import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { builtInWarnings } from '../../services/checks/warning-rules.ts';
 import type { FinishedTrial } from './experiment.ts';
 
@@ -38,7 +37,7 @@ function warnedGaps({ measured, trial }: FinishedTrial): Gap[] {
  */
 const kindsLeftOut = ({ measured, experiment: { scenario } }: FinishedTrial): Gap[] =>
   (scenario.swarm ? [] : (scenario.faults.random?.kinds ?? []))
-    .map((kind) => currentName(kind))
+    .map((kind) => kind)
     .filter((kind) => measured.apacheKafka?.notInjected.includes(kind))
     .map((kind) => ({
       name: faultWithoutEffect,

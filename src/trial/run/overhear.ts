@@ -5,13 +5,13 @@ import { noteRefusedRequest } from '../../kafka-services/observe/refusals.ts';
 import { sightOf } from '../../kafka-suite/faults/sights.ts';
 import type { RpcKind, RpcMessage } from '../../kafka-suite/model/events.ts';
 import { observationsTo } from '../../kafka-suite/model/events.ts';
-import type { Seen } from '../../kafka-suite/model/seen.ts';
+import type { ClusterEvent } from '../../kafka-suite/model/seen.ts';
 import { momentOf } from '../faults/rules.ts';
 import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
 
 /** Emits the requests and responses that somebody has subscribed to. Call it after all have. */
 export function overhear(experiment: Experiment): void {
-  const { arena, cluster, events, observer, tap, world } = experiment;
+  const { faultContext, cluster, events, observer, tap, world } = experiment;
   tap.onRefused = (request) => {
     if (experiment.services) noteRefusedRequest(experiment.services.context, request);
   };
@@ -21,7 +21,7 @@ export function overhear(experiment: Experiment): void {
   );
   /** An injected error is part of a service's history, but no decision of the broker. */
   const emit = (kind: RpcKind, message: RpcMessage): void => {
-    const injected = arena.content.errors.get(message.request as object);
+    const injected = faultContext.content.errors.get(message.request as object);
     if (injected === undefined) events.emit(kind, message);
     else
       for (const [of, show] of ofServices)
@@ -68,13 +68,13 @@ export function subscribeObservers(
   experiment: Experiment,
   { coverage, trace }: KafkaOptions,
 ): void {
-  const { events, observer, tap, world, cluster, scenario, arena } = experiment;
+  const { events, observer, tap, world, cluster, scenario, faultContext } = experiment;
   events.subscribe(observationsTo({ observe: (seen) => observer.observe(seen.observation) }));
   observer.listen((when, api, show) =>
     events.subscribe({ [`${when === 'request' ? 'receive' : 'response'} ${api}`]: show }),
   );
   if (coverage) {
-    coverage.hope(scenario.sometimes, arena);
+    coverage.hope(scenario.sometimes, faultContext);
     events.subscribe(observationsTo({ observe: (seen) => coverage.observe(seen.observation) }));
     for (const api of awaitedApis(experiment))
       events.subscribe({
@@ -84,8 +84,8 @@ export function subscribeObservers(
     tap.listeners.add((event) => coverage.rpc(event));
   }
   if (!trace) return;
-  const observe = ({ observation }: Seen): void =>
-    world.tell(cluster.roster.machineOf(observation.node), () => ({
+  const observe = ({ observation }: ClusterEvent): void =>
+    world.tell(cluster.topology.machineOf(observation.node), () => ({
       is: 'observation',
       observation,
     }));
@@ -100,5 +100,5 @@ export function awaitedApis({ plan, scenario }: Setting): ReadonlySet<string> {
     ...plan.faults.flatMap(({ when }) => when ?? []),
     ...scenario.sometimes.filter((hope) => typeof hope !== 'string'),
   ];
-  return new Set(triggers.flatMap(({ seen }) => sightOf(seen).apis));
+  return new Set(triggers.flatMap(({ event }) => sightOf(event).apis));
 }

@@ -2,7 +2,6 @@
 
 import { addressOfUrl } from '../../dependencies/registry.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
-import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { brokersOf } from '../../kafka-suite/run/clients.ts';
 import { Wiring } from '../../services/commands/wiring.ts';
 import type { OwnMachines } from '../../services/machines/schema.ts';
@@ -31,7 +30,7 @@ const onDisk = /-disk$|-sync$|^(read-error|wipe|slow-start|failed-directory)$/;
 export const withHostDevices = (rules: FaultRules, { commands }: Experiment): FaultRules => ({
   ...rules,
   place(fault, machines) {
-    const kind = currentName(fault.kind);
+    const kind = fault.kind;
     const device = kind.startsWith('clock-') ? 'clock' : onDisk.test(kind) && 'disk';
     if (!device || !machines.some((one) => one in commands!.machines))
       return rules.place(fault, machines);

@@ -3,7 +3,7 @@
  * saved plan that passes proves nothing alone. Its situation is then tried in a few more trials.
  */
 
-import { judge } from '../../harness/run/execute.ts';
+import { decide } from '../../harness/run/execute.ts';
 import { planOfScenario } from '../../harness/scenario/regression.ts';
 import { hasPointFaults, surveyOf } from '../../services/explore/survey.ts';
 import { ownMachinesOf } from '../../services/machines/schema.ts';
@@ -25,7 +25,7 @@ export async function finishRegression(
 ): Promise<FinishedTrial> {
   const done = await triedSituation(scenario, seed, options);
   const { failedOn } = options;
-  if (failedOn === undefined || judge(done).result.verdict !== 'pass') return done;
+  if (failedOn === undefined || decide(done).result.verdict !== 'pass') return done;
   const unfinished = `the failure from ${failedOn} did not recur on this architecture, where the timing differs. Replay it on ${failedOn}, or search for it here with ordeal run or ordeal explore`;
   return { ...done, facts: { ...done.facts, unfinished } };
 }
@@ -45,7 +45,7 @@ async function triedSituation(
 
   const exact = await finishTrial(scenario, seed, { ...options, findsPoints: true });
   const { plan, observer } = exact.experiment;
-  const { verdict, reason } = judge(exact).result;
+  const { verdict, reason } = decide(exact).result;
   const hasOccurred = ({ measured: { faults } }: FinishedTrial): boolean =>
     plan.faults.every((_, at) => faults.some(({ id, tookEffect }) => id === at && tookEffect));
   let trials = 1;
@@ -70,7 +70,7 @@ async function triedSituation(
     const done = await rerun(start, { options: { purpose, plan: other, coverage: null } });
     if (done instanceof Error) return undecided(`a trial of its situation failed: ${done.message}`);
     trials++;
-    const { verdict, faults } = judge(done).result;
+    const { verdict, faults } = decide(done).result;
     const isUnchecked = verdict === 'inconclusive' && faults.some(({ tookEffect }) => tookEffect);
     if (verdict === 'fail' || isUnchecked) return ending(done);
     const counts = isOnePoint || nearby.includes(other);

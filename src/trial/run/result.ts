@@ -106,10 +106,10 @@ export interface ProcessRecord {
   readonly traffic?: Traffic;
 }
 
-/** How the faults of one kind fared: planned, those that struck, those that did anything. */
-export interface Strikes {
+/** How the faults of one kind fared: planned, those that hit, those that did anything. */
+export interface Injections {
   readonly planned: number;
-  readonly struck: number;
+  readonly affected: number;
   readonly effective: number;
 }
 
@@ -121,16 +121,16 @@ export interface RunRecord extends TrialResult {
   /** The wall time it took, as measured by whoever ran it. */
   readonly wallMs: number;
   /** By the kinds of its faults. */
-  readonly strikes: Readonly<Record<string, Strikes>>;
+  readonly injections: Readonly<Record<string, Injections>>;
 }
 
-export function strikesOf(faults: readonly FaultReport[]): RunRecord['strikes'] {
-  const byKind: Record<string, Strikes> = {};
-  for (const { kind, struck, tookEffect } of faults) {
-    const before = byKind[kind] ?? { planned: 0, struck: 0, effective: 0 };
+export function injectionsOf(faults: readonly FaultReport[]): RunRecord['injections'] {
+  const byKind: Record<string, Injections> = {};
+  for (const { kind, affected, tookEffect } of faults) {
+    const before = byKind[kind] ?? { planned: 0, affected: 0, effective: 0 };
     byKind[kind] = {
       planned: before.planned + 1,
-      struck: before.struck + Number(struck.length > 0),
+      affected: before.affected + Number(affected.length > 0),
       effective: before.effective + Number(tookEffect),
     };
   }
@@ -140,5 +140,5 @@ export function strikesOf(faults: readonly FaultReport[]): RunRecord['strikes'] 
 export const runRecord = (result: TrialResult, wallMs: number): RunRecord => ({
   ...result,
   wallMs,
-  strikes: strikesOf(result.faults),
+  injections: injectionsOf(result.faults),
 });

@@ -92,7 +92,7 @@ export class KafkaRunning implements Running {
 
   constructor(trial: TrialContext<Scenario, Plan>, options: KafkaOptions) {
     const experiment = experimentOf(trial, options);
-    const { services, arena, scenario } = experiment;
+    const { services, faultContext, scenario } = experiment;
     this.experiment = experiment;
     this.options = options;
     const hasWrongRules = experiment.plan.workload.wrongRules.length > 0;
@@ -111,10 +111,10 @@ export class KafkaRunning implements Running {
     this.shareGroups = shareGroups && new ShareGroups(experiment, shareGroups);
     this.checks.push(...(this.shareGroups?.checks ?? []));
     const rules: FaultRules = {
-      ...kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment)),
+      ...kafkaFaultRules(faultContext, scenario.faults.kinds, awaitedApis(experiment)),
       awaitsRecovery: (fault) => awaitsRecovery(experiment, fault),
       // A late start has held its machine since the beginning, and must release it.
-      isCutOff: ({ kind }) => arena.faultPoints.isCutOff && kind !== 'late-start',
+      isCutOff: ({ kind }) => faultContext.faultPoints.isCutOff && kind !== 'late-start',
     };
     this.usualFaults = options.isRealTime ? withHostDevices(rules, experiment) : rules;
     this.faults = this.usualFaults;
@@ -294,7 +294,12 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
     faultReports: () => trial.faultReports(),
     plannedFor(machine, kind) {
       if (trial.scenario.faults.kinds.some(({ name }) => name === kind)) return [];
-      const stage = { roster: parts.cluster.roster, view: parts.view, lastStruck: [], seen: [] };
+      const stage = {
+        topology: parts.cluster.topology,
+        view: parts.view,
+        previousTarget: [],
+        seen: [],
+      };
       return trial.plan.faults.filter(
         (one) => one.kind === kind && resolveTarget(one.target, stage).includes(machine),
       );

@@ -18,7 +18,7 @@ import type { Traffic, TrialResult } from './result.ts';
 export function summarize(experiment: Experiment): Summary {
   const { history, services, observer } = experiment;
   const { standIns = [] } = services?.context.findings ?? {};
-  const { effects } = experiment.arena.faultPoints;
+  const { effects } = experiment.faultContext.faultPoints;
   const own = trafficOf(experiment, (name) => !observer.isWorkload(name));
   return {
     operations: {
@@ -30,7 +30,7 @@ export function summarize(experiment: Experiment): Summary {
       services?.context.findings.inconclusive[0] ??
       whyIdle(experiment) ??
       whyGroupIsIdle(experiment) ??
-      experiment.arena.faultPoints.whyUnchecked ??
+      experiment.faultContext.faultPoints.whyUnchecked ??
       unmetRequirement(experiment),
     extra: {
       ...(hasCluster(experiment.scenario)

@@ -1,6 +1,6 @@
 /** Runs one trial of a Kafka scenario, and adds the facts that no check can know. */
 
-import { type BaseOutcome, finish, judge } from '../../harness/run/execute.ts';
+import { type BaseOutcome, decide, finish } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import type { HandledSummary } from '../../kafka-services/handled/check.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
@@ -16,7 +16,7 @@ import { needsBaseline, withBaseline } from '../controls/baseline.ts';
 import { compared } from '../controls/compare.ts';
 import { withRealStarts } from '../controls/real-starts.ts';
 import { isCovered } from '../generate/cover.ts';
-import { drawPlan } from '../generate/draw.ts';
+import { generatePlan } from '../generate/plan.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { outOfMemory, whyOutOfMemory } from '../services/memory.ts';
@@ -73,11 +73,11 @@ async function controlled(
   const { isRealTime, apache } = options;
   const isGenerated = !options.plan && !scenario.plan && scenario.faults.service !== undefined;
   const random = new SimRandom(`${scenario.name}/${seed}`, 'plan/');
-  const drawn = isGenerated && drawPlan(scenario, seed, random, isRealTime);
+  const generated = isGenerated && generatePlan(scenario, seed, random, isRealTime);
   const plan =
-    drawn && !apache && isCovered(scenario) && needsBaseline(drawn)
-      ? await withBaseline({ scenario, seed, options, run: runOnce }, drawn)
-      : isRealTime && drawn;
+    generated && !apache && isCovered(scenario) && needsBaseline(generated)
+      ? await withBaseline({ scenario, seed, options, run: runOnce }, generated)
+      : isRealTime && generated;
   return compared(
     scenario,
     await runOnce(scenario, seed, plan ? { ...options, plan } : options),
@@ -157,7 +157,7 @@ export function outcomeOf(done: FinishedTrial): TrialOutcome {
     one.responses ? [[name, one.responses]] : [],
   );
   return {
-    ...(judge(done, gapsOf(done)) as Pick<TrialOutcome, keyof BaseOutcome>),
+    ...(decide(done, gapsOf(done)) as Pick<TrialOutcome, keyof BaseOutcome>),
     history,
     ...(trial.running instanceof ApacheRunning && { nodeLogs: trial.running.nodes.logs }),
     ...(services?.handled.length && { handled: services.handled.map((one) => one.summary) }),

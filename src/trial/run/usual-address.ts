@@ -4,7 +4,7 @@
  */
 
 import { projectCache } from '../../base/project-cache.ts';
-import { judge } from '../../harness/run/execute.ts';
+import { decide } from '../../harness/run/execute.ts';
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { ServiceProcess } from '../../services/machines/processes.ts';
@@ -65,7 +65,7 @@ const usesTopics = ({ expect }: Scenario): boolean =>
 function cutOff(first: FinishedTrial): ServiceProcess | undefined {
   const { experiment } = first;
   if (experiment.services === null) return undefined;
-  const { result } = judge(first);
+  const { result } = decide(first);
   const { context } = experiment.services;
   const { processes, machines } = context;
   const hasExited = result.violations.some(({ property }) => property === 'service-runs');

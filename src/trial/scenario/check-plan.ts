@@ -1,9 +1,8 @@
 /** Refuses a scenario and plan that do not fit together, before anything runs. */
 
-import { lastStruck, whoAsked } from '../../harness/faults/targets/single.ts';
+import { previousTarget, whoAsked } from '../../harness/faults/targets/single.ts';
 import { listMachines } from '../../harness/faults/topology.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { targetProblem } from '../../kafka-suite/faults/targets/registry.ts';
 import type { Cast } from '../../kafka-suite/faults/targets/target.ts';
 import { pointProblems } from '../../kafka-suite/swarm/points.ts';
@@ -21,7 +20,7 @@ import { concernsNodes } from './survives.ts';
 export function checkScenario(scenario: Scenario): void {
   const { script, random } = scenario.faults;
   checkTargets(scenario, targetsOf(script), (index) => `faults.script.${index}.target`);
-  // A swarm's machines are not known before its configuration is drawn.
+  // A swarm's machines are not known before its configuration is generated.
   if (scenario.swarm) return;
   for (const [index, fault] of script.entries())
     checkApplies(scenario, fault, `faults.script.${index}`);
@@ -41,7 +40,7 @@ export function checkApplies(scenario: Scenario, fault: Fault, field: string): v
     unsupportedTarget(
       kind,
       (kind.schema.safeParse(fault).data ?? fault) as Fault,
-      castOf(scenario).roster,
+      castOf(scenario).topology,
     ) ??
     (kind.onSpareDirectories === true && scenario.cluster.logDirectories < 2
       ? 'brokers have only one log directory: set cluster.logDirectories to 2 or more'
@@ -65,10 +64,10 @@ function checkPairs(
   kinds: readonly string[],
   targets: readonly string[],
 ): void {
-  const { roster } = castOf(scenario);
+  const { topology } = castOf(scenario);
   const reasons = kinds.map((kind) =>
     targets.map((target) =>
-      unsupportedPair(kindOf({ kind }, scenario.faults.kinds), target, roster),
+      unsupportedPair(kindOf({ kind }, scenario.faults.kinds), target, topology),
     ),
   );
   for (const [index, target] of targets.entries()) {
@@ -85,7 +84,7 @@ function checkPairs(
 /** A seed may pair any of `faults.random.kinds` with any of its targets. */
 function mayBeGenerated(scenario: Scenario, fault: Fault): boolean {
   const { kinds, random } = scenario.faults;
-  if (!random?.kinds.some((kind) => currentName(kind) === currentName(fault.kind))) return false;
+  if (!random?.kinds.some((kind) => kind === fault.kind)) return false;
   return random.targets?.includes(fault.target) ?? kindOf(fault, kinds).onClients !== undefined;
 }
 
@@ -95,7 +94,7 @@ export function checkPlan(
   { faults, points, limp = [], activities = [] }: Plan,
 ): void {
   checkTargets(scenario, targetsOf(faults), (index) => `faults.${index}.target`);
-  const { nodes } = castOf(scenario).roster;
+  const { nodes } = castOf(scenario).topology;
   const problems = [
     ...relationProblems(scenario, faults, activities),
     ...pointProblems(points ?? [], nodes),
@@ -126,8 +125,8 @@ function checkTargets(
 ): void {
   const cast = castOf(scenario);
   for (const [index, target] of targets.entries()) {
-    if (isLoad(target, cast.roster)) continue;
-    if (!hasCluster(scenario) && !machineTargets(cast).includes(currentName(target)))
+    if (isLoad(target, cast.topology)) continue;
+    if (!hasCluster(scenario) && !machineTargets(cast).includes(target))
       throw new InvalidInputError(
         `${fieldOf(index)}: "${target}" matches no machine: use one of ${machineTargets(cast).join(', ')}`,
       );
@@ -136,10 +135,10 @@ function checkTargets(
   }
 }
 
-const machineTargets = ({ roster }: Cast): string[] => [
-  ...roster.clients,
-  ...[...roster.own.keys()].flatMap((name) => [`a ${name}`, `every ${name}`]),
-  lastStruck.form,
+const machineTargets = ({ topology }: Cast): string[] => [
+  ...topology.clients,
+  ...[...topology.own.keys()].flatMap((name) => [`a ${name}`, `every ${name}`]),
+  previousTarget.form,
   whoAsked.form,
 ];
 

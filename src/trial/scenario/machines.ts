@@ -30,12 +30,12 @@ export function clusterOf(scenario: Scenario): ClusterPlan {
   });
 }
 
-/** Who may be struck in a trial of the scenario. */
+/** Who may be hit in a trial of the scenario. */
 export function castOf(scenario: Scenario): Cast {
   const partitions = scenario.topics.flatMap(({ name, partitions }) =>
     Array.from({ length: partitions }, (_, index) => `${name}-${index}`),
   );
-  return { roster: clusterOf(scenario).roster, partitions };
+  return { topology: clusterOf(scenario).topology, partitions };
 }
 
 /** A machine with a `program` is trusted, as the built-in clients are. */

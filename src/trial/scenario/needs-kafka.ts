@@ -50,8 +50,8 @@ export function* noClusterProblems(
         'use flow() with { http }, { sql } or { report }',
       );
   for (const [at, one] of sometimes.entries())
-    if (typeof one !== 'string' && sightOf(one.seen).field !== 'services')
-      yield needsKafka(`sometimes.${at}`, one.seen);
+    if (typeof one !== 'string' && sightOf(one.event).field !== 'services')
+      yield needsKafka(`sometimes.${at}`, one.event);
   const isBuiltIn = (kind: string): boolean => !faults.kinds.some(({ name }) => name === kind);
   for (const kind of faults.random?.kinds.filter(isBuiltIn) ?? [])
     if (kafkaKinds.includes(kind)) yield needsKafka('faults.random.kinds', kind);
@@ -59,7 +59,7 @@ export function* noClusterProblems(
     const field = `faults ${at} (${fault.kind})`;
     if (isBuiltIn(fault.kind) && kafkaKinds.includes(fault.kind)) yield needsKafka(field);
     else if (isBuiltIn(fault.kind) && 'api' in fault && fault.api) yield needsKafka(field, 'api');
-    if (fault.when !== undefined && sightOf(fault.when.seen).field !== 'services')
-      yield needsKafka(field, `the trigger ${fault.when.seen}`, 'use http-response');
+    if (fault.when !== undefined && sightOf(fault.when.event).field !== 'services')
+      yield needsKafka(field, `the trigger ${fault.when.event}`, 'use http-response');
   }
 }

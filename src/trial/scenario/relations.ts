@@ -6,12 +6,11 @@
 import { TopicNames, topicNameProblem } from '../../kafka/controller/topics/topic-names.ts';
 import { topicConfigsProblem } from '../../kafka/metadata/topic-configs.ts';
 import type { Activity } from '../../kafka-suite/activities/registry.ts';
-import { propertyLabel } from '../../kafka-suite/checks/names.ts';
 import { groupsOf } from '../../kafka-suite/config/group.ts';
 import { placementProblems } from '../../kafka-suite/config/placement.ts';
 import {
   activityProblems,
-  drawnActivityProblems,
+  generatedActivityProblems,
   loadOf,
 } from '../../kafka-suite/config/relations/activity-relations.ts';
 import { brokerChangeProblems } from '../../kafka-suite/config/relations/broker-changes.ts';
@@ -50,8 +49,8 @@ const mostBytes = 2_147_483_648;
 /** What a record costs beside its value, mostly as a batch of its own. */
 const recordOverheadBytes = 100;
 /** As many as a plan may hold, less those of a script. */
-const mostDrawnFaults = 9_000;
-/** Faults come in storms: so many may be drawn where one is due. */
+const mostGeneratedFaults = 9_000;
+/** Faults come in storms: so many may be generated where one is due. */
 const mostAtOnce = 6;
 
 /** `faults`: those of a plan, where one is given. */
@@ -73,7 +72,7 @@ export function relationProblems(
     ...machineProblems(scenario),
     ...serviceProblems(scenario),
     ...securityProblems(scenario),
-    ...judgeProblems(scenario),
+    ...checkProblems(scenario),
     ...placementProblems(scenario),
     ...groupProblems(
       scenario.workload,
@@ -86,7 +85,7 @@ export function relationProblems(
     ...loadProblems(scenario, faults, activities),
     ...activityProblems(scenario, activities),
     ...brokerChangeProblems(scenario, activities),
-    ...drawnActivityProblems(scenario),
+    ...generatedActivityProblems(scenario),
     ...faultProblems(scenario),
     ...sometimesProblems(scenario.sometimes),
   ];
@@ -281,8 +280,8 @@ function reconfigureProblems(fault: Fault, index: number, { cluster }: Scenario)
 }
 
 /** Properties that nobody knows. */
-function judgeProblems({ judge, breaks, breaksOnApache, mayBreak }: Scenario): string[] {
-  const own = judge.properties.map(({ name }) => name);
+function checkProblems({ checks, breaks, breaksOnApache, mayBreak }: Scenario): string[] {
+  const own = checks.properties.map(({ name }) => name);
   const known: readonly string[] = [...propertyNames, ...own];
   const twice = own.flatMap((name, index) =>
     // Released scenarios could define a property with this name.
@@ -298,9 +297,7 @@ function judgeProblems({ judge, breaks, breaksOnApache, mayBreak }: Scenario): s
     ...mayBreak.map((name, index) => [`mayBreak.${index}`, name] as const),
   ];
   const unknown = named.flatMap(([field, name]) =>
-    known.includes(name)
-      ? []
-      : [`${field}: "${name}" is not one of ${known.map(propertyLabel).join(', ')}`],
+    known.includes(name) ? [] : [`${field}: "${name}" is not one of ${known.join(', ')}`],
   );
   if (!isRange(range))
     unknown.push('breaksOnApache: write its versions as in >=4.0 <4.0.2 || >=4.1 <4.1.1');
@@ -329,7 +326,7 @@ function ownKindProblems({ faults }: Scenario, planned: readonly Fault[]): strin
 }
 
 function faultProblems({ faults, phases }: Scenario): string[] {
-  const leastEveryMs = Math.ceil((4 * phases.chaosMs) / mostDrawnFaults);
+  const leastEveryMs = Math.ceil((4 * phases.chaosMs) / mostGeneratedFaults);
   if ((faults.service?.everyMs ?? leastEveryMs) < leastEveryMs)
     return [`faults.service.everyMs: it would make too many faults: give at least ${leastEveryMs}`];
   if (faults.random === undefined) return [];
@@ -342,10 +339,10 @@ function faultProblems({ faults, phases }: Scenario): string[] {
     );
   }
   // Two faults are at least half of `everyMs` apart.
-  const bound = Math.ceil((2 * mostAtOnce * phases.chaosMs) / mostDrawnFaults);
+  const bound = Math.ceil((2 * mostAtOnce * phases.chaosMs) / mostGeneratedFaults);
   if (everyMs < bound) {
     problems.push(
-      `faults.random.everyMs: ${everyMs} may generate more than ${mostDrawnFaults} faults in ` +
+      `faults.random.everyMs: ${everyMs} may generate more than ${mostGeneratedFaults} faults in ` +
         `chaosMs ${phases.chaosMs}: use at least ${bound}`,
     );
   }

@@ -37,11 +37,10 @@ import { urlSchema } from '../../services/flow/calls.ts';
 import { addressSchema } from '../../services/machines/router.ts';
 import { machineName, machineSchema } from '../../services/machines/schema.ts';
 import { apacheSchema } from '../apache/fields.ts';
-import type { Checker, OwnJudging } from '../checks/contract.ts';
+import type { Checker, OwnChecks } from '../checks/contract.ts';
 import { gapNames } from '../checks/gap-names.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
-import { randomOrNone } from './aliases.ts';
 import { environmentFields } from './environment.ts';
 
 /** Of ours or of the scenario's own; the latter only the scenario as a whole knows. */
@@ -76,7 +75,7 @@ const faultsSchema = z.strictObject({
     })
     .optional(),
   /** Whether seeds add delay points to `faults.random`. Default: `random`. */
-  points: randomOrNone.default('drawn'),
+  points: z.enum(['random', 'none']).default('random'),
 });
 
 /** Of ours or of the scenario's own; the latter only the scenario as a whole knows. */
@@ -88,8 +87,8 @@ const propertyNameSchema = z.string().min(1).max(100) as unknown as z.ZodType<
 const aFunction = <F>() =>
   z.custom<F>((given) => typeof given === 'function', 'expected a function');
 
-/** The same shapes as those by which every trial is judged. */
-const judgeSchema = z.strictObject({
+/** The same shapes as those by which every trial is checked. */
+const checkSchema = z.strictObject({
   /** The properties that your checks report, from `property()`. */
   properties: z
     .array(z.custom<OwnProperty>(isProperty, 'expected the result of property({ … })'))
@@ -97,7 +96,7 @@ const judgeSchema = z.strictObject({
   /** Functions that examine the history when a trial ends. */
   checkers: z.array(aFunction<Checker>()).default([]),
   /** Functions that create an invariant for each trial. */
-  invariants: z.array(aFunction<OwnJudging['invariants'][number]>()).default([]),
+  invariants: z.array(aFunction<OwnChecks['invariants'][number]>()).default([]),
 });
 
 type InKafka = Dependency<KafkaContext>;
@@ -166,7 +165,7 @@ export const scenarioSchema = z.strictObject({
    * tolerates, and sends must still succeed. It needs latency plus jitter of at most 5 ms. Default:
    * `none`.
    */
-  limp: randomOrNone.default('none'),
+  limp: z.enum(['random', 'none']).default('none'),
   /**
    * Each seed generates its own cluster, topics, workload, phases and network, and the scenario's
    * values for them are ignored.
@@ -180,14 +179,12 @@ export const scenarioSchema = z.strictObject({
   /** What must happen in a trial for it to pass. Otherwise it is inconclusive. */
   requires: z.array(z.enum(['snapshot-fetched', 'voters-changed'])).optional(),
   /** Custom properties, checkers and invariants. They run in addition to the built-in ones. */
-  checks: judgeSchema.optional(),
+  checks: checkSchema.prefault({}),
   /**
    * Whether every trial checks the brokers' internal state. Default: true, but with `load` or
    * `expect` and no built-in client, only the replay of a failure does.
    */
   brokerChecks: z.boolean().optional(),
-  /** Alias of `checks`. */
-  judge: judgeSchema.prefault({}),
   /** For a regression test: every trial runs this plan, in the format of `plan.json`. */
   plan: z.record(z.string(), z.unknown()).optional(),
   /** Latency and availability bounds in virtual time. */

@@ -1,4 +1,6 @@
-/** Whether a configuration survives a fault of a plan: what may be drawn, and what may be left. */
+/**
+ * Whether a configuration survives a fault of a plan: what may be generated, and what may be left.
+ */
 
 import { beyondPromise, type Guarantees } from '../../kafka-suite/config/guarantees.ts';
 import { guaranteesOf } from '../../kafka-suite/config/guarantees-of.ts';
@@ -10,9 +12,9 @@ import { castOf } from './machines.ts';
 import { configured, type Plan } from './plan.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Whether it may strike a node of the cluster, and not only clients and a user's own machines. */
-export function concernsNodes({ roster }: Cast, target: string): boolean {
-  return candidatesOf(target, roster).some((machine) => roster.nodes.includes(machine));
+/** Whether it may inject a node of the cluster, and not only clients and a user's own machines. */
+export function concernsNodes({ topology }: Cast, target: string): boolean {
+  return candidatesOf(target, topology).some((machine) => topology.nodes.includes(machine));
 }
 
 /** Why the configuration does not survive it; null when it does. */
@@ -23,12 +25,12 @@ export function beyondBudget(
   target: string,
 ): string | null {
   if (!concernsNodes(cast, target)) return null;
-  const { roster } = cast;
-  const controllers = [...roster.voters, ...(roster.spareControllers ?? [])];
+  const { topology } = cast;
+  const controllers = [...topology.voters, ...(topology.spareControllers ?? [])];
   return beyondPromise(guarantees, kind.harm, {
     many: meansMany(target),
-    mayStrikeVoter: candidatesOf(target, roster).some((name) => controllers.includes(name)),
-    voters: roster.voters.length,
+    mayHitVoter: candidatesOf(target, topology).some((name) => controllers.includes(name)),
+    voters: topology.voters.length,
   });
 }
 
@@ -47,7 +49,7 @@ export function survivesAll(scenario: Scenario, plan: Plan): boolean {
   });
 }
 
-/** What the scenario promises once faults strike. */
+/** What the scenario promises once faults inject. */
 export function guaranteesUnder(scenario: Scenario): Guarantees {
   const { workload, activities } = scenario;
   const plan = { workload, faults: [], activities: activities.script };

@@ -1,7 +1,6 @@
 /** Validates a scenario for Kafka. */
 
 import { explain, invalidScenario } from '../../harness/scenario/input-error.ts';
-import { resolveAliases } from './aliases.ts';
 import { kafkaFieldProblems } from './needs-kafka.ts';
 import { isSame, type ServiceScenarioInput, withoutKafka } from './no-cluster.ts';
 import { relationProblems } from './relations.ts';
@@ -19,7 +18,6 @@ export function scenario(input: ScenarioInput | ServiceScenarioInput): Scenario 
   if (refused.length > 0) throw invalidScenario(input, refused);
   const given = lacksCluster ? { ...input, cluster: undefined, topics: undefined } : input;
   const parsed = scenarioSchema.safeParse(withServiceDefaults(given as ScenarioInput));
-  if (parsed.success) parsed.data = resolveAliases(parsed.data);
   if (parsed.success && lacksCluster) {
     Object.assign(parsed.data, structuredClone(withoutKafka));
     if (parsed.data.plan) parsed.data.plan.workload ??= withoutKafka.workload;

@@ -2,7 +2,7 @@
  * Variations of what clients do: only of activities that change nothing that is promised, so that
  * the faults of a plan stay within its budget.
  */
-import { drawOne } from '../../base/draw.ts';
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import {
   type Activity,
@@ -20,7 +20,7 @@ const variations: readonly Variation[] = [
   /** Moves one. */
   (free, random) => {
     const chosen = random.int(free.length);
-    const reach = drawOne([nearMs, farMs], random);
+    const reach = pickOne([nearMs, farMs], random);
     return free.map((one, index) => {
       if (index !== chosen) return one;
       return { ...one, atMs: Math.max(0, one.atMs + random.int(2 * reach + 1) - reach) };
@@ -28,8 +28,8 @@ const variations: readonly Variation[] = [
   },
   /** Repeats one several times. */
   (free, random) => {
-    const again = drawOne(free, random);
-    const gapMs = 1 + random.int(drawOne([nearMs, farMs], random));
+    const again = pickOne(free, random);
+    const gapMs = 1 + random.int(pickOne([nearMs, farMs], random));
     const times = 1 + random.int(mostRepeats);
     const repeats = Array.from({ length: times }, (_, nth) => {
       return { ...again, atMs: again.atMs + (nth + 1) * gapMs };
@@ -50,7 +50,7 @@ export function varyActivities(
 ): Activity[] {
   const free = activities.filter(isFree);
   if (free.length === 0 || activities.length >= mostActivities) return [...activities];
-  const varied = drawOne(variations, random)(free, random);
+  const varied = pickOne(variations, random)(free, random);
   return [...activities.filter((one) => !isFree(one)), ...varied]
     .filter(({ atMs }) => atMs <= chaosMs)
     .sort((a, b) => a.atMs - b.atMs);

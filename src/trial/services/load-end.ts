@@ -14,12 +14,12 @@ function remedyFor({ preload, count, file }: Load, sent: number): string {
 
 /** Call it when entry `index` of the load has sent its last input. */
 export function noteLoadEnd(
-  { scenario, plan, arena, world, times }: Experiment,
+  { scenario, plan, faultContext, world, times }: Experiment,
   { load: state, context }: KafkaServices,
   index: number,
 ): void {
   if (scenario.faults.service === undefined || plan.faults.length === 0) return;
-  const { each } = arena.faultPoints.effects;
+  const { each } = faultContext.faultPoints.effects;
   const areFaultsOver =
     world.now >= times.healingUs || (each.length > 0 && each.every(({ isOver }) => isOver));
   const own = scenario.load[index]!;

@@ -42,7 +42,7 @@ export function observerOf(experiment: Setting): Observer {
     shareSettings: settings,
     logs: model.logs,
     nodes: new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId])),
-    workload: cluster.roster.clients.filter((name) => !own.includes(name)),
+    workload: cluster.topology.clients.filter((name) => !own.includes(name)),
     own: scenario.load.length > 0 ? [...own, loadMachine] : own,
     keepsRecords: hasServices(scenario),
   });
@@ -95,16 +95,16 @@ export function servicesOf(
   };
   const messaging = kafkaMessaging(
     context,
-    experiment.cluster.roster.brokers,
+    experiment.cluster.topology.brokers,
     nodeSettings(scenario.cluster.settings),
   );
   return new KafkaServices(context, flows, expectedToBreak(scenario));
 }
 
 /** What a scenario lets break, if a skipped record may be how it breaks. */
-function expectedToBreak({ breaks, mayBreak, judge }: Setting['scenario']): string | undefined {
+function expectedToBreak({ breaks, mayBreak, checks }: Setting['scenario']): string | undefined {
   if (breaks !== undefined) return breaks === serviceReceivesRecords.name ? undefined : breaks;
-  return mayBreak.find((name) => judge.properties.some((own) => own.name === name));
+  return mayBreak.find((name) => checks.properties.some((own) => own.name === name));
 }
 
 function routerOf({ scenario, world, cluster }: Setting): Router {
@@ -120,7 +120,7 @@ function routerOf({ scenario, world, cluster }: Setting): Router {
 function disturbancesOf(experiment: Setting): Disturbance[] {
   const { plan, impairments, cluster, history, times, world } = experiment;
   const { healingUs, calmUs } = times;
-  const { nodes, own } = cluster.roster;
+  const { nodes, own } = cluster.topology;
   const relevant = new Set([...nodes, ...[...own.values()].flat()]);
   const all = impairments.periods().flatMap((period): Disturbance[] => {
     const { kind, affected, fromUs, toUs } = period;
@@ -139,7 +139,7 @@ function disturbancesOf(experiment: Setting): Disturbance[] {
       all.push({ kind, machines: [machine], fromUs: 0, toUs });
     }
   }
-  all.push(...experiment.arena.faultPoints.disturbances);
+  all.push(...experiment.faultContext.faultPoints.disturbances);
   if (plan.limp !== undefined && healingUs <= world.now) {
     const toUs = Math.min(calmUs, world.now);
     all.push({ kind: 'limp', machines: plan.limp, fromUs: healingUs, toUs });

@@ -14,13 +14,13 @@ export const outOfMemory =
 
 /** Kills the services one by one, to see which frees the memory. Call it when the trial is over. */
 export async function whyOutOfMemory(experiment: Experiment, gauge: MemoryGauge): Promise<string> {
-  const { world, observer, arena, services } = experiment;
+  const { world, observer, faultContext, services } = experiment;
   const all = gauge.liveBytes();
   if (all === null) return outOfMemory;
   services!.load.isFinished = true;
   const running = observer.processes.all.filter(({ end }) => end === null);
   for (const { machine } of running) {
-    arena.supervisor.hold(world.machine(machine));
+    faultContext.supervisor.hold(world.machine(machine));
     world.machine(machine).pause();
   }
   // It refers to the process that ran last.

@@ -77,9 +77,9 @@ export function beginRecovery(
   experiment: Experiment,
   { isRealTime, shortWait }: KafkaOptions,
 ): void {
-  const { services, scenario, plan, arena } = experiment;
-  const { breaks = serviceRecovers.name, judge } = scenario;
-  if (breaks === scenario.breaks && judge.properties.some(({ name }) => name === breaks)) return;
+  const { services, scenario, plan, faultContext } = experiment;
+  const { breaks = serviceRecovers.name, checks } = scenario;
+  if (breaks === scenario.breaks && checks.properties.some(({ name }) => name === breaks)) return;
   // A scenario that must break another property relies on the times of its faults.
   if (services === null || isRealTime || breaks !== serviceRecovers.name) return;
   const { recovery } = services;
@@ -87,7 +87,7 @@ export function beginRecovery(
     Math.max(shortWait ? 0 : recoversWithinUs, longestCatchUpUs(services)),
     plan.faults.some(({ afterRecovery }) => afterRecovery),
   );
-  arena.faultPoints.isRecovering = () => awaitsRecovery(experiment, { afterRecovery: true });
+  faultContext.faultPoints.isRecovering = () => awaitsRecovery(experiment, { afterRecovery: true });
 }
 
 /** Whether a fault that is due must wait. */
@@ -95,12 +95,12 @@ export function awaitsRecovery(
   experiment: Experiment,
   { afterRecovery }: Pick<BaseFault, 'afterRecovery'>,
 ): boolean {
-  const { services, arena } = experiment;
+  const { services, faultContext } = experiment;
   if (!services?.recovery.withinUs || afterRecovery === false) return false;
   const { recovery } = services;
   if (recovery.waitedUs > finishWithinUs) abort(experiment, services.takeOrphans());
   return afterRecovery
-    ? arena.faultPoints.isActing || recovery.isPending()
+    ? faultContext.faultPoints.isActing || recovery.isPending()
     : recovery.isLongPending();
 }
 

@@ -68,7 +68,7 @@ export async function startLoad(
   orders: Orders,
   started?: Host,
 ): Promise<void> {
-  const { scenario, world, arena } = experiment;
+  const { scenario, world, faultContext } = experiment;
   const { load: state, context } = services;
   const machines = Object.values(context.machines);
   const startUpMs = Math.max(0, ...machines.map((one) => one.startUpMs ?? 0));
@@ -89,7 +89,7 @@ export async function startLoad(
   const role = roleOf(experiment, services, orders);
   const { seconds, isPaused } = role;
   const { recovery } = services;
-  const { faultPoints } = arena;
+  const { faultPoints } = faultContext;
   // To bound its cost, a long seed slows its load once it has sent the inputs of `chaosMs`. One
   // that ends with a backlog does so earlier, because the backlog has most of its inputs.
   const hasBacklog = experiment.plan.faults.some((one) => one.kind === 'burst' && 'inputs' in one);
@@ -112,11 +112,11 @@ export async function startLoad(
   const rowLoads = await rowLoadsOf(scenario, context, role);
   const program: Program = (host) => {
     const client = writeRecords(host, role, false);
-    arena.content.load = {
+    faultContext.content.load = {
       bursts: state.bursts,
       grow: (topic, by) => growTopic(experiment, services, { host, client: client!, topic, by }),
     };
-    const withFaults = intercepted(host, [httpFaults(host, arena.content.http)]);
+    const withFaults = intercepted(host, [httpFaults(host, faultContext.content.http)]);
     const requests = new HttpLoads(withFaults, {
       state,
       seconds,
@@ -137,11 +137,14 @@ export async function startLoad(
   if (state.settingUp > 0) state.problem ??= 'load: setUp did not finish within 300 s';
 }
 
-function spoilingOf({ arena, scenario, world }: Experiment, { context }: KafkaServices): Spoiling {
+function spoilingOf(
+  { faultContext, scenario, world }: Experiment,
+  { context }: KafkaServices,
+): Spoiling {
   const { maxMessageBytes, segmentBytes } = nodeSettings(scenario.cluster.settings).topicDefaults;
   const largestRequest = 1_048_576;
   return {
-    active: arena.content.records,
+    active: faultContext.content.records,
     spoiled: context.spoiled,
     now: () => world.now,
     largestBatch(topic) {

@@ -29,7 +29,7 @@ export function surroundingsOf(
   { findings, messaging, router }: KafkaContext,
   orders: Orders,
 ): Surroundings {
-  const { world, cluster, arena, observer, nodes } = experiment;
+  const { world, cluster, faultContext, observer, nodes } = experiment;
   const { operations } = experiment.history;
   const brokers = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`);
   const envOf = (names: readonly string[]): Record<string, string> =>
@@ -60,7 +60,7 @@ export function surroundingsOf(
           ? advertising(localOf)
           : undefined,
     }),
-    proxy: (host) => httpFaults(host, arena.content.http, messaging.isServer),
+    proxy: (host) => httpFaults(host, faultContext.content.http, messaging.isServer),
     protocolOf: (machine) =>
       messaging.isServer(machine)
         ? kafkaProtocol((topic) => observer.recorder.topicOf(topic))

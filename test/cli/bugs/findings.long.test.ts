@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { exhibitOf } from '../../../src/kafka-suite/bugs/registry.ts';
+import { historicalBugOf } from '../../../src/kafka-suite/bugs/registry.ts';
 import { Workers } from '../../../src/sweep/workers/workers.ts';
 import { Catalogue } from '../../../tools/bugs/catalogue.ts';
 import {
@@ -22,12 +22,12 @@ const progress = { ...nothing, trials: 40, decided: 0, varied: false };
 const fresh: Findings = { seed: 1, searched: {}, shrunk: {} };
 const known: Findings = {
   ...fresh,
-  searched: { 'KIP-101': { drawn: progress, hunted: progress } },
+  searched: { 'KIP-101': { generated: progress, hunted: progress } },
 };
 
-describe('what was found in the museum', () => {
+describe('what was found in the catalogue', () => {
   it("is read back by a search of the same seed, and is no other one's", () => {
-    const place = folder.file('museum');
+    const place = folder.file('catalogue');
     expect(readFindings(place, fresh)).toBe(fresh);
     keepFindings(place, known);
     expect(readFindings(place, fresh)).toEqual(known);
@@ -44,11 +44,11 @@ describe('what was found in the museum', () => {
   it('is not searched for again, unless by more trials than found nothing', async () => {
     expect(isKnown(progress, 41)).toBe(false);
     expect(isKnown({ ...progress, trial: 7 }, 41)).toBe(true);
-    const place = { folder: folder.file('museum'), page: null, mutation: null, trials: 40 };
+    const place = { folder: folder.file('catalogue'), page: null, mutation: null, trials: 40 };
     const catalogue = new Catalogue(workers, known, place, new AbortController().signal);
     const asked = vi.spyOn(workers, 'request');
-    await catalogue.searchFor([exhibitOf('KIP-101')!]);
-    await catalogue.shrink([exhibitOf('KIP-101')!]);
+    await catalogue.searchFor([historicalBugOf('KIP-101')!]);
+    await catalogue.shrink([historicalBugOf('KIP-101')!]);
     expect(asked.mock.calls.map(([task]) => task)).toEqual(['describe']);
   });
 });

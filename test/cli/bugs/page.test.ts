@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { exhibitOf, exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
+import { historicalBugOf, historicalBugs } from '../../../src/kafka-suite/bugs/registry.ts';
 import type { Progress, ShrunkFailure } from '../../../tools/bugs/findings.ts';
 import { cataloguePage, type MutationScore, type Shown } from '../../../tools/bugs/page.ts';
 
@@ -24,9 +24,9 @@ const found = (trial: number, wallMs: number, varied = false): Progress => ({
   scenario: 'swarm',
 });
 
-const shown = (id: string, drawn: Progress, hunted: Progress): Shown => ({
-  bug: exhibitOf(id)!,
-  drawn,
+const shown = (id: string, generated: Progress, hunted: Progress): Shown => ({
+  bug: historicalBugOf(id)!,
+  generated,
   hunted,
 });
 
@@ -39,7 +39,7 @@ const facts = {
   shrunk: [],
 };
 
-describe('the page of the museum', () => {
+describe('the page of the catalogue', () => {
   const page = cataloguePage(
     [
       shown('KIP-101', found(8, 16_000), found(2, 4_000)),
@@ -57,7 +57,7 @@ describe('the page of the museum', () => {
     expect(page).toContain('with Ordeal 1.2.3.');
   });
 
-  it('tells shares, medians, and how much longer plain drawing takes', () => {
+  it('tells shares, medians, and how much longer plain generating takes', () => {
     expect(page).toContain('Random: 2 of 4 found (50 %), median at trial 8, after 16 s.');
     expect(page).toContain('Guided: 3 of 4 found (75 %), median at trial 3, after 5 s.');
     expect(page).toContain(
@@ -83,7 +83,7 @@ describe('the page of the museum', () => {
   });
 
   it('names reason and proof of each that no trial can see', () => {
-    for (const { id, unseen } of exhibits) {
+    for (const { id, unseen } of historicalBugs) {
       if (unseen === undefined) continue;
       expect(page).toContain(`- **${id}** (`);
       expect(page).toContain(`because ${unseen.why}.`);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { runTrial } from '../../../src/explain/explained-trial.ts';
-import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
+import { historicalBugs } from '../../../src/kafka-suite/bugs/registry.ts';
 import { injectedRules, shadowRules } from '../../../src/sweep/trial/injected-bugs.ts';
 import type { KafkaOptions } from '../../../src/trial/run/experiment.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
@@ -20,14 +20,16 @@ it('shadow rules change no trial, and neither does a bug that changes no decisio
   const deciding = new Set<string>();
   const rules = shadowRules(
     short,
-    exhibits.map(({ id }) => id),
+    historicalBugs.map(({ id }) => id),
     deciding,
   );
   const right = await digestOf({});
   expect(await digestOf(rules)).toBe(right);
   expect(deciding).toContain('KIP-996');
   expect(await digestOf(injectedRules('KIP-996'))).not.toBe(right);
-  const silent = exhibits.filter(({ id, rules }) => !deciding.has(id) && 'replication' in rules);
+  const silent = historicalBugs.filter(
+    ({ id, rules }) => !deciding.has(id) && 'replication' in rules,
+  );
   expect(silent.length).toBeGreaterThan(3);
   for (const { id } of silent) expect(await digestOf(injectedRules(id)), id).toBe(right);
 });

@@ -44,7 +44,7 @@ const table: [name: string, end: Partial<SweepEnd>, code: number, merged?: numbe
   [
     'fault without effect',
     {
-      records: [{ ...passed, strikes: { clog: { planned: 99, struck: 99, effective: 0 } } }],
+      records: [{ ...passed, injections: { clog: { planned: 99, affected: 99, effective: 0 } } }],
       idle: ['clog'],
     },
     2,

@@ -131,7 +131,7 @@ describe('what a sweep keeps of a result', () => {
     expect(brief(passed)).toBe(passed);
     expect(brief({ record } as unknown as TrialResponse).record).toBe(record);
     const kept = brief(passed).record;
-    expect(kept).toMatchObject({ faults: [], strikes: failed.strikes });
+    expect(kept).toMatchObject({ faults: [], injections: failed.injections });
     expect(new Set(kept.violations)).toEqual(new Set([lost, violations[2]]));
   });
 });
@@ -139,16 +139,16 @@ describe('what a sweep keeps of a result', () => {
 describe('kinds of fault that never did anything', () => {
   const runs = (kind: string, ...effects: boolean[]) =>
     effects.map((did) => {
-      const strikes = { [kind]: { planned: 1, struck: 1, effective: Number(did) } };
-      return { ...passed, strikes };
+      const injections = { [kind]: { planned: 1, affected: 1, effective: Number(did) } };
+      return { ...passed, injections };
     });
   const misses = Array.from({ length: 20 }, () => false);
 
-  it('are named when they struck again and again, in all runs together', () => {
+  it('are named when they hit again and again, in all runs together', () => {
     const records = [...runs('clog', ...misses), ...runs('pause', true, ...misses)];
     expect(idleKinds(records)).toEqual(['clog']);
     expect(idleKinds(runs('clog', false, false))).toEqual([]);
-    const withheld = { ...passed, strikes: { wipe: { planned: 30, struck: 0, effective: 0 } } };
-    expect([idleKinds([withheld]), idleKinds([withheld, withheld])]).toEqual([[], ['wipe']]);
+    const skipped = { ...passed, injections: { wipe: { planned: 30, affected: 0, effective: 0 } } };
+    expect([idleKinds([skipped]), idleKinds([skipped, skipped])]).toEqual([[], ['wipe']]);
   });
 });

@@ -45,7 +45,7 @@ describe('a known failure whose plan runs again', () => {
     ['an open gap', false, ['load-exhausted'], 'no longer reached'],
     ['an accepted gap that the failure lacked', true, [], 'no longer reached'],
     ['an accepted gap that the failure had too', true, ['load-exhausted'], 'fixed'],
-  ])('judges a replay with %s', (_, accepted, gaps, outcome) => {
+  ])('checks a replay with %s', (_, accepted, gaps, outcome) => {
     const record = { ...again.record, gaps: [{ name: 'load-exhausted', accepted }] };
     expect(outcomeOf({ ...again, record }, { ...seen, gaps })).toBe(outcome);
   });

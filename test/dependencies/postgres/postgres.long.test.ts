@@ -157,7 +157,7 @@ describe('overlapping transactions', () => {
     const slow = script({ kind: 'slow-commit', target: 'db', oneIn: 1, holdMs: 700 });
     const { history, faults } = await write([insert], slow);
     const held = history.observed.of('sql').filter((one) => one.atUs - one.startedUs > 700_000);
-    expect([held.length, faults[0].struck[0].effect]).toEqual([2, { commitsHeld: 2 }]);
+    expect([held.length, faults[0].affected[0].effect]).toEqual([2, { commitsHeld: 2 }]);
   });
 });
 

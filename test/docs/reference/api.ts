@@ -77,7 +77,7 @@ function fieldList(sources: Sources, type: Type, at: Node): string {
 }
 
 const bases = 'Base|KindInput|Explanation|Cluster|cluster|History';
-const inherits = new RegExp(`^export \\w+ (OwnJudging|\\w+(<[^{]*>)?\\s+extends (${bases}))`, 'm');
+const inherits = new RegExp(`^export \\w+ (OwnChecks|\\w+(<[^{]*>)?\\s+extends (${bases}))`, 'm');
 
 function declarationOf(sources: Sources, name: Name): string {
   const { checker } = sources;
@@ -100,9 +100,6 @@ function declarationOf(sources: Sources, name: Name): string {
   const start = isValue ? `const ${name.name}:` : `type ${name.name} =`;
   return `${comment === '' ? '' : `/** ${comment} */\n`}${start} ${expanded(sources, type, node)};`;
 }
-
-/** Exports that the page of aliases lists. */
-const oldNames = ['seenEvidence', 'Seen', 'FaultInForce'];
 
 function section(sources: Sources, entry: string, exported: Name): string {
   const name = sources.original(exported);
@@ -133,7 +130,7 @@ export function apiParts(sources: Sources): Parts {
       const entry = path.replace('.', 'ordeal');
       const source = built.replace('/dist', '').replace('.js', '.ts');
       const [, head] = /^\/\*\*([\s\S]*?)\*\//.exec(readFileSync(join(root, source), 'utf8'))!;
-      const names = sources.exportsOf(source).filter(({ name }) => !oldNames.includes(name));
+      const names = sources.exportsOf(source);
       return [
         `## ${entry}`,
         head!.replaceAll(/\s+(\* )?/g, ' ').trim(),

@@ -1,7 +1,7 @@
 /** The bug catalogue, from the stored results of `ordeal bugs --hunt --page scenarios/bugs.md`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
+import { historicalBugs } from '../../../src/kafka-suite/bugs/registry.ts';
 import { stockScenarioNames } from '../../../src/sweep/scenarios.ts';
 import type { Findings } from '../../../tools/bugs/findings.ts';
 import { cataloguePage } from '../../../tools/bugs/page.ts';
@@ -11,15 +11,15 @@ const read = <T>(path: string): T => JSON.parse(readFileSync(join(root, path), '
 
 export function bugsPage(): string {
   const { seed, searched, shrunk } = read<Findings>('scenarios/bugs/findings.json');
-  const shown = exhibits.flatMap((bug) => {
+  const shown = historicalBugs.flatMap((bug) => {
     const byBug = searched[bug.id];
     return byBug === undefined ? [] : [{ bug, ...byBug }];
   });
-  const ids = [...exhibits.map(({ id }) => id), ...stockScenarioNames()];
+  const ids = [...historicalBugs.map(({ id }) => id), ...stockScenarioNames()];
   return cataloguePage(shown, {
     folder: 'scenarios/bugs',
     release: '0.7.0',
-    trials: Math.max(...shown.map(({ drawn }) => drawn.trials)),
+    trials: Math.max(...shown.map(({ generated }) => generated.trials)),
     seed,
     // No score has been measured with the current corpus.
     mutation: null,

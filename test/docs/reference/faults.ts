@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import { kafkaPoints } from '../../../src/kafka/points.ts';
-import { currentName } from '../../../src/kafka-suite/faults/aliases.ts';
 import { commonFields } from '../../../src/kafka-suite/faults/fields.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { targetKinds } from '../../../src/kafka-suite/faults/targets/registry.ts';
@@ -16,28 +15,27 @@ import { code, glossary, type Parts, table } from './markdown.ts';
 import type { Sources } from './types.ts';
 
 const isLive = (kind: string): boolean => liveKinds.some(({ name }) => name === kind);
-const aliasFields = ['answers', 'when.seen', 'byHand'];
+const aliasFields = ['answers', 'when.event', 'byHand'];
 
 export function faultsParts(sources: Sources): Parts {
   const input = sources.exportedType('src/trial/faults/registry.ts', 'FaultInput');
   const common = fieldsOf(z.object(commonFields)).filter(({ name }) => !aliasFields.includes(name));
   const subjects = ['partitions', 'nodes', 'voters', 'groups', 'transactions', 'services'] as const;
-  const events = subjects.map((subject) => [
-    subject,
-    sightsOf(subject).map(currentName).map(code).join(', '),
-  ]);
+  const events = subjects.map((subject) => [subject, sightsOf(subject).map(code).join(', ')]);
   return {
     fields: fieldTable(common, ({ path }) => sources.commentAt(input, path)),
     count: String(faultKinds.length + serviceFaultKinds.length),
     'live-count': String(faultKinds.filter(({ name }) => isLive(name)).length),
     kinds: table(
       ['kind', 'description', 'fields', 'live'],
-      [...faultKinds, ...serviceFaultKinds].map(({ name, does, notDrawn, schema }) => [
-        code(name),
-        notDrawn === undefined ? does : `${does}. Not for \`faults.random\`: ${notDrawn}`,
-        parametersOf(schema, [...Object.keys(commonFields), ...aliasFields]),
-        isLive(name) ? 'yes' : '',
-      ]),
+      [...faultKinds, ...serviceFaultKinds].map(
+        ({ name, description: does, notGenerated, schema }) => [
+          code(name),
+          notGenerated === undefined ? does : `${does}. Not for \`faults.random\`: ${notGenerated}`,
+          parametersOf(schema, [...Object.keys(commonFields), ...aliasFields]),
+          isLive(name) ? 'yes' : '',
+        ],
+      ),
     ),
     targets: glossary(
       'target',
@@ -57,7 +55,7 @@ export function liveParts(sources: Sources): Parts {
     ),
     faults: glossary(
       'kind',
-      liveKinds.map(({ name, does }) => [name, does]),
+      liveKinds.map(({ name, description: does }) => [name, does]),
     ),
     targets: glossary(
       'target',

@@ -67,7 +67,7 @@ function typeOf(shape: Shape): string {
   if ('const' in shape) return literal(shape.const);
   if (shape.enum && shape.enum.length <= mostChoices)
     return shape.enum
-      .filter((value) => value !== 'drawn' && value !== 'whole')
+      .filter((value) => value !== 'random' && value !== 'whole')
       .map(literal)
       .join(', ');
   if (shape.prefixItems) return `[${shape.prefixItems.map(typeOf).join(', ')}]`;

@@ -1,5 +1,4 @@
-import { propertyLabel } from '../../../src/kafka-suite/checks/names.ts';
-import type { Pledge } from '../../../src/kafka-suite/config/guarantees.ts';
+import type { Applicability } from '../../../src/kafka-suite/config/guarantees.ts';
 import { differences } from '../../../src/trial/apache/differences.ts';
 import { uncheckedOnApache } from '../../../src/trial/apache/unchecked.ts';
 import { excuses } from '../../../src/trial/checks/excuses.ts';
@@ -7,7 +6,7 @@ import { properties } from '../../../src/trial/checks/registry.ts';
 import { readCounts } from '../../../tools/false-alarms/counts.ts';
 import { code, glossary, type Parts, table } from './markdown.ts';
 
-const guarantees: Readonly<Record<Pledge, string>> = {
+const guarantees: Readonly<Record<Applicability, string>> = {
   always: 'Every configuration.',
   'committed-stays':
     'The partition has had no unclean election that its topic allowed at that time. All guarantees below except `synced-first` also require this. Properties of transactions also require it of `__transaction_state`.',
@@ -27,16 +26,16 @@ const guarantees: Readonly<Record<Pledge, string>> = {
 
 const { trials, alarms } = readCounts();
 
-const labels = (names) => names.map((name) => code(propertyLabel(name))).join(', ');
+const labels = (names) => names.map((name) => code(name)).join(', ');
 
 export const propertiesParts = (): Parts => ({
   properties: table(
     ['property', 'a violation means', 'tier', 'guarantee', 'exercised when', 'trials', 'alarms'],
-    properties.map(({ name, sentence, tier = 'guarantee', dependsOn, pledge, risk }) => [
-      code(propertyLabel(name)),
+    properties.map(({ name, sentence, tier = 'guarantee', dependsOn, appliesWhen, risk }) => [
+      code(name),
       sentence,
       dependsOn === 'time' ? `${tier}, time` : tier,
-      pledge === 'always' ? '' : code(pledge),
+      appliesWhen === 'always' ? '' : code(appliesWhen),
       risk,
       String(trials[name] ?? ''),
       String(alarms[name] ?? ''),

@@ -17,12 +17,12 @@ const links: Readonly<Record<string, string>> = {
 
 /** Each entry of `workload.each` repeats fields of the workload. */
 const isLeaf = (name: string): boolean =>
-  name in links || name === 'judge' || name === 'workload.each';
+  name in links || name === 'checks' || name === 'workload.each';
 
 export function scenarioFields(sources: Sources): (Field & { readonly comment: string })[] {
   const input = sources.exportedType('src/index.ts', 'ScenarioInput');
   return fieldsOf(scenarioSchema, isLeaf)
-    .filter(({ name }) => name !== 'judge')
+    .filter(({ name }) => name !== 'checks')
     .map((field) => ({ ...field, comment: sources.commentAt(input, field.path) }));
 }
 

@@ -5,7 +5,7 @@ import { Admin } from '../../../src/kafka/client/admin/admin.ts';
 import { ReplicationThrottle, Throttle } from '../../../src/kafka/replication/throttle/throttle.ts';
 import { isBrokerChange } from '../../../src/kafka-suite/activities/registry.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { checkPlan } from '../../../src/trial/scenario/check-plan.ts';
 import { configured } from '../../../src/trial/scenario/plan.ts';
 import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';
@@ -56,8 +56,8 @@ describe('a change of brokers', () => {
     const { result } = await run([add(4, 500), remove(4, 600)], { faults, acceptGaps });
     const skipped = 'b4 is not in the cluster at that time';
     expect(result.verdict).toBe('pass');
-    expect(result.faults.map(({ withheld }) => withheld)).toEqual([skipped, skipped, null]);
-    expect(result.faults[2]!.struck.map(({ machine }) => machine)).toEqual(['b1', 'b2', 'b3']);
+    expect(result.faults.map(({ skipped }) => skipped)).toEqual([skipped, skipped, null]);
+    expect(result.faults[2]!.affected.map(({ machine }) => machine)).toEqual(['b1', 'b2', 'b3']);
   });
 
   it('fails the trial if the replicas never move', async () => {
@@ -71,7 +71,10 @@ describe('a change of brokers', () => {
   it('fails the trial if the broker stays registered', async () => {
     vi.spyOn(Admin.prototype, 'unregisterBroker').mockResolvedValue();
     const [first] = await violated([add(4, 0), remove(4, 1)]);
-    expect(first).toMatchObject({ property: 'tells-what-is', about: { told: 'registered' } });
+    expect(first).toMatchObject({
+      property: 'admin-api-consistent',
+      about: { told: 'registered' },
+    });
   });
 
   it('fails the trial if a throttle is ignored, on either side', async () => {
@@ -121,7 +124,7 @@ it.each([
 it('is generated for some seeds of a swarm, in valid plans', () => {
   const sequences = new Set<string>();
   for (let seed = 0; seed < 80; seed++) {
-    const plan = drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
+    const plan = generatePlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
     const changes = (plan.activities ?? []).filter(isBrokerChange);
     sequences.add(changes.map(({ kind }) => kind).join());
     if (changes.length === 0) continue;

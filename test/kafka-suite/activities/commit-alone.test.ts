@@ -29,7 +29,7 @@ const committing = (checker: Checker, hasTransactions = true) =>
     },
     phases: { chaosMs: 4_000, calmMs: 500 },
     activities: { script },
-    judge: { checkers: [checker] },
+    checks: { checkers: [checker] },
   });
 
 /** What is said where the commit at this place of the script is taken to have been another. */

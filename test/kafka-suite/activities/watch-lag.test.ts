@@ -22,7 +22,7 @@ it('a monitor that is told an offset of long ago breaks committed-offset-durable
         { kind: 'watch-lag', by: 'c1', atMs: 1_000, topic: 'orders', group: 'billing', times: 30 },
       ],
     },
-    judge: { checkers: [forging] },
+    checks: { checkers: [forging] },
   });
   const { violations } = (await runTrial(watched, '1')).result;
   expect(violations).toMatchObject([

@@ -1,14 +1,14 @@
 /**
- * An exhibit's wrong rules, for the test of a room that shows what no trial can see. The test that
+ * An bug's wrong rules, for the test of a room that shows what no trial can see. The test that
  * takes them fails at its end where one of them was never asked, or never decided otherwise than
- * the right rule would have: then it has shown nothing of the exhibit.
+ * the right rule would have: then it has shown nothing of the bug.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
 import { kafkaNodeRules } from '../../../src/kafka/broker/node-rules.ts';
 import { clientRules } from '../../../src/kafka/client/rules.ts';
-import type { WrongRules } from '../../../src/kafka-suite/bugs/exhibit.ts';
-import { exhibitOf } from '../../../src/kafka-suite/bugs/registry.ts';
+import type { WrongRules } from '../../../src/kafka-suite/bugs/historical-bug.ts';
+import { historicalBugOf } from '../../../src/kafka-suite/bugs/registry.ts';
 
 type Rule = (...args: unknown[]) => unknown;
 
@@ -18,7 +18,7 @@ export function wrongRulesOf<Room extends keyof WrongRules>(
   id: string,
   room: Room,
 ): NonNullable<WrongRules[Room]> {
-  const wrong = exhibitOf(id)?.rules[room];
+  const wrong = historicalBugOf(id)?.rules[room];
   if (wrong === undefined) throw new Error(`${id} has no wrong rule of the room ${room}`);
   const differed = new Set<string>();
   const watched = Object.entries(wrong).map(([name, decide]) => {

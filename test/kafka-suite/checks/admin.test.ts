@@ -4,7 +4,7 @@ import type { Observation } from '../../../src/kafka/observation.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import type { BrokerView, Change, Operation } from '../../../src/kafka-suite/history/operations.ts';
 import { Incarnations } from '../../../src/kafka-suite/model/incarnations.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { appended, guarantees, leads, propertiesOf, topicId } from './scenes.ts';
 
 type End = 'ok' | 'fail' | 'info' | 'doubtful';
@@ -15,7 +15,7 @@ class Administration {
   readonly history = new History(this.incarnations);
   readonly #leaders: [atUs: number, started: Observation][] = [];
   #now = 0;
-  /** The excuses that the last judgement used. */
+  /** The excuses that the last decision used. */
   rules: string[] = [];
 
   did(end: End, change: Change): this {
@@ -94,7 +94,7 @@ class Administration {
     return this;
   }
 
-  /** What the judging puts at risk. */
+  /** What the checking puts at risk. */
   risks(deleted: readonly string[] = []): ReadonlySet<string> {
     const risks = new Set<string>();
     countRisksIn({ mark() {}, risk: ({ name }) => risks.add(name) });
@@ -111,21 +111,21 @@ class Administration {
 
   broken(deleted: readonly string[] = [], held: readonly string[] = [topicId]): string[] {
     const orders = { name: 'orders', partitions: 3, configs: { 'flush.ms': '100' } };
-    const judge = new Judge([1], guarantees({ initial: [orders] }), {
+    const checks = new Check([1], guarantees({ initial: [orders] }), {
       incarnations: this.incarnations,
     });
-    for (const [atUs, started] of this.#leaders) judge.observe(started, atUs);
+    for (const [atUs, started] of this.#leaders) checks.observe(started, atUs);
     const end = Math.max(0, ...this.history.sends.map((send) => send.offset + 1));
     for (const id of held) {
       for (let offset = 0; offset < end; offset++)
-        judge.observe({ ...appended(1, offset, 0), topicId: id } as Observation, 0);
+        checks.observe({ ...appended(1, offset, 0), topicId: id } as Observation, 0);
     }
     for (const id of deleted) {
       const about = { kind: 'topic-committed', node: 1, offset: 9, topic: 'orders' } as const;
-      judge.observe({ ...about, topicId: id, deleted: true }, 0);
+      checks.observe({ ...about, topicId: id, deleted: true }, 0);
     }
-    const violations = judge.conclude(this.history, () => true, 1_000_000);
-    this.rules = judge.rules;
+    const violations = checks.conclude(this.history, () => true, 1_000_000);
+    this.rules = checks.rules;
     expect(violations.filter(({ evidence }) => evidence.length === 0)).toEqual([]);
     return propertiesOf(violations);
   }
@@ -312,18 +312,22 @@ describe('admin-durable', () => {
   );
 });
 
-describe('metadata-made-up', () => {
+describe('uncommitted-metadata-returned', () => {
   const during = { phase: 'workload' } as const;
 
   it('breaks where a broker tells of what nobody asked for, also meanwhile', () => {
-    expect(cluster().tells({ ghost: 1 }, during).broken()).toEqual(['metadata-made-up']);
-    expect(cluster().tells({ orders: 4 }, during).broken()).toEqual(['metadata-made-up']);
+    expect(cluster().tells({ ghost: 1 }, during).broken()).toEqual([
+      'uncommitted-metadata-returned',
+    ]);
+    expect(cluster().tells({ orders: 4 }, during).broken()).toEqual([
+      'uncommitted-metadata-returned',
+    ]);
     const values = has({ 'flush.ms': '77' });
     expect(
       cluster()
         .tells({ orders: 3 }, { ...during, ...values })
         .broken(),
-    ).toEqual(['metadata-made-up']);
+    ).toEqual(['uncommitted-metadata-returned']);
   });
 
   it('holds where it tells of what was, is or may be asked for', () => {
@@ -383,9 +387,9 @@ describe('a deleted topic', () => {
     expect(both.broken([topicId], [topicId, next])).toEqual(['unseen']);
   });
 
-  it('deleted-returns: what was acknowledged in it is in no later one of its name', () => {
+  it('deleted-data-returned: what was acknowledged in it is in no later one of its name', () => {
     const returned = cluster().sent(0, 1).read(0, 0).read(0, 0, next);
-    expect(returned.broken()).toEqual(['deleted-returns']);
+    expect(returned.broken()).toEqual(['deleted-data-returned']);
   });
 
   it('what was sent again into its successor is there, and may have been in the old one too', () => {
@@ -405,17 +409,17 @@ describe('at risk', () => {
   it('is what is told of changes, once there were any', () => {
     expect(cluster().tells({ orders: 3 }).risks()).toEqual(new Set());
     const asked = cluster().did('info', made('new')).tells({ orders: 3 });
-    expect(asked.risks()).toEqual(new Set(['metadata-made-up']));
+    expect(asked.risks()).toEqual(new Set(['uncommitted-metadata-returned']));
     const done = cluster().did('ok', made('new')).tells({ orders: 3, new: 2 });
-    expect(done.risks()).toEqual(new Set(['admin-durable', 'metadata-made-up']));
+    expect(done.risks()).toEqual(new Set(['admin-durable', 'uncommitted-metadata-returned']));
   });
 
   it('is a return, where a later topic of the name was read', () => {
     const gone = cluster().sent(0, 1).read(0, 0);
-    expect(gone.risks([topicId])).not.toContain('deleted-returns');
+    expect(gone.risks([topicId])).not.toContain('deleted-data-returned');
     const later = () => cluster().sent(0, 1).sent(0, 2, 'all', next).read(0, 1, next);
-    expect(later().risks()).not.toContain('deleted-returns');
-    expect(later().risks([topicId])).toContain('deleted-returns');
+    expect(later().risks()).not.toContain('deleted-data-returned');
+    expect(later().risks([topicId])).toContain('deleted-data-returned');
   });
 
   it('is a look-up, where something was acknowledged before it', () => {

@@ -3,7 +3,7 @@ import { calmSendsChecker } from '../../../src/kafka-suite/checks/liveness/calm-
 import { topicGone } from '../../../src/kafka-suite/checks/liveness/excuses.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { guarantees } from './scenes.ts';
 
 const calmUs = 1_000_000;
@@ -16,11 +16,11 @@ function told(topic: string, invokedUs: number, cause: string, before: number[] 
     const send = history.invokeSend({ ...from, invokedUs: atUs });
     history.failSend(send, invokedUs + 5_000, 'info', { error: 'too late', cause });
   }
-  return judged(history);
+  return checked(history);
 }
 
 /** The violations, then the excuses. Only the id `p2` has expired. */
-function judged(history: History): string[] {
+function checked(history: History): string[] {
   const calm = {
     fromUs: () => calmUs,
     whyDisrupted: (name: string) => (name === 'orders' ? null : topicGone),
@@ -30,13 +30,13 @@ function judged(history: History): string[] {
     transactionTimeoutUs: () => 1e6,
   };
   const own = { properties: [], checkers: [calmSendsChecker(calm)], invariants: [] };
-  const judge = new Judge([1], guarantees({ transactionalIdsExpire: true }), { own });
-  const violations = judge.conclude(history, () => true, 5e6);
-  const failed = violations.filter(({ property }) => property === 'serves-when-calm');
-  return [...failed.map(violationInWords), ...judge.rules];
+  const checks = new Check([1], guarantees({ transactionalIdsExpire: true }), { own });
+  const violations = checks.conclude(history, () => true, 5e6);
+  const failed = violations.filter(({ property }) => property === 'available-after-recovery');
+  return [...failed.map(violationInWords), ...checks.rules];
 }
 
-describe('serves-when-calm', () => {
+describe('available-after-recovery', () => {
   it('a send fails once the cluster has healed', () => {
     expect(told('orders', calmUs, 'timeout')).toEqual([
       'value 0, sent by p1 to orders on a healthy cluster, failed: timeout',
@@ -71,7 +71,7 @@ describe('serves-when-calm', () => {
       transaction.values.push(send.value);
       transaction.endingUs = calmUs + lastsUs;
       history.transactions.end(transaction, 'fail', calmUs + lastsUs, cause);
-      return judged(history)[0]?.replace(/^value.*/, 'violation');
+      return checked(history)[0]?.replace(/^value.*/, 'violation');
     };
     expect([ended('INVALID_PRODUCER_EPOCH'), ended('aborted')]).toEqual(['violation', undefined]);
     expect(ended('INVALID_PRODUCER_EPOCH', 2e6)).toBe('transaction-outlasted-timeout');

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { handedOver } from '../../../src/kafka-suite/workload/handed-over.ts';
 import { encodeValue } from '../../../src/kafka-suite/workload/values.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import {
   appended,
+  checkClients,
   guarantees,
-  judgeClients,
   leaderMark,
   partition,
   propertiesOf,
@@ -27,7 +27,7 @@ describe('what clients saw', () => {
       [3, 3],
       [4, 4],
     ]);
-    expect(judgeClients(scene)).toEqual([]);
+    expect(checkClients(scene)).toEqual([]);
   });
 
   it('lost-write: an acknowledged value below the highest offset read was never read', () => {
@@ -35,7 +35,7 @@ describe('what clients saw', () => {
     for (let offset = 0; offset < 3; offset++) scene.acked(offset);
     scene.read([[0, 0]]);
     scene.read([[2, 2]], 1);
-    const [violation, ...rest] = judgeClients(scene);
+    const [violation, ...rest] = checkClients(scene);
     expect(violation).toMatchObject({ property: 'lost-write', partition: 'orders-0' });
     expect(violationInWords(violation!)).toContain('offset 1 of orders-0');
     expect(rest).toEqual([]);
@@ -50,7 +50,7 @@ describe('what clients saw', () => {
       [0, 1],
       [1, 2],
     ]);
-    expect(propertiesOf(judgeClients(scene))).toEqual(['lost-write']);
+    expect(propertiesOf(checkClients(scene))).toEqual(['lost-write']);
   });
 
   it('unseen: an acknowledged value above all that was read', () => {
@@ -58,7 +58,7 @@ describe('what clients saw', () => {
     scene.acked(0);
     scene.acked(1);
     scene.read([[0, 0]]);
-    expect(propertiesOf(judgeClients(scene))).toEqual(['unseen']);
+    expect(propertiesOf(checkClients(scene))).toEqual(['unseen']);
   });
 
   it('a value of unknown outcome may be read or not', () => {
@@ -66,17 +66,17 @@ describe('what clients saw', () => {
     scene.failed('info');
     scene.failed('info');
     scene.read([[0, 1]]);
-    expect(judgeClients(scene)).toEqual([]);
+    expect(checkClients(scene)).toEqual([]);
   });
 
   it('failed-read: a value whose send certainly failed, or that nobody sent', () => {
     const failed = new Scene();
     failed.failed('fail');
     failed.read([[0, 0]]);
-    expect(propertiesOf(judgeClients(failed))).toEqual(['failed-read']);
+    expect(propertiesOf(checkClients(failed))).toEqual(['failed-read']);
     const invented = new Scene();
     invented.read([[0, 7]]);
-    expect(propertiesOf(judgeClients(invented))).toEqual(['failed-read']);
+    expect(propertiesOf(checkClients(invented))).toEqual(['failed-read']);
   });
 
   it('inconsistent-offsets: a value stands elsewhere than acknowledged', () => {
@@ -87,7 +87,7 @@ describe('what clients saw', () => {
       [0, 1],
       [1, 0],
     ]);
-    expect(propertiesOf(judgeClients(scene))).toEqual(['inconsistent-offsets']);
+    expect(propertiesOf(checkClients(scene))).toEqual(['inconsistent-offsets']);
   });
 
   it('consistent-read: a record once consumed changed', () => {
@@ -96,7 +96,7 @@ describe('what clients saw', () => {
     scene.failed('info');
     scene.read([[0, 0]], 0);
     scene.read([[0, 1]], 1);
-    expect(propertiesOf(judgeClients(scene))).toEqual(['consistent-read']);
+    expect(propertiesOf(checkClients(scene))).toEqual(['consistent-read']);
   });
 
   it('read-as-sent: a record was handed over with another key', () => {
@@ -109,27 +109,27 @@ describe('what clients saw', () => {
         { offset: 0, key, value: encodeValue(0, 10), headers: [] },
       ]);
     read(null, 0);
-    expect(judgeClients(scene)).toEqual([]);
+    expect(checkClients(scene)).toEqual([]);
     read(new Uint8Array(2), 1);
-    const violations = judgeClients(scene);
+    const violations = checkClients(scene);
     expect(propertiesOf(violations)).toEqual(['read-as-sent']);
     expect(violationInWords(violations[0]!)).toContain('its key differs from what was sent');
   });
 
   it('a record that was deleted may be there again, whichever of the two is handed over first', () => {
-    const judged = (start: number, ...offsets: readonly number[]): string[] => {
+    const checked = (start: number, ...offsets: readonly number[]): string[] => {
       const scene = new Scene();
       scene.acked(3);
       for (const [consumer, offset] of offsets.entries()) scene.read([[offset, 0]], consumer);
-      const judge = new Judge([1], guarantees());
-      for (let offset = 0; offset < 4; offset++) judge.observe(appended(1, offset, 0), 0);
-      judge.observe(leaderMark(1, 0, 4, [1]), 0);
-      judge.observe({ kind: 'log-start-moved', node: 1, partition, topicId, start, nowMs: 0 }, 0);
-      return propertiesOf(judge.conclude(scene.history, () => true, 1_000_000));
+      const checks = new Check([1], guarantees());
+      for (let offset = 0; offset < 4; offset++) checks.observe(appended(1, offset, 0), 0);
+      checks.observe(leaderMark(1, 0, 4, [1]), 0);
+      checks.observe({ kind: 'log-start-moved', node: 1, partition, topicId, start, nowMs: 0 }, 0);
+      return propertiesOf(checks.conclude(scene.history, () => true, 1_000_000));
     };
-    expect(judged(2, 1, 3)).toEqual([]);
-    expect(judged(2, 3, 1)).toEqual([]);
-    expect(judged(1, 3, 1)).toEqual(['duplicate']);
+    expect(checked(2, 1, 3)).toEqual([]);
+    expect(checked(2, 3, 1)).toEqual([]);
+    expect(checked(1, 3, 1)).toEqual(['duplicate']);
   });
 
   it('duplicate: one value at two offsets', () => {
@@ -139,12 +139,12 @@ describe('what clients saw', () => {
       [0, 0],
       [1, 0],
     ]);
-    const violations = judgeClients(scene);
+    const violations = checkClients(scene);
     expect(propertiesOf(violations)).toEqual(['duplicate']);
     expect(violationInWords(violations[0]!)).toContain(
       'offset 0 of orders-0 and at offset 1 of orders-0',
     );
-    expect(judgeClients(scene, false)).toEqual([]);
+    expect(checkClients(scene, false)).toEqual([]);
   });
 
   it('nonmonotonic-send: acknowledged offsets of one producer step back', () => {
@@ -155,8 +155,8 @@ describe('what clients saw', () => {
       [0, 1],
       [1, 0],
     ]);
-    expect(propertiesOf(judgeClients(scene))).toEqual(['nonmonotonic-send']);
-    expect(judgeClients(scene, false)).toEqual([]);
+    expect(propertiesOf(checkClients(scene))).toEqual(['nonmonotonic-send']);
+    expect(checkClients(scene, false)).toEqual([]);
   });
 
   it('record-order: records of one producer and key stand in another order than sent', () => {
@@ -170,8 +170,8 @@ describe('what clients saw', () => {
       [0, 1],
       [1, 0],
     ]);
-    expect(propertiesOf(judgeClients(scene))).toEqual(['record-order']);
-    expect(judgeClients(scene, false)).toEqual([]);
+    expect(propertiesOf(checkClients(scene))).toEqual(['record-order']);
+    expect(checkClients(scene, false)).toEqual([]);
   });
 
   it.each([
@@ -199,7 +199,7 @@ describe('what clients saw', () => {
       [0, 1],
       [1, 0],
     ]);
-    expect(propertiesOf(judgeClients(scene)).includes('record-order')).toBe(isBroken);
+    expect(propertiesOf(checkClients(scene)).includes('record-order')).toBe(isBroken);
   });
 
   it('record-order says nothing of other keys, producers and incarnations', () => {
@@ -221,7 +221,7 @@ describe('what clients saw', () => {
       [2, 1],
       [3, 0],
     ]);
-    expect(judgeClients(scene)).toEqual([]);
+    expect(checkClients(scene)).toEqual([]);
   });
 
   it('poll-skip: a consumer jumps over a record that another one read', () => {
@@ -242,7 +242,7 @@ describe('what clients saw', () => {
       ],
       1,
     );
-    const violations = judgeClients(scene);
+    const violations = checkClients(scene);
     expect(propertiesOf(violations)).toEqual(['poll-skip']);
     expect(violationInWords(violations[0]!)).toContain('consumer 0');
   });
@@ -255,7 +255,7 @@ describe('what clients saw', () => {
       [0, 0],
       [2, 1],
     ]);
-    expect(judgeClients(scene)).toEqual([]);
+    expect(checkClients(scene)).toEqual([]);
   });
 
   it('nonmonotonic-poll: a consumer steps back within a session, not across two', () => {
@@ -267,7 +267,7 @@ describe('what clients saw', () => {
       [1, 1],
     ]);
     back.read([[1, 1]]);
-    expect(propertiesOf(judgeClients(back))).toEqual(['nonmonotonic-poll']);
+    expect(propertiesOf(checkClients(back))).toEqual(['nonmonotonic-poll']);
     const again = new Scene();
     again.acked(0);
     again.acked(1);
@@ -287,21 +287,21 @@ describe('what clients saw', () => {
       0,
       1,
     );
-    expect(judgeClients(again)).toEqual([]);
+    expect(checkClients(again)).toEqual([]);
   });
 
   it('sends-complete: a send is never answered', () => {
     const scene = new Scene();
     scene.send();
-    expect(propertiesOf(judgeClients(scene))).toEqual(['sends-complete']);
+    expect(propertiesOf(checkClients(scene))).toEqual(['sends-complete']);
     scene.history.abandonPending(0, 9000);
-    expect(judgeClients(scene)).toEqual([]);
+    expect(checkClients(scene)).toEqual([]);
   });
 
   it('keeps the first few of many violations of a kind', () => {
     const scene = new Scene();
     for (let offset = 0; offset < 50; offset++) scene.acked(offset);
     scene.read([[49, 49]]);
-    expect(judgeClients(scene)).toHaveLength(3);
+    expect(checkClients(scene)).toHaveLength(3);
   });
 });

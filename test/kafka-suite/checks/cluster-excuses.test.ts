@@ -105,12 +105,12 @@ describe('a follower that differs from its leader', () => {
     expect(found(...following, appended(1, 2, 0), cut(1, 2), copied)).toEqual([
       'leader-log-changed',
     ]);
-    expect(found(...following, copied)).toEqual(['copies-its-leader']);
+    expect(found(...following, copied)).toEqual(['follower-matches-leader']);
   });
 
   it('may truncate what a former leader has', () => {
     expect(found(...following, follows(1, 3, 1), cut(2, 1))).toEqual(['leader-moved-on']);
-    expect(found(...following, cut(2, 1))).toEqual(['cuts-what-differs']);
+    expect(found(...following, cut(2, 1))).toEqual(['truncates-only-divergent']);
   });
 });
 

@@ -6,14 +6,14 @@ import { History } from '../../../src/kafka-suite/history/history.ts';
 import { metadataPartition } from '../../../src/kafka-suite/model/partition-logs.ts';
 import { noStorage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import { evidenceInWords } from '../../../src/report/text/words.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import {
   appended,
+  checkCluster,
   committed,
   flushed,
   followerMark,
   guarantees,
-  judgeCluster,
   nothingKnown as knowledge,
   leaderMark,
   leads,
@@ -47,16 +47,16 @@ describe('what the cluster shows', () => {
       leads(2, 2, 2),
       followerMark(1, 2, 1),
     ];
-    expect(judgeCluster(scene)).toEqual([]);
+    expect(checkCluster(scene)).toEqual([]);
   });
 
   it('single-leader: two nodes lead a partition, or the quorum, in one epoch', () => {
-    expect(propertiesOf(judgeCluster([leads(1, 4, 0), leads(2, 4, 0)]))).toEqual(['single-leader']);
-    expect(judgeCluster([leads(1, 4, 0), leads(2, 5, 0)])).toEqual([]);
+    expect(propertiesOf(checkCluster([leads(1, 4, 0), leads(2, 4, 0)]))).toEqual(['single-leader']);
+    expect(checkCluster([leads(1, 4, 0), leads(2, 5, 0)])).toEqual([]);
     expect(
-      propertiesOf(judgeCluster([quorumState(1, 3, 'leader'), quorumState(2, 3, 'leader')])),
+      propertiesOf(checkCluster([quorumState(1, 3, 'leader'), quorumState(2, 3, 'leader')])),
     ).toEqual(['single-leader']);
-    expect(judgeCluster([quorumState(1, 3, 'leader'), quorumState(2, 3, 'follower')])).toEqual([]);
+    expect(checkCluster([quorumState(1, 3, 'leader'), quorumState(2, 3, 'follower')])).toEqual([]);
   });
 
   it('single-vote: a voter votes twice in an epoch', () => {
@@ -66,15 +66,15 @@ describe('what the cluster shows', () => {
       epoch,
       candidate,
     });
-    expect(propertiesOf(judgeCluster([vote(2, 7), vote(3, 7)]))).toEqual(['single-vote']);
-    expect(judgeCluster([vote(2, 7), vote(2, 7), vote(3, 8)])).toEqual([]);
+    expect(propertiesOf(checkCluster([vote(2, 7), vote(3, 7)]))).toEqual(['single-vote']);
+    expect(checkCluster([vote(2, 7), vote(2, 7), vote(3, 8)])).toEqual([]);
   });
 
   it('monotonic-epoch: epochs fall', () => {
     const state = { leader: 1, isr: [1, 2, 3] };
     const falls = (leaderEpoch: number, partitionEpoch: number): string[] =>
       propertiesOf(
-        judgeCluster([
+        checkCluster([
           committed(10, { ...state, leaderEpoch: 5, partitionEpoch: 5 }),
           committed(11, { ...state, leaderEpoch, partitionEpoch }),
         ]),
@@ -83,16 +83,16 @@ describe('what the cluster shows', () => {
     expect(falls(5, 5)).toEqual(['monotonic-epoch']);
     expect(falls(5, 6)).toEqual([]);
     expect(
-      propertiesOf(judgeCluster([quorumState(1, 3, 'follower'), quorumState(1, 2, 'follower')])),
+      propertiesOf(checkCluster([quorumState(1, 3, 'follower'), quorumState(1, 2, 'follower')])),
     ).toEqual(['monotonic-epoch']);
   });
 
   it('a node that returns with an empty disk is not held to the epochs it knew', () => {
-    const judge = new Judge([1, 2, 3], guarantees());
-    judge.observe(quorumState(1, 3, 'follower'), 0);
-    judge.diskReplaced(1);
-    judge.observe(quorumState(1, 0, 'follower'), 1);
-    expect(judge.conclude(new History(), () => true, 2)).toEqual([]);
+    const decide = new Check([1, 2, 3], guarantees());
+    decide.observe(quorumState(1, 3, 'follower'), 0);
+    decide.diskReplaced(1);
+    decide.observe(quorumState(1, 0, 'follower'), 1);
+    expect(decide.conclude(new History(), () => true, 2)).toEqual([]);
   });
 
   it('monotonic-high-watermark: it falls while one node leads', () => {
@@ -102,18 +102,18 @@ describe('what the cluster shows', () => {
       ...everywhere(1),
       leaderMark(1, 1, 2, [1, 2, 3]),
     ];
-    expect(propertiesOf(judgeCluster([...scene, leaderMark(1, 1, 1, [1, 2, 3])]))).toEqual([
+    expect(propertiesOf(checkCluster([...scene, leaderMark(1, 1, 1, [1, 2, 3])]))).toEqual([
       'monotonic-high-watermark',
     ]);
-    expect(judgeCluster([...scene, leads(2, 2, 2), leaderMark(2, 2, 1, [1, 2, 3])])).toEqual([]);
+    expect(checkCluster([...scene, leads(2, 2, 2), leaderMark(2, 2, 1, [1, 2, 3])])).toEqual([]);
   });
 
   it('high-watermark-replicated: a member of the ISR lacks what lies below', () => {
     const scene = [leads(1, 1, 0), appended(1, 0, 1), appended(2, 0, 1)];
-    expect(propertiesOf(judgeCluster([...scene, leaderMark(1, 1, 1, [1, 2, 3])]))).toEqual([
+    expect(propertiesOf(checkCluster([...scene, leaderMark(1, 1, 1, [1, 2, 3])]))).toEqual([
       'high-watermark-replicated',
     ]);
-    expect(judgeCluster([...scene, leaderMark(1, 1, 1, [1, 2])])).toEqual([]);
+    expect(checkCluster([...scene, leaderMark(1, 1, 1, [1, 2])])).toEqual([]);
   });
 
   it('high-watermark-replicated: the quorum commits without a majority', () => {
@@ -135,10 +135,10 @@ describe('what the cluster shows', () => {
       highWatermark: 1,
     };
     const synced = [1, 2].map((node) => flushed(node, 1, metadataLog));
-    expect(propertiesOf(judgeCluster([metadata(1), ...synced, mark]))).toEqual([
+    expect(propertiesOf(checkCluster([metadata(1), ...synced, mark]))).toEqual([
       'high-watermark-replicated',
     ]);
-    expect(judgeCluster([metadata(1), metadata(2), ...synced, mark])).toEqual([]);
+    expect(checkCluster([metadata(1), metadata(2), ...synced, mark])).toEqual([]);
   });
 
   it('acked-by-min-isr: fewer replicas hold a record than the topic is configured to have', () => {
@@ -159,15 +159,15 @@ describe('what the cluster shows', () => {
         ]),
       });
     const alone = [leads(1, 1, 0), appended(1, 0, 1), leaderMark(1, 1, 1, [1])];
-    expect(propertiesOf(judgeCluster(alone, minimum(2)))).toEqual(['acked-by-min-isr']);
-    expect(judgeCluster(alone, minimum(1))).toEqual([]);
+    expect(propertiesOf(checkCluster(alone, minimum(2)))).toEqual(['acked-by-min-isr']);
+    expect(checkCluster(alone, minimum(1))).toEqual([]);
     const both = [
       leads(1, 1, 0),
       appended(1, 0, 1),
       appended(2, 0, 1),
       leaderMark(1, 1, 1, [1, 2]),
     ];
-    expect(judgeCluster(both, minimum(2))).toEqual([]);
+    expect(checkCluster(both, minimum(2))).toEqual([]);
   });
 
   it('synced-when-acknowledged: a replica that was counted on had not synced the record', () => {
@@ -189,11 +189,11 @@ describe('what the cluster shows', () => {
       });
     const appends = [leads(1, 1, 0), appended(1, 0, 1), appended(2, 0, 1), flushed(1, 1)];
     const mark = leaderMark(1, 1, 1, [1, 2]);
-    expect(propertiesOf(judgeCluster([...appends, mark], topic(true)))).toEqual([
+    expect(propertiesOf(checkCluster([...appends, mark], topic(true)))).toEqual([
       'synced-when-acknowledged',
     ]);
-    expect(judgeCluster([...appends, mark], topic(false))).toEqual([]);
-    expect(judgeCluster([...appends, flushed(2, 1), mark], topic(true))).toEqual([]);
+    expect(checkCluster([...appends, mark], topic(false))).toEqual([]);
+    expect(checkCluster([...appends, flushed(2, 1), mark], topic(true))).toEqual([]);
   });
 
   it('synced-when-acknowledged: the quorum counts a voter that has not synced', () => {
@@ -214,8 +214,8 @@ describe('what the cluster shows', () => {
       highWatermark: 1,
     };
     const scene = [append(1), append(2), flushed(1, 1, metadataLog)];
-    expect(propertiesOf(judgeCluster([...scene, commit]))).toEqual(['synced-when-acknowledged']);
-    expect(judgeCluster([...scene, flushed(2, 1, metadataLog), commit])).toEqual([]);
+    expect(propertiesOf(checkCluster([...scene, commit]))).toEqual(['synced-when-acknowledged']);
+    expect(checkCluster([...scene, flushed(2, 1, metadataLog), commit])).toEqual([]);
   });
 
   it('synced-when-acknowledged: what was synced before a loss says nothing once that is back', () => {
@@ -245,10 +245,10 @@ describe('what the cluster shows', () => {
       append(2, 1),
     ];
     const replaced = { ...noStorage, pastOf: () => ({ losses: 0, damages: 0, replacements: 1 }) };
-    const judge = (...last: Observation[]) =>
-      propertiesOf(judgeCluster([...scene, ...last], guarantees(), new History(), replaced));
-    expect(judge(commit)).toEqual(['synced-when-acknowledged']);
-    expect(judge(flushed(2, 2, metadataLog), commit)).toEqual([]);
+    const decide = (...last: Observation[]) =>
+      propertiesOf(checkCluster([...scene, ...last], guarantees(), new History(), replaced));
+    expect(decide(commit)).toEqual(['synced-when-acknowledged']);
+    expect(decide(flushed(2, 2, metadataLog), commit)).toEqual([]);
   });
 
   it('retention-safe: what is not committed, or what the topic keeps, is deleted', () => {
@@ -277,14 +277,14 @@ describe('what the cluster shows', () => {
       ...everywhere(1),
       leaderMark(1, 1, 1, [1, 2, 3]),
     ];
-    expect(judgeCluster([...scene, moved(1)], topic(false))).toEqual([]);
+    expect(checkCluster([...scene, moved(1)], topic(false))).toEqual([]);
     const gone = { node: 1, offset: 9, topic: 'orders', topicId, deleted: true };
     const goes: Observation = { kind: 'topic-committed', ...gone };
-    expect(judgeCluster([...scene, goes, moved(2)], topic(false))).toEqual([]);
-    expect(propertiesOf(judgeCluster([...scene, moved(2)], topic(false)))).toEqual([
+    expect(checkCluster([...scene, goes, moved(2)], topic(false))).toEqual([]);
+    expect(propertiesOf(checkCluster([...scene, moved(2)], topic(false)))).toEqual([
       'retention-safe',
     ]);
-    expect(propertiesOf(judgeCluster([...scene, moved(1)], topic(true)))).toEqual([
+    expect(propertiesOf(checkCluster([...scene, moved(1)], topic(true)))).toEqual([
       'retention-safe',
     ]);
     const asked = (below: number): History => {
@@ -294,10 +294,10 @@ describe('what the cluster shows', () => {
       history.operations.complete(history.operations.invoke(from), 'ok', 1);
       return history;
     };
-    expect(judgeCluster([...scene, moved(1)], topic(true), asked(1))).toEqual([]);
-    const notAsked = judgeCluster([...scene, moved(1)], topic(true), asked(0));
+    expect(checkCluster([...scene, moved(1)], topic(true), asked(1))).toEqual([]);
+    const notAsked = checkCluster([...scene, moved(1)], topic(true), asked(0));
     expect(propertiesOf(notAsked)).toEqual(['retention-safe']);
-    const uncommitted = judgeCluster([...scene, moved(2)], topic(true), asked(5));
+    const uncommitted = checkCluster([...scene, moved(2)], topic(true), asked(5));
     expect(propertiesOf(uncommitted)).toEqual(['retention-safe']);
   });
 
@@ -308,10 +308,10 @@ describe('what the cluster shows', () => {
       appended(2, 0, 1, 99),
       leaderMark(1, 1, 1, [1, 2]),
     ];
-    const violations = judgeCluster([...scene, followerMark(2, 1, 1)]);
+    const violations = checkCluster([...scene, followerMark(2, 1, 1)]);
     expect(propertiesOf(violations)).toEqual(['log-matching']);
     expect(violations[0]!.evidence.map(evidenceInWords).join()).toContain('crc 63');
-    expect(judgeCluster([...scene, followerMark(2, 1, 0)])).toEqual([]);
+    expect(checkCluster([...scene, followerMark(2, 1, 0)])).toEqual([]);
   });
 
   it('metadata-log-matching: a node applied another record', () => {
@@ -341,8 +341,8 @@ describe('what the cluster shows', () => {
       mark(1, 'leader'),
       mark(3, 'follower'),
     ];
-    expect(propertiesOf(judgeCluster(scene(8)))).toEqual(['metadata-log-matching']);
-    expect(judgeCluster(scene(9))).toEqual([]);
+    expect(propertiesOf(checkCluster(scene(8)))).toEqual(['metadata-log-matching']);
+    expect(checkCluster(scene(9))).toEqual([]);
   });
 
   it('leader-completeness: a new leader lacks a committed record, or has another in its place', () => {
@@ -353,9 +353,9 @@ describe('what the cluster shows', () => {
       appended(2, 1, 1),
       leaderMark(1, 1, 2, [1, 2]),
     ];
-    expect(propertiesOf(judgeCluster([...scene, leads(3, 2, 1)]))).toEqual(['leader-completeness']);
-    expect(judgeCluster([...scene, leads(2, 2, 2)])).toEqual([]);
-    expect(propertiesOf(judgeCluster([...scene, appended(3, 1, 1, 55), leads(3, 2, 2)]))).toEqual([
+    expect(propertiesOf(checkCluster([...scene, leads(3, 2, 1)]))).toEqual(['leader-completeness']);
+    expect(checkCluster([...scene, leads(2, 2, 2)])).toEqual([]);
+    expect(propertiesOf(checkCluster([...scene, appended(3, 1, 1, 55), leads(3, 2, 2)]))).toEqual([
       'leader-completeness',
     ]);
   });
@@ -367,8 +367,8 @@ describe('what the cluster shows', () => {
       appended(3, 0, 3),
       leaderMark(2, 3, 1, [2, 3]),
     ];
-    expect(judgeCluster([...scene, leads(1, 2, 0)])).toEqual([]);
-    expect(propertiesOf(judgeCluster([...scene, leads(1, 4, 0)]))).toEqual(['leader-completeness']);
+    expect(checkCluster([...scene, leads(1, 2, 0)])).toEqual([]);
+    expect(propertiesOf(checkCluster([...scene, leads(1, 4, 0)]))).toEqual(['leader-completeness']);
   });
 
   it('candidate-completeness: a member of ISR or ELR lacks a committed record', () => {
@@ -380,12 +380,12 @@ describe('what the cluster shows', () => {
     ];
     const state = { leader: 1, leaderEpoch: 1, partitionEpoch: 1 };
     expect(
-      propertiesOf(judgeCluster([...scene, committed(5, { ...state, isr: [1, 2, 3] })])),
+      propertiesOf(checkCluster([...scene, committed(5, { ...state, isr: [1, 2, 3] })])),
     ).toEqual(['candidate-completeness']);
     expect(
-      propertiesOf(judgeCluster([...scene, committed(5, { ...state, isr: [1], elr: [3] })])),
+      propertiesOf(checkCluster([...scene, committed(5, { ...state, isr: [1], elr: [3] })])),
     ).toEqual(['candidate-completeness']);
-    expect(judgeCluster([...scene, committed(5, { ...state, isr: [1, 2] })])).toEqual([]);
+    expect(checkCluster([...scene, committed(5, { ...state, isr: [1, 2] })])).toEqual([]);
   });
 
   it('candidates that lost writes with their machine are not held to them until they are back', () => {
@@ -401,10 +401,10 @@ describe('what the cluster shows', () => {
     };
     const scene = [leads(1, 1, 0), ...everywhere(0), leaderMark(1, 1, 1, [1, 2, 3]), opened];
     const state = { leader: 1, leaderEpoch: 1, partitionEpoch: 1, isr: [1, 2, 3] };
-    const judge = (last: Observation) =>
-      judgeCluster([...scene, last], guarantees(), new History(), withoutPower);
-    expect(judge(committed(5, state))).toEqual([]);
-    expect(propertiesOf(judge(leads(2, 2, 0)))).toEqual(['leader-completeness']);
+    const decide = (last: Observation) =>
+      checkCluster([...scene, last], guarantees(), new History(), withoutPower);
+    expect(decide(committed(5, state))).toEqual([]);
+    expect(propertiesOf(decide(leads(2, 2, 0)))).toEqual(['leader-completeness']);
   });
 
   it('a replica that got back what it had lost is held to it again', () => {
@@ -413,12 +413,12 @@ describe('what the cluster shows', () => {
     const cut: Observation = { kind: 'log-truncated', ...replica, to: 1, highWatermark: 0 };
     const scene = [leads(1, 1, 0), ...everywhere(0), ...everywhere(1), opened];
     const refetched = [appended(2, 0, 1), appended(2, 1, 1)];
-    const judge = (...rest: Observation[]) =>
-      propertiesOf(judgeCluster([...scene, ...rest], guarantees(), new History(), withoutPower));
+    const decide = (...rest: Observation[]) =>
+      propertiesOf(checkCluster([...scene, ...rest], guarantees(), new History(), withoutPower));
     const mark = leaderMark(1, 1, 2, [1, 2, 3]);
-    expect(judge(mark)).toEqual([]);
-    expect(judge(...refetched, mark)).toEqual([]);
-    expect(judge(...refetched, cut, mark)).toEqual(['high-watermark-replicated']);
+    expect(decide(mark)).toEqual([]);
+    expect(decide(...refetched, mark)).toEqual([]);
+    expect(decide(...refetched, cut, mark)).toEqual(['high-watermark-replicated']);
   });
 
   it("isr-superset: the leader counts on fewer than the controller's ISR", () => {
@@ -433,13 +433,13 @@ describe('what the cluster shows', () => {
       committedIsr: maximalIsr,
       maximalIsr,
     });
-    expect(propertiesOf(judgeCluster([committed(5, state), view([1, 2])]))).toEqual([
+    expect(propertiesOf(checkCluster([committed(5, state), view([1, 2])]))).toEqual([
       'isr-superset',
     ]);
-    expect(judgeCluster([committed(5, state), view([1, 2, 3])])).toEqual([]);
+    expect(checkCluster([committed(5, state), view([1, 2, 3])])).toEqual([]);
     // What one says that was deposed and has not heard of it changes nothing.
     const deposed = view([2, 3], 2, 0);
-    expect(propertiesOf(judgeCluster([view([1, 2]), deposed, committed(5, state)]))).toEqual([
+    expect(propertiesOf(checkCluster([view([1, 2]), deposed, committed(5, state)]))).toEqual([
       'isr-superset',
     ]);
   });
@@ -454,8 +454,8 @@ describe('what the cluster shows', () => {
       highWatermark: 3,
       knowledge,
     });
-    expect(propertiesOf(judgeCluster([cut(2)]))).toEqual(['no-truncation-below-hw']);
-    expect(judgeCluster([cut(3)])).toEqual([]);
+    expect(propertiesOf(checkCluster([cut(2)]))).toEqual(['no-truncation-below-hw']);
+    expect(checkCluster([cut(3)])).toEqual([]);
   });
 
   it('acked-not-lost: no live replica holds an acknowledged record', () => {
@@ -481,9 +481,9 @@ describe('what the cluster shows', () => {
         values: [0],
       });
     read();
-    expect(propertiesOf(judgeCluster([appended(1, 0, 1)], guarantees(), history))).toEqual([
+    expect(propertiesOf(checkCluster([appended(1, 0, 1)], guarantees(), history))).toEqual([
       'acked-not-lost',
     ]);
-    expect(judgeCluster([appended(1, 0, 1), appended(1, 1, 1)], guarantees(), history)).toEqual([]);
+    expect(checkCluster([appended(1, 0, 1), appended(1, 1, 1)], guarantees(), history)).toEqual([]);
   });
 });

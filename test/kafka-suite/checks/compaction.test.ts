@@ -3,12 +3,14 @@ import type { Offset } from '../../../src/base/ids.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { compactionInvariant } from '../../../src/kafka-suite/checks/storage/compaction.ts';
 import type { ClusterLogs } from '../../../src/kafka-suite/model/partition-logs.ts';
-import type { Seen } from '../../../src/kafka-suite/model/seen.ts';
+import type { ClusterEvent } from '../../../src/kafka-suite/model/seen.ts';
 import { CommittedKeys } from '../../../src/kafka-suite/model/stored/committed-keys.ts';
 
 const utf8 = new TextEncoder();
 
-/** One record, `key=value`; without a value it deletes its key; of a transaction: `tx key=value`. */
+/**
+ * One record, `key=value`; without a value it deletes its key; of a transaction: `tx key=value`.
+ */
 function record(offset: Offset, text: string): Uint8Array {
   const transactional = text.startsWith('tx ');
   const [key, value] = text.replace('tx ', '').split('=');
@@ -18,7 +20,7 @@ function record(offset: Offset, text: string): Uint8Array {
   return buildBatch({ records, baseOffset: offset, ...producer });
 }
 
-/** What replicas have in their files, by node and offset, and what a judge says of compactions. */
+/** What replicas have in their files, by node and offset, and what a check says of compactions. */
 class Lab {
   readonly said: string[] = [];
   readonly keys = new CommittedKeys();
@@ -94,8 +96,13 @@ class Lab {
   }
 
   #tell(kind: 'log-compacting' | 'log-compacted', about: object): void {
-    const seen = { id: 0, atUs: 0, boot: 1, observation: { kind, ...about } } as unknown as Seen;
-    (this.#on[kind] as (seen: Seen) => void)(seen);
+    const seen = {
+      id: 0,
+      atUs: 0,
+      boot: 1,
+      observation: { kind, ...about },
+    } as unknown as ClusterEvent;
+    (this.#on[kind] as (seen: ClusterEvent) => void)(seen);
   }
 }
 
@@ -122,7 +129,7 @@ describe('compaction-safe', () => {
     ]);
   });
 
-  it('judges no damaged replica, nor another one for what that has left out', () => {
+  it('checks no damaged replica, nor another one for what that has left out', () => {
     const lab = new Lab(['a=1', 'b=1', 'a=2'], [1, 2]);
     lab.damaged(2);
     expect(lab.compacts(2, 0, 1).compacts(1, 0).said).toEqual([]);

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { Receipt, Statement } from '../../../src/kafka-suite/checks/requests.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import {
   appended,
+  checkCluster,
   committed,
   flushed,
   guarantees,
-  judgeCluster,
   leaderMark,
   metadataLog,
   propertiesOf,
@@ -16,7 +16,7 @@ import {
 
 /** Node 1 is the only voter and leads; brokers 2 and 3 are unfenced, with sessions of 1 s. */
 class Controller {
-  readonly #judge = new Judge([1], guarantees(), {
+  readonly #checks = new Check([1], guarantees(), {
     timeouts: { quorumFetchMs: 500, replicaLagMs: () => 1_000, brokerSessionMs: () => 1_000 },
     momentOf: (_, atUs) => ({ atUs, clockUs: atUs, heldUs: this.#heldUs, slowestRate: 1 }),
   });
@@ -78,7 +78,7 @@ class Controller {
   }
 
   takesUp(api: string, request: object): this {
-    this.#judge.receipts.get(api)!({ atUs: this.#atUs, node: 1, request } as Receipt);
+    this.#checks.onReceive.get(api)!({ atUs: this.#atUs, node: 1, request } as Receipt);
     return this;
   }
 
@@ -88,7 +88,7 @@ class Controller {
     this.takesUp('BrokerHeartbeat', request);
     meanwhile();
     const said = { atUs: this.#atUs, node: 1, request, answer: { errorCode: 0, isFenced: false } };
-    this.#judge.statements.get('BrokerHeartbeat')!(said as Statement);
+    this.#checks.onResponse.get('BrokerHeartbeat')!(said as Statement);
     return this;
   }
 
@@ -99,11 +99,11 @@ class Controller {
   }
 
   get broken(): string[] {
-    return propertiesOf(this.#judge.soFar());
+    return propertiesOf(this.#checks.soFar());
   }
 
   #shows(observation: Observation): this {
-    this.#judge.observe(observation, this.#atUs);
+    this.#checks.observe(observation, this.#atUs);
     return this;
   }
 }
@@ -178,7 +178,7 @@ describe('move-keeps-copies', () => {
       replicas,
       adding,
     }) as Observation;
-  const moved = (...states: Observation[]) => propertiesOf(judgeCluster(states));
+  const moved = (...states: Observation[]) => propertiesOf(checkCluster(states));
 
   it('a copy in sync goes while one that stays is behind', () => {
     expect(moved(state(1, [1, 2, 3], [1, 3]), state(2, [1, 2], [1]))).toEqual([
@@ -196,6 +196,6 @@ it('candidate-completeness: a high watermark passes a replica that is eligible',
   const state = (elr: number[]) =>
     committed(1, { leader: 1, leaderEpoch: 0, partitionEpoch: 1, isr: [1], elr });
   const commits = [appended(1, 0, 0), leaderMark(1, 0, 1, [1])];
-  expect(judgeCluster([state([]), ...commits])).toEqual([]);
-  expect(propertiesOf(judgeCluster([state([2]), ...commits]))).toEqual(['candidate-completeness']);
+  expect(checkCluster([state([]), ...commits])).toEqual([]);
+  expect(propertiesOf(checkCluster([state([2]), ...commits]))).toEqual(['candidate-completeness']);
 });

@@ -5,7 +5,7 @@ import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { Demand, Statement } from '../../../src/kafka-suite/checks/requests.ts';
 import { transactionStatements } from '../../../src/kafka-suite/checks/transactions/responses.ts';
 import { GroupScene, parts, share } from './group-scenes.ts';
-import { appended, judgeCluster, leaderMark, ordersLog, propertiesOf, topicId } from './scenes.ts';
+import { appended, checkCluster, leaderMark, ordersLog, propertiesOf, topicId } from './scenes.ts';
 
 function brokenBy(play: (scene: GroupScene) => void): readonly string[] {
   const scene = new GroupScene();
@@ -13,7 +13,7 @@ function brokenBy(play: (scene: GroupScene) => void): readonly string[] {
   return scene.broken();
 }
 
-describe('answers-what-is-kept', () => {
+describe('responds-after-replication', () => {
   it('a classic member is told its share when a record has it, in that generation', () => {
     const syncs = (memberId: string, generationId: number) =>
       brokenBy((scene) => {
@@ -21,8 +21,8 @@ describe('answers-what-is-kept', () => {
         scene.answers('SyncGroup', { memberId, generationId });
       });
     expect(syncs('a', 1)).toEqual([]);
-    expect(syncs('a', 2)).toEqual(['answers-what-is-kept']);
-    expect(syncs('b', 1)).toEqual(['answers-what-is-kept']);
+    expect(syncs('a', 2)).toEqual(['responds-after-replication']);
+    expect(syncs('b', 1)).toEqual(['responds-after-replication']);
   });
 
   it('a member of KIP-848 is told no epoch beyond its record', () => {
@@ -38,13 +38,13 @@ describe('answers-what-is-kept', () => {
         scene.answers('ConsumerGroupHeartbeat', { memberId: 'a', memberEpoch: 2 }, { memberEpoch });
       });
     expect(hears(3)).toEqual([]);
-    expect(hears(4)).toEqual(['answers-what-is-kept']);
+    expect(hears(4)).toEqual(['responds-after-replication']);
   });
 
   it('a marker is acknowledged when the high watermark has passed it', () => {
     const acknowledgedAt = (highWatermark: number): string[] => {
       const broken: string[] = [];
-      const { on, statements } = transactionStatements(new GroupScene().judge.logs, ({ name }) =>
+      const { on, onResponse } = transactionStatements(new GroupScene().checks.logs, ({ name }) =>
         broken.push(name),
       )[0]!;
       const marker = { partition: 'orders-0', offset: 7, producerId: 1, producerEpoch: 2 };
@@ -53,11 +53,11 @@ describe('answers-what-is-kept', () => {
       const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0 }] }];
       const both = { markers: [{ ...marker, topics }] };
       const said: Statement = { atUs: 0, node: 1, request: both, answer: both };
-      statements!.WriteTxnMarkers!(said as never);
+      onResponse!.WriteTxnMarkers!(said as never);
       return broken;
     };
     expect(acknowledgedAt(8)).toEqual([]);
-    expect(acknowledgedAt(7)).toEqual(['answers-what-is-kept']);
+    expect(acknowledgedAt(7)).toEqual(['responds-after-replication']);
   });
 });
 
@@ -81,7 +81,7 @@ describe('a rebalance', () => {
     expect(broken).toEqual([]);
   });
 
-  it('claims-what-it-got: a member owns as of the generation whose share it was told', () => {
+  it('owned-partitions-match-generation: a member owns as of the generation whose share it was told', () => {
     const claims = (generation: number) =>
       brokenBy((scene) => {
         scene.generation(1, 'range', share('a', parts(0)));
@@ -96,10 +96,10 @@ describe('a rebalance', () => {
         };
         const protocols = [{ metadata: encodeSubscription(owns) }];
         const request = { groupId: 'billing', memberId: 'a', protocolType: 'consumer', protocols };
-        scene.judge.demands.get('JoinGroup')!({ atUs: 9, machine: 'm1', request } as Demand);
+        scene.checks.onRequest.get('JoinGroup')!({ atUs: 9, machine: 'm1', request } as Demand);
       });
     expect(claims(1)).toEqual([]);
-    expect(claims(2)).toEqual(['claims-what-it-got']);
+    expect(claims(2)).toEqual(['owned-partitions-match-generation']);
   });
 
   it('legal-assignment: what a cooperative member still has goes to nobody else', () => {
@@ -127,14 +127,14 @@ describe('a rebalance', () => {
     expect(gives('RoundRobinAssigner', parts(0))).toContain('legal-assignment');
   });
 
-  it('fences-the-stale: who joins with epoch 0 is not fenced', () => {
+  it('stale-requests-fenced: who joins with epoch 0 is not fenced', () => {
     const refusal = { errorCode: errorCode.fencedMemberEpoch };
     const fences = (memberEpoch: number) =>
       brokenBy((scene) =>
         scene.answers('ConsumerGroupHeartbeat', { memberId: 'a', memberEpoch }, refusal),
       );
     expect(fences(2)).toEqual([]);
-    expect(fences(0)).toEqual(['fences-the-stale']);
+    expect(fences(0)).toEqual(['stale-requests-fenced']);
   });
 });
 
@@ -188,7 +188,7 @@ describe('the steps of a transactional id', () => {
   ];
   // These scenes have no requests.
   const broken = (...all: Observation[]) =>
-    propertiesOf(judgeCluster(all)).filter((name) => name !== 'transaction-change-has-cause');
+    propertiesOf(checkCluster(all)).filter((name) => name !== 'transaction-change-has-cause');
   const [open, prepared] = [state('Ongoing'), state('PrepareCommit')];
 
   it('follow each other, and the last one the markers', () => {
@@ -201,8 +201,8 @@ describe('the steps of a transactional id', () => {
     ['a partition is lost', state('PrepareCommit', { partitions: [] })],
     ['the epoch falls', state('PrepareCommit', { producerEpoch: 1 })],
     ['it expires before its markers', state('Dead', { producerId: -1 })],
-  ])('transaction-goes-on: %s', (_, next) => {
-    expect(broken(open, prepared, next)).toEqual(['transaction-goes-on']);
+  ])('legal-transaction-transitions: %s', (_, next) => {
+    expect(broken(open, prepared, next)).toEqual(['legal-transaction-transitions']);
   });
 
   it('end where it expires, once its transaction is complete', () => {
@@ -214,10 +214,10 @@ describe('the steps of a transactional id', () => {
     expect(broken(prepared, state('Ongoing', { leaderEpoch: 0 }))).toEqual([]);
   });
 
-  it('complete-when-marked: the marker is missing, or not replicated, and the topic is there', () => {
+  it('completes-after-markers: the marker is missing, or not replicated, and the topic is there', () => {
     const complete = state('CompleteCommit');
-    expect(broken(prepared, complete)).toEqual(['complete-when-marked']);
-    expect(broken(prepared, ...marked.slice(0, 2), complete)).toEqual(['complete-when-marked']);
+    expect(broken(prepared, complete)).toEqual(['completes-after-markers']);
+    expect(broken(prepared, ...marked.slice(0, 2), complete)).toEqual(['completes-after-markers']);
     const gone = { node: 1, offset: 9, topic: 'orders', topicId, deleted: true };
     expect(broken(prepared, { kind: 'topic-committed', ...gone }, complete)).toEqual([]);
   });
@@ -241,10 +241,10 @@ describe('the records of a group', () => {
   /** Of two records the first is replicated. */
   const broken = (...told: Observation[]): string[] => {
     const written = [appended(1, 0, 0), appended(1, 1, 0), leaderMark(1, 0, 1, [1])];
-    return propertiesOf(judgeCluster([...written.map((one) => ({ ...one, ...log })), ...told]));
+    return propertiesOf(checkCluster([...written.map((one) => ({ ...one, ...log })), ...told]));
   };
 
-  it('answers-what-is-kept: a coordinator goes by one that is not replicated, or has loaded it', () => {
+  it('responds-after-replication: a coordinator goes by one that is not replicated, or has loaded it', () => {
     const loaded = (end: number): Observation => ({
       kind: 'groups-loaded',
       ...where,
@@ -252,8 +252,8 @@ describe('the records of a group', () => {
       groups: 0,
     });
     expect(broken(assigned(), loaded(1))).toEqual([]);
-    expect(broken(assigned({ at: 1 }))).toEqual(['answers-what-is-kept']);
-    expect(broken(loaded(2))).toEqual(['answers-what-is-kept']);
+    expect(broken(assigned({ at: 1 }))).toEqual(['responds-after-replication']);
+    expect(broken(loaded(2))).toEqual(['responds-after-replication']);
   });
 
   it('loaded-as-written: what a member has yet to give up was not stored', () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import {
   appended,
-  judgeCluster,
+  checkCluster,
   nothingKnown as knowledge,
   leads,
   ordersLog,
@@ -39,30 +39,32 @@ describe('what a follower does with its log', () => {
 
   it('is right where it cuts what differs, and copies from there', () => {
     const scene = [...parted, appended(1, 2, 3), cut(2, 1), appended(2, 1, 3), appended(2, 2, 3)];
-    expect(judgeCluster(scene)).toEqual([]);
+    expect(checkCluster(scene)).toEqual([]);
   });
 
-  it('copies-its-leader: it goes on behind a record that its leader does not have', () => {
+  it('follower-matches-leader: it goes on behind a record that its leader does not have', () => {
     const scene = [...parted, appended(1, 2, 3), appended(2, 2, 3)];
-    expect(propertiesOf(judgeCluster(scene))).toEqual(['copies-its-leader']);
+    expect(propertiesOf(checkCluster(scene))).toEqual(['follower-matches-leader']);
   });
 
-  it('copies-its-leader: it appends what its leader has not got there', () => {
+  it('follower-matches-leader: it appends what its leader has not got there', () => {
     const scene = [...parted, cut(2, 1), appended(2, 1, 3, 55)];
-    expect(propertiesOf(judgeCluster(scene))).toEqual(['copies-its-leader']);
+    expect(propertiesOf(checkCluster(scene))).toEqual(['follower-matches-leader']);
   });
 
   it('says nothing where the leader itself has lost records since it leads', () => {
     const scene = [...parted, cut(1, 1), cut(2, 1), appended(2, 1, 3)];
-    expect(judgeCluster(scene)).toEqual([]);
+    expect(checkCluster(scene)).toEqual([]);
   });
 
-  it('cuts-what-differs: it cuts what its leader has too', () => {
-    expect(propertiesOf(judgeCluster([...parted, cut(2, 0)]))).toEqual(['cuts-what-differs']);
-    expect(judgeCluster([...parted, cut(2, 1)])).toEqual([]);
+  it('truncates-only-divergent: it cuts what its leader has too', () => {
+    expect(propertiesOf(checkCluster([...parted, cut(2, 0)]))).toEqual([
+      'truncates-only-divergent',
+    ]);
+    expect(checkCluster([...parted, cut(2, 1)])).toEqual([]);
   });
 
   it('a cut by the late answer of a former leader is right, whatever that one copied since', () => {
-    expect(judgeCluster([...parted, follows(1, 3, 4), cut(2, 0)])).toEqual([]);
+    expect(checkCluster([...parted, follows(1, 3, 4), cut(2, 0)])).toEqual([]);
   });
 });

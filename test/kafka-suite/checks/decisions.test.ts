@@ -217,7 +217,7 @@ describe('legal-partition-change', () => {
     [{ isr: [1, 3] }, false],
     [{ isr: [1, 2], replicas: [1, 2], leaderEpoch: 6 }, true],
     [{ isr: [1, 2], replicas: [1, 2] }, false],
-  ])('judges %j as %s', (change, expected) => {
+  ])('checks %j as %s', (change, expected) => {
     const isr = [1, 2, 3];
     expect(isLegal(new Controller({ isr }).changes({ isr, ...change }))).toBe(expected);
   });
@@ -232,7 +232,7 @@ describe('broker-reports-its-state', () => {
   const wrong = ['broker-reports-its-state'];
   const reports = (...offsets: number[]) => {
     const stage = new Stage();
-    stage.judge.started(1, null);
+    stage.checks.started(1, null);
     stage.shows({ kind: 'metadata-applied', node: 1, offset: 9 });
     for (const currentMetadataOffset of offsets)
       stage.sends('BrokerHeartbeat', { brokerId: 1, brokerEpoch: 7, currentMetadataOffset });
@@ -250,11 +250,11 @@ describe('broker-reports-its-state', () => {
     ['killed', 7, 0, wrong],
     ['killed', 7, 1, ['damaged-disk']],
   ] as const)(
-    'judges a process that %s, epoch %i and %i damages',
+    'checks a process that %s, epoch %i and %i damages',
     (end, previousBrokerEpoch, damages, found) => {
       const stage = reports(9);
       stage.disk.damages = damages;
-      stage.judge.started(1, end);
+      stage.checks.started(1, end);
       expect(stage.sends('BrokerRegistration', { brokerId: 1, previousBrokerEpoch }).found).toEqual(
         found,
       );

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { appended, guarantees, ordersLog, propertiesOf, Scene, topicId } from './scenes.ts';
 
 /** Before and after all that a scene's clients do. */
@@ -16,13 +16,13 @@ const deletion: Observation = {
 };
 
 /** The log has three records, and then `event` happens. */
-function judged(scene: Scene, event?: Observation, atUs = earlyUs) {
-  const judge = new Judge([1], guarantees());
-  for (const offset of [0, 1, 2]) judge.observe(appended(1, offset, 0), 0);
-  if (event !== undefined) judge.observe(event, atUs);
-  const found = propertiesOf(judge.conclude(scene.history, () => true, 1_000_000));
+function checked(scene: Scene, event?: Observation, atUs = earlyUs) {
+  const checks = new Check([1], guarantees());
+  for (const offset of [0, 1, 2]) checks.observe(appended(1, offset, 0), 0);
+  if (event !== undefined) checks.observe(event, atUs);
+  const found = propertiesOf(checks.conclude(scene.history, () => true, 1_000_000));
   // No settings of this scene allow a deletion.
-  return { found: found.filter((name) => name !== 'retention-safe'), rules: judge.rules };
+  return { found: found.filter((name) => name !== 'retention-safe'), rules: checks.rules };
 }
 
 /** Values 0 to 2 are acknowledged at those offsets. Each further consumer polls these offsets. */
@@ -37,51 +37,51 @@ function polling(...consumers: number[][]): Scene {
 describe('the excuse record-removed', () => {
   it('covers a skipped record only if it was deleted before the poll', () => {
     const scene = polling([0, 1, 2], [0, 2]);
-    expect(judged(scene, startsAt(2))).toEqual({
+    expect(checked(scene, startsAt(2))).toEqual({
       found: [],
       rules: expect.arrayContaining(['record-removed']),
     });
-    expect(judged(scene, startsAt(2), lateUs).found).toEqual(['poll-skip']);
+    expect(checked(scene, startsAt(2), lateUs).found).toEqual(['poll-skip']);
   });
 
   it('covers an unread record, unless another one was read at its offset', () => {
     const scene = polling([2]);
-    expect(judged(scene, startsAt(2))).toEqual({ found: [], rules: ['record-removed'] });
+    expect(checked(scene, startsAt(2))).toEqual({ found: [], rules: ['record-removed'] });
     scene.read([[1, scene.failed('info').value]], 1);
-    expect(judged(scene, startsAt(2), lateUs).found).toEqual(['lost-write']);
+    expect(checked(scene, startsAt(2), lateUs).found).toEqual(['lost-write']);
   });
 });
 
 describe('the excuse topic-deleted', () => {
   it('covers unread records', () => {
-    expect(judged(polling([0]), deletion)).toEqual({ found: [], rules: ['topic-deleted'] });
-    expect(judged(polling([0])).found).toEqual(['unseen']);
+    expect(checked(polling([0]), deletion)).toEqual({ found: [], rules: ['topic-deleted'] });
+    expect(checked(polling([0])).found).toEqual(['unseen']);
   });
 
   it('covers a step back only after the deletion', () => {
     const scene = polling([0, 1, 2, 1]);
-    expect(judged(scene, deletion)).toEqual({ found: [], rules: ['topic-deleted'] });
-    expect(judged(scene, deletion, lateUs).found).toEqual(['nonmonotonic-poll']);
+    expect(checked(scene, deletion)).toEqual({ found: [], rules: ['topic-deleted'] });
+    expect(checked(scene, deletion, lateUs).found).toEqual(['nonmonotonic-poll']);
   });
 });
 
 it('the excuse position-out-of-range covers a step back from a position that was deleted', () => {
   const scene = polling([0, 1, 2], [1, 0]);
-  const { found, rules } = judged(scene, startsAt(3));
+  const { found, rules } = checked(scene, startsAt(3));
   expect(found).toEqual([]);
   expect(rules).toContain('position-out-of-range');
-  expect(judged(scene, startsAt(2)).found).toEqual(['nonmonotonic-poll']);
-  expect(judged(scene, startsAt(3), lateUs).found).toEqual(['nonmonotonic-poll']);
+  expect(checked(scene, startsAt(2)).found).toEqual(['nonmonotonic-poll']);
+  expect(checked(scene, startsAt(3), lateUs).found).toEqual(['nonmonotonic-poll']);
 });
 
 it('the excuse producer-state-deleted covers a duplicate of a record that was deleted', () => {
   const scene = new Scene();
   const { value } = scene.acked(0);
   for (const offset of [0, 1]) scene.read([[offset, value]]);
-  const { found, rules } = judged(scene, startsAt(1));
+  const { found, rules } = checked(scene, startsAt(1));
   expect(found).toEqual([]);
   expect(rules).toContain('producer-state-deleted');
-  expect(judged(scene, startsAt(1), lateUs).found).toEqual(['duplicate']);
+  expect(checked(scene, startsAt(1), lateUs).found).toEqual(['duplicate']);
 });
 
 it('the excuse retried-in-new-topic covers a send that the old topic did not acknowledge', () => {
@@ -91,8 +91,8 @@ it('the excuse retried-in-new-topic covers a send that the old topic did not ack
     scene.read([[0, value]]);
     const [poll] = scene.history.polls;
     scene.history.poll({ ...poll!, partition: 'orders-0#2' });
-    return judged(scene, deletion);
+    return checked(scene, deletion);
   };
   expect(inBoth(false)).toEqual({ found: [], rules: ['retried-in-new-topic'] });
-  expect(inBoth(true).found).toEqual(['deleted-returns']);
+  expect(inBoth(true).found).toEqual(['deleted-data-returned']);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { ProcessEnd } from '../../../src/sim/machine.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import {
   committed,
   guarantees,
@@ -33,17 +33,17 @@ const allUp = [1, 2, 3].map((node) => broker(node, node, {}));
 const returned = (end: ProcessEnd) => ({ node: 3, end, life: 'second' });
 type Step = Observation | ReturnType<typeof returned>;
 
-function judged(steps: readonly Step[]): string[] {
-  const judge = new Judge([1, 2, 3], guarantees());
+function checked(steps: readonly Step[]): string[] {
+  const checks = new Check([1, 2, 3], guarantees());
   for (const step of steps) {
-    if ('kind' in step) judge.observe(step, 0);
+    if ('kind' in step) checks.observe(step, 0);
     else {
-      judge.started(step.node, step.end);
+      checks.started(step.node, step.end);
       const incarnationId = `${step.node}-${step.life}`;
-      judge.observe({ kind: 'broker-begun', node: step.node, incarnationId }, 0);
+      checks.observe({ kind: 'broker-begun', node: step.node, incarnationId }, 0);
     }
   }
-  return propertiesOf(judge.soFar());
+  return propertiesOf(checks.soFar());
 }
 
 const opened: Observation = {
@@ -61,26 +61,30 @@ describe('who may be in an ISR', () => {
   const without = committed(11, { ...state, partitionEpoch: 2, isr: [1, 2] });
 
   it('are brokers that are up; one that is fenced leaves first', () => {
-    expect(judged([...allUp, full, without, broker(12, 3, { fenced: true })])).toEqual([]);
+    expect(checked([...allUp, full, without, broker(12, 3, { fenced: true })])).toEqual([]);
   });
 
-  it('in-sync-lives: a fenced broker stays in the ISR', () => {
-    expect(judged([...allUp, full, broker(12, 3, { fenced: true })])).toEqual(['in-sync-lives']);
+  it('no-fenced-broker-in-isr: a fenced broker stays in the ISR', () => {
+    expect(checked([...allUp, full, broker(12, 3, { fenced: true })])).toEqual([
+      'no-fenced-broker-in-isr',
+    ]);
   });
 
-  it('in-sync-lives: a broker that is fenced, or shuts down, comes into the ISR', () => {
+  it('no-fenced-broker-in-isr: a broker that is fenced, or shuts down, comes into the ISR', () => {
     const back = committed(13, { ...state, partitionEpoch: 3, isr: [1, 2, 3] });
     for (const is of [{ fenced: true }, { stops: true }])
-      expect(judged([...allUp, full, without, broker(12, 3, is), back])).toEqual(['in-sync-lives']);
+      expect(checked([...allUp, full, without, broker(12, 3, is), back])).toEqual([
+        'no-fenced-broker-in-isr',
+      ]);
   });
 
-  it('unclean-return-noticed: who was killed returns, and is still eligible', () => {
+  it('unclean-restart-detected: who was killed returns, and is still eligible', () => {
     const eligible = committed(11, { ...state, partitionEpoch: 2, isr: [1, 2], elr: [3] });
     const again = broker(12, 3, { fenced: true, life: 'second' });
     const scene = (end: ProcessEnd, left = eligible) =>
-      judged([...allUp, full, opened, left, returned(end), again]);
-    expect(scene('killed')).toEqual(['unclean-return-noticed']);
-    expect(scene('failed')).toEqual(['unclean-return-noticed']);
+      checked([...allUp, full, opened, left, returned(end), again]);
+    expect(scene('killed')).toEqual(['unclean-restart-detected']);
+    expect(scene('failed')).toEqual(['unclean-restart-detected']);
     expect(scene('exited')).toEqual([]);
     expect(scene('killed', without)).toEqual([]);
   });
@@ -90,6 +94,6 @@ describe('who may be in an ISR', () => {
     const third = { ...returned('killed'), life: 'third' };
     const again = broker(12, 3, { fenced: true, life: 'third' });
     const steps = [...allUp, full, opened, eligible, returned('exited'), third, again];
-    expect(judged(steps)).toEqual([]);
+    expect(checked(steps)).toEqual([]);
   });
 });

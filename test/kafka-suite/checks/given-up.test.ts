@@ -4,9 +4,9 @@ import type { Observation } from '../../../src/kafka/observation.ts';
 import type { Checker } from '../../../src/kafka-suite/checks/contract.ts';
 import { property } from '../../../src/kafka-suite/checks/property.ts';
 import { leaderCompleteness } from '../../../src/kafka-suite/checks/replication/properties.ts';
-import type { Pledge } from '../../../src/kafka-suite/config/guarantees.ts';
+import type { Applicability } from '../../../src/kafka-suite/config/guarantees.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import {
   appended,
   committed,
@@ -69,7 +69,7 @@ describe('an unclean election', () => {
     const isGuaranteed = (...changes: Observation[]): boolean =>
       stage
         .shows(...changes)
-        .judge.promises.isGuaranteed(leaderCompleteness, { partition: 'orders-0' });
+        .checks.promises.isGuaranteed(leaderCompleteness, { partition: 'orders-0' });
     expect([
       isGuaranteed(),
       isGuaranteed(enabled),
@@ -81,13 +81,13 @@ describe('an unclean election', () => {
     const own = partitionOfKey('billing', 2);
     const isGuaranteed = (index: number): boolean => {
       const topic = '__consumer_offsets';
-      const { judge } = new Stage().shows(
+      const { checks } = new Stage().shows(
         ...[0, 1].map((at) => elected(at, 1, 'none', `${topic}-${at}`)),
         ...[sets(2, unclean, 'true', topic), elected(3, 2, 'unclean', `${topic}-${index}`)],
         sets(4, unclean, 'false', topic),
       );
-      const property = { name: 'of-groups', pledge: 'groups-stay' };
-      return judge.promises.isGuaranteed(property, { group: 'billing' });
+      const property = { name: 'of-groups', appliesWhen: 'groups-stay' };
+      return checks.promises.isGuaranteed(property, { group: 'billing' });
     };
     expect([own, 1 - own].map(isGuaranteed)).toEqual([false, true]);
   });
@@ -130,15 +130,15 @@ describe("a guarantee that an administrator's change gives", () => {
 });
 
 it('a custom property of the whole cluster keeps the conditions of its guarantee', () => {
-  const found = (appliesWhen: Pledge, ...observations: Observation[]): string[] => {
+  const found = (appliesWhen: Applicability, ...observations: Observation[]): string[] => {
     const own = property({ name: 'own', sentence: 'it broke', appliesWhen, say: () => 'it broke' });
     const check: Checker = (_, report) =>
       report(own, { about: {}, atUs: 1, partition: null, evidence: [{ is: 'text', text: '' }] });
-    const judge = new Judge([1], guarantees({ acks: 1 }), {
+    const checks = new Check([1], guarantees({ acks: 1 }), {
       own: { properties: [own], checkers: [check], invariants: [] },
     });
-    for (const one of observations) judge.observe(one, 0);
-    return [...propertiesOf(judge.conclude(new History(), () => true, 1)), ...judge.rules];
+    for (const one of observations) checks.observe(one, 0);
+    return [...propertiesOf(checks.conclude(new History(), () => true, 1)), ...checks.rules];
   };
   const first = elected(1, 1, 'none');
   expect(found('synced-first')).toEqual(['flush.messages>1']);

@@ -94,14 +94,14 @@ describe('no-early-eviction', () => {
   it.each([
     [0, true],
     [3, false],
-  ])('judges a removal written %i epochs before the load: %s', (epochs, isJudged) => {
+  ])('checks a removal written %i epochs before the load: %s', (epochs, isChecked) => {
     const scene = new Classic();
     // Every third epoch is on the same node.
     scene.leaderEpoch += 2;
     scene.loads([]).rebalances(2, 'a', 'b');
     scene.leaderEpoch -= epochs;
     scene.generation(3, 'range', share('b', parts(0, 1)));
-    expect(scene.beats('b', 0, 3).broken().includes('no-early-eviction')).toBe(isJudged);
+    expect(scene.beats('b', 0, 3).broken().includes('no-early-eviction')).toBe(isChecked);
   });
 
   it('allows it after a whole rebalance timeout without a join', () => {
@@ -161,7 +161,7 @@ describe('evicted-in-time', () => {
       const scene = new Classic();
       const respond = scene.receives('Heartbeat', { memberId: 'a', generationId: 1 });
       meanwhile(scene);
-      return scene.judge.skipsIn(respond);
+      return scene.checks.skipsIn(respond);
     };
     expect(skips((scene) => scene.loads([]).loads([]).loads([]))).toEqual(['coordinator-reloaded']);
     expect(skips(() => {})).toEqual([]);
@@ -198,7 +198,7 @@ it('no-false-fencing: excused only while a KIP-848 heartbeat may have converted 
       scene.receives('ConsumerGroupHeartbeat', { memberId: 'c', memberEpoch: 0, ...terms }),
       scene,
     );
-    return [...scene.beats('a', illegalGeneration).broken(), ...scene.judge.rules];
+    return [...scene.beats('a', illegalGeneration).broken(), ...scene.checks.rules];
   };
   const timedOut = { errorCode: errorCode.coordinatorNotAvailable };
   expect(after(() => {})).toEqual(['conversion-uncommitted']);
@@ -236,7 +236,7 @@ it.each([
       }
       return [
         ...scene.broken().filter((name) => name === 'no-false-fencing'),
-        ...scene.judge.rules,
+        ...scene.checks.rules,
       ];
     };
     expect([after('c'), after('d')]).toEqual([['heartbeat-unanswered'], ['no-false-fencing']]);

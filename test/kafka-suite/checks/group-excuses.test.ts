@@ -279,7 +279,7 @@ it('commit-failed needs an attempt to commit all that was received', () => {
     return scene.outcome();
   };
   expect(givesUp(3)).toEqual(['commit-failed']);
-  expect(givesUp(2)).toEqual(['gives-up-committed']);
+  expect(givesUp(2)).toEqual(['commits-before-revoking']);
 });
 
 it('later-commit-wins excuses only a transaction', () => {
@@ -317,7 +317,7 @@ function lossIn(scene: GroupScene, stay: Stay, latencyUs = 100): unknown[] {
   scene.owns(stay, 'a', 'lost');
   const found: unknown[] = [];
   watchClosing({
-    ...{ history: scene.history, model: scene.judge.model, world: { now: scene.nowUs } },
+    ...{ history: scene.history, model: scene.checks.model, world: { now: scene.nowUs } },
     ...{ plan: { workload: {} }, times: { calmUs: 0 } },
     scenario: { network: { latencyUs, jitterUs: 100, tailPpm: 0 } },
     report: ({ name }, { excusedBy }) => found.push(excusedBy?.name ?? name),
@@ -371,7 +371,11 @@ it('member-stalled excuses a close without leaving only after a long poll', () =
     scene.reads(stay, 0);
     const found: unknown[] = [];
     const checkClosing = watchClosing({
-      ...{ history: scene.history, model: scene.judge.model, world: { now: scene.pass(ms).nowUs } },
+      ...{
+        history: scene.history,
+        model: scene.checks.model,
+        world: { now: scene.pass(ms).nowUs },
+      },
       ...{ plan: { workload: {} }, times: { calmUs: 0 } },
       scenario: { network: { latencyUs: 100, jitterUs: 100, tailPpm: 0 } },
       report: ({ name }, { excusedBy }) => found.push(excusedBy?.name ?? name),

@@ -6,7 +6,7 @@ import type { StatedApi, Statement } from '../../../src/kafka-suite/checks/reque
 import type { GroupGuarantees } from '../../../src/kafka-suite/config/guarantees.ts';
 import type { OwnershipChange, Stay } from '../../../src/kafka-suite/history/groups.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { appended, guarantees, propertiesOf } from './scenes.ts';
 
 const group = 'billing';
@@ -48,7 +48,7 @@ export const parts = (...indexes: number[]): string[] => indexes.map((each) => `
 
 export class GroupScene {
   readonly history = new History();
-  readonly judge: Judge;
+  readonly checks: Check;
   /** The kind of fault that affects every client throughout. */
   fault: string | null = null;
   leaderEpoch = 0;
@@ -59,7 +59,7 @@ export class GroupScene {
   constructor(promised: Partial<GroupGuarantees> = {}) {
     const given = { commits: 'after', reset: 'earliest', ...promised } as GroupGuarantees;
     const groups = new Map(Object.keys(promised).length > 0 ? [[group, given]] : []);
-    this.judge = new Judge([1, 2, 3], guarantees({ groups }), {
+    this.checks = new Check([1, 2, 3], guarantees({ groups }), {
       momentOf: (_, atUs) => ({ atUs, clockUs: atUs, heldUs: this.#heldUs, slowestRate: 1 }),
     });
   }
@@ -77,10 +77,10 @@ export class GroupScene {
     peer = 'm1:1',
   ): (answer?: object) => this {
     const request = { groupId: group, groupInstanceId: null, ...fields };
-    this.judge.receipts.get(api)({ atUs: this.#tick(), node, peer, request });
+    this.checks.onReceive.get(api)({ atUs: this.#tick(), node, peer, request });
     return (answer = {}) => {
       const said = { request, answer: { errorCode: 0, ...answer } };
-      this.judge.statements.get(api)({ atUs: this.#tick(), node, ...said });
+      this.checks.onResponse.get(api)({ atUs: this.#tick(), node, ...said });
       return this;
     };
   }
@@ -122,7 +122,7 @@ export class GroupScene {
   retains(start: number): this {
     const { topicId } = appended(1, 0, 0) as { topicId: string };
     const moved = { kind: 'log-start-moved', node: 1, partition: 'orders-0', topicId, start };
-    this.judge.observe({ ...moved, nowMs: 0 } as Observation, this.#tick());
+    this.checks.observe({ ...moved, nowMs: 0 } as Observation, this.#tick());
     return this;
   }
 
@@ -140,7 +140,7 @@ export class GroupScene {
   /** The violated properties, and the excuses that were used. */
   outcome(): string[] {
     // The scene has no segments or high watermark that would justify `retains`.
-    return [...this.broken().filter((name) => name !== 'retention-safe'), ...this.judge.rules];
+    return [...this.broken().filter((name) => name !== 'retention-safe'), ...this.checks.rules];
   }
 
   get nowUs(): number {
@@ -167,7 +167,7 @@ export class GroupScene {
   /** Node 1 answers a request about the group; with success, unless the answer says otherwise. */
   answers(api: StatedApi, request: object, answer: object = {}): this {
     const said = { request: { groupId: group, ...request }, answer: { errorCode: 0, ...answer } };
-    this.judge.statements.get(api)!({ atUs: this.#tick(), node: 1, ...said } as Statement);
+    this.checks.onResponse.get(api)!({ atUs: this.#tick(), node: 1, ...said } as Statement);
     return this;
   }
 
@@ -217,7 +217,7 @@ export class GroupScene {
 
   deletes(topic: string, topicId: string): this {
     const seen = { kind: 'topic-committed', topic, topicId, deleted: true };
-    this.judge.observe(seen as Observation, this.#tick());
+    this.checks.observe(seen as Observation, this.#tick());
     return this;
   }
 
@@ -307,7 +307,7 @@ export class GroupScene {
         invokedUs: this.#tick(),
       });
       this.history.acknowledge(send, this.#tick(), 'orders-0', offset);
-      this.judge.observe(appended(1, offset, 0), this.#nowUs);
+      this.checks.observe(appended(1, offset, 0), this.#nowUs);
     }
   }
 
@@ -323,10 +323,10 @@ export class GroupScene {
       offsets: this.history.sends.map(({ offset }) => offset),
       values: this.history.sends.map(({ value }) => value),
     });
-    const wasStruck: Case['wasStruck'] = (_, __, ___, kinds) =>
+    const wasAffected: Case['wasAffected'] = (_, __, ___, kinds) =>
       this.fault !== null && (kinds?.includes(this.fault) ?? true);
     return propertiesOf(
-      this.judge.conclude(this.history, () => true, this.#tick(), new Map(), wasStruck),
+      this.checks.conclude(this.history, () => true, this.#tick(), new Map(), wasAffected),
     );
   }
 
@@ -338,6 +338,6 @@ export class GroupScene {
   #observe(observation: GroupObservation): void {
     const { leaderEpoch, node } = this;
     const seen = { ...observation, node, coordinator, leaderEpoch } as GroupObservation;
-    this.judge.observe(seen, this.#tick());
+    this.checks.observe(seen, this.#tick());
   }
 }

@@ -208,7 +208,7 @@ describe('what a member reads', () => {
     expect(reading(3, 4).broken()).toEqual(['no-reprocessing-past-commit']);
   });
 
-  it('gives-up-committed: who commits by itself leaves nothing to be done twice', () => {
+  it('commits-before-revoking: who commits by itself leaves nothing to be done twice', () => {
     const givesUp = (commitsItself: boolean, ...committed: readonly number[]): string[] => {
       const scene = new GroupScene();
       scene.records(6);
@@ -221,12 +221,12 @@ describe('what a member reads', () => {
       return scene.broken();
     };
     expect(givesUp(true, 3)).toEqual([]);
-    expect(givesUp(true, 3, 2)).toEqual(['gives-up-committed']);
-    expect(givesUp(true)).toEqual(['gives-up-committed']);
+    expect(givesUp(true, 3, 2)).toEqual(['commits-before-revoking']);
+    expect(givesUp(true)).toEqual(['commits-before-revoking']);
     expect(givesUp(false, 2)).toEqual([]);
   });
 
-  it('gives-up-committed: what retention has overtaken nobody can do twice', () => {
+  it('commits-before-revoking: what retention has overtaken nobody can do twice', () => {
     const scene = new GroupScene();
     scene.records(6);
     const stay = scene.stay('m1', null, true);
@@ -234,7 +234,7 @@ describe('what a member reads', () => {
     scene.reads(stay, 0, 1, 2);
     scene.retains(4);
     scene.owns(stay, 'a', 'revoked');
-    expect(scene.broken()).not.toContain('gives-up-committed');
+    expect(scene.broken()).not.toContain('commits-before-revoking');
   });
 
   it('no-commit-past-read: commits no record that it was not given', () => {
@@ -473,7 +473,7 @@ describe('what is shared out', () => {
     expect(scene.broken()).toEqual([]);
   });
 
-  it('cooperative-sticky is judged when it holds nothing back', () => {
+  it('cooperative-sticky is checked when it holds nothing back', () => {
     const had = { owned: parts(0, 1, 2, 3), ownedSince: 1 };
     expect(shared('cooperative-sticky', ['a', parts(0, 1), had], ['b', []])).toEqual([]);
     expect(shared('cooperative-sticky', ['a', parts(0, 1, 2)], ['b', []])).toEqual(['balanced']);
@@ -564,7 +564,7 @@ describe('how it ends', () => {
     const beliefs = new Beliefs(groups);
     const obstacle = () => {
       beliefs.advance();
-      const logs = scene.judge.groups;
+      const logs = scene.checks.groups;
       return obstacleToRest(groups, { beliefs, logs, partitionsOf: () => parts(0) })?.obstacle;
     };
     const stay = scene.stay('m1');

@@ -4,7 +4,7 @@ import { Impairments } from '../../../src/kafka-suite/model/impairments.ts';
 import { boot, plainWorld } from '../../sim/support.ts';
 import { LogLab, newestSegment } from './log-lab.ts';
 
-const roster = { nodes: ['b1', 'b2'], machineOf: (node) => `b${node}` };
+const topology = { nodes: ['b1', 'b2'], machineOf: (node) => `b${node}` };
 
 describe('the periods of faults', () => {
   const on = (machine, count) => [{ machine, effect: { count } }];
@@ -12,12 +12,12 @@ describe('the periods of faults', () => {
     plan: { faults: [{ durationMs: 1_000 }, { durationMs: 9_000 }, { durationMs: 9_000 }] },
     times: { healingUs: 5e6 },
     faultReports: () => [
-      { id: 0, kind: 'pause', at: 1_000, struck: on('b1', 1) },
-      { id: 1, kind: 'full-disk', at: 4_000, struck: on('b2', 0) },
-      { id: 2, kind: 'crash', at: -1, struck: [] },
+      { id: 0, kind: 'pause', at: 1_000, affected: on('b1', 1) },
+      { id: 1, kind: 'full-disk', at: 4_000, affected: on('b2', 0) },
+      { id: 2, kind: 'crash', at: -1, affected: [] },
     ],
   };
-  const impairments = new Impairments(trial, roster);
+  const impairments = new Impairments(trial, topology);
   const { hadFault } = impairments;
 
   it('cover one machine, kind and time', () => {
@@ -38,12 +38,12 @@ describe('the periods of faults', () => {
 
 it('a moment counts the time for which that node was paused', async () => {
   const world = plainWorld();
-  for (const name of roster.nodes) await boot(world, name);
+  for (const name of topology.nodes) await boot(world, name);
   world.machine('b1').pause();
   await world.runUntil(world.now + 2e6);
   world.machine('b1').resume();
   await world.runUntil(world.now + 1e6);
-  const { momentOf } = new Impairments({ world }, roster);
+  const { momentOf } = new Impairments({ world }, topology);
   expect([1, 2].map((node) => momentOf(node, world.now).heldUs)).toEqual([2e6, 0]);
 });
 

@@ -58,8 +58,8 @@ describe('batch-judged-by-sequence', () => {
   it('allows the acknowledgement of a batch without a producer only where it is compacted', () => {
     const retry = (compactedBelow) => {
       const stage = leader().shows(appended(1, 6, 0));
-      Object.assign(stage.judge.logs.partition('orders-0', topicId), { compactedBelow });
-      return [...stage.judge.skipsIn(() => produce(stage, batchOf(5), 0, 6)), ...stage.found];
+      Object.assign(stage.checks.logs.partition('orders-0', topicId), { compactedBelow });
+      return [...stage.checks.skipsIn(() => produce(stage, batchOf(5), 0, 6)), ...stage.found];
     };
     expect([retry(7), retry(6)]).toEqual([['batch-removed'], [wrong]]);
   });
@@ -67,7 +67,7 @@ describe('batch-judged-by-sequence', () => {
   it('skips a decision only if the log was truncated while the request waited', () => {
     const truncates = (stage) => stage.shows({ ...opened(1), kind: 'log-truncated', to: 6 });
     const acknowledges = (stage, meanwhile) => [
-      ...stage.judge.skipsIn(() => produce(stage, batchOf(6), 0, 2, meanwhile)),
+      ...stage.checks.skipsIn(() => produce(stage, batchOf(6), 0, 2, meanwhile)),
       ...stage.found.filter((name) => name === wrong),
     ];
     // The stage has no disks, so the files after the truncation are skipped too.

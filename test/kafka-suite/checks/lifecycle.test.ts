@@ -7,7 +7,7 @@ describe('broker-follows-lifecycle', () => {
   class Broker extends Stage {
     constructor() {
       super();
-      this.judge.started(1, null);
+      this.checks.started(1, null);
     }
 
     beats(fields: object, answer: object = {}): this {
@@ -17,7 +17,7 @@ describe('broker-follows-lifecycle', () => {
     }
 
     stops(): this {
-      this.judge.stopping(1, this.atUs);
+      this.checks.stopping(1, this.atUs);
       return this;
     }
   }
@@ -40,21 +40,21 @@ describe('broker-follows-lifecycle', () => {
     ['exited', false, 9_000, []],
     ['killed-stopping', false, 100, []],
   ] as const)(
-    'judges a process that %s with permission %s after %i ms',
+    'checks a process that %s with permission %s after %i ms',
     (end, shouldShutDown, ms, found) => {
       const broker = new Broker()
         .stops()
         .beats({ wantShutDown: true }, { shouldShutDown })
         .wait(ms);
-      broker.judge.started(1, end, broker.atUs);
+      broker.checks.started(1, end, broker.atUs);
       expect(broker.found).toEqual(found);
     },
   );
 
   it('counts an exit that may have followed the timeout as skipped', () => {
     const skips = (ms: number) => {
-      const { judge, atUs } = new Broker().stops().beats({ wantShutDown: true }).wait(ms);
-      return judge.skipsIn(() => judge.started(1, 'exited', atUs));
+      const { checks, atUs } = new Broker().stops().beats({ wantShutDown: true }).wait(ms);
+      return checks.skipsIn(() => checks.started(1, 'exited', atUs));
     };
     expect([skips(9_000), skips(100)]).toEqual([['shutdown-may-have-timed-out'], []]);
   });
@@ -88,8 +88,8 @@ it('deleted-when-acknowledged: counts what it cannot decide', () => {
     ];
     const request = { topics: topics((offset) => ({ offset })) };
     const response = { topics: topics(() => ({ lowWatermark: 4, errorCode: 0 })) };
-    const skips = stage.judge.skipsIn(() => stage.responds('DeleteRecords', request, response));
-    return [...new Set([...skips, ...stage.judge.rules, ...stage.found])];
+    const skips = stage.checks.skipsIn(() => stage.responds('DeleteRecords', request, response));
+    return [...new Set([...skips, ...stage.checks.rules, ...stage.found])];
   };
   expect(rules(-1)).toEqual(['deletion-without-offset']);
   expect(rules(4, 5)).toEqual(['awaited-other-partition']);

@@ -1,5 +1,5 @@
 /**
- * A real log on a simulated disk, before a judge who reads that disk: processes end by crash, loss
+ * A real log on a simulated disk, before a check who reads that disk: processes end by crash, loss
  * of power or a clean stop, and the next one opens what is left. `distort` makes the log a wrong
  * one: it may change what it shows, or what lies on its disk at that moment.
  */
@@ -16,7 +16,7 @@ import type { Machine } from '../../../src/sim/machine.ts';
 import type { World } from '../../../src/sim/world.ts';
 import { batchOf, startMs } from '../../kafka/log/logs.ts';
 import { boot, plainWorld } from '../../sim/support.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { guarantees, ordersLog, propertiesOf } from './scenes.ts';
 
 export type Distort = (observation: Observation, machine: Machine) => Observation;
@@ -27,7 +27,7 @@ const doomed = 'orders-0.doomed';
 export class LogLab {
   readonly world: World;
   readonly atRisk = new Set<string>();
-  readonly #judge: Judge;
+  readonly #checks: Check;
   readonly #distort: Distort;
   #log!: Log;
   #host!: Host;
@@ -41,7 +41,7 @@ export class LogLab {
     this.#distort = distort;
     const mark = (name: string) => this.atRisk.add(name);
     this.world.countRisksIn({ mark, risk: ({ name }) => mark(name) });
-    this.#judge = new Judge([1], guarantees(), {
+    this.#checks = new Check([1], guarantees(), {
       storage: new SimStorage(() => this.machine.disk),
     });
   }
@@ -115,12 +115,12 @@ export class LogLab {
 
   observe(observation: Observation): void {
     const shown = this.#distort(observation, this.machine);
-    this.#judge.observe(shown, this.world.now, this.machine.incarnation);
+    this.#checks.observe(shown, this.world.now, this.machine.incarnation);
   }
 
   /** What is broken by now. */
   broken(): string[] {
-    return propertiesOf(this.#judge.conclude(new History(), () => true, this.world.now));
+    return propertiesOf(this.#checks.conclude(new History(), () => true, this.world.now));
   }
 
   async #boot({ cleanShutdown }: { cleanShutdown: boolean }): Promise<void> {

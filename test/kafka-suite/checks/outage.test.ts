@@ -18,13 +18,13 @@ const state = (offset: number, election = 'none') =>
 
 /** The topic exists from time 0, and the changes happen at 1 s. */
 function clusterAfter(...changes: Observation[]) {
-  const { judge } = new Stage()
+  const { checks } = new Stage()
     .shows(state(1))
     .wait(1_000)
     .shows(...changes);
   const view = new ClusterView();
   for (const one of [state(1), ...changes]) view.observe(one);
-  return { view, model: judge.model, guarantees: guarantees() };
+  return { view, model: checks.model, guarantees: guarantees() };
 }
 
 describe('a send to a healthy cluster may fail', () => {
@@ -54,7 +54,7 @@ it('a deleted topic excuses only the requests of clients that ask for it', () =>
   ]);
 });
 
-describe('serves-without', () => {
+describe('available-when-degraded', () => {
   /** One of three brokers is down from 10 s on. A send without an end is still pending. */
   function overdue(
     sends: [producer: number, seconds: number, end?: number][],
@@ -69,7 +69,7 @@ describe('serves-without', () => {
     const found: string[] = [];
     const experiment = {
       ...{ ...clusterAfter(...changes), history, world: { now: 30e6 }, times: { healingUs: 2e6 } },
-      cluster: { roster: { brokers: ['b1', 'b2', 'b3'] } },
+      cluster: { topology: { brokers: ['b1', 'b2', 'b3'] } },
       report: ({ name }: { name: string }, { excusedBy }: Finding<never>) =>
         found.push(excusedBy?.name ?? name),
     };
@@ -85,13 +85,13 @@ describe('serves-without', () => {
         [1, 11],
         [2, 11],
       ]),
-    ).toEqual([excuse, excuse, 'serves-without']);
+    ).toEqual([excuse, excuse, 'available-when-degraded']);
   });
 
   it.each([
     [15, 25, 'backlog-before-outage'],
-    [15, 16, 'serves-without'],
-    [9, 25, 'serves-without'],
+    [15, 16, 'available-when-degraded'],
+    [9, 25, 'available-when-degraded'],
   ])('with a backlog until %d s and a last acknowledgement at %d s gives %s', (old, last, name) => {
     expect(
       overdue([
@@ -106,7 +106,7 @@ describe('serves-without', () => {
     const raised = sets(2, 'min.insync.replicas', '3');
     expect(overdue([[1, 11]], raised)).toEqual([]);
     expect(overdue([[1, 11]], raised, sets(3, 'min.insync.replicas', '2'))).toEqual([
-      'serves-without',
+      'available-when-degraded',
     ]);
   });
 });

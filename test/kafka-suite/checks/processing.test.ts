@@ -6,7 +6,7 @@ import {
 } from '../../../src/kafka-suite/config/guarantees.ts';
 import type { Stay } from '../../../src/kafka-suite/history/groups.ts';
 import { evidenceLine, violationInWords } from '../../../src/report/text/words.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { appended, guarantees, partition, propertiesOf, Scene } from './scenes.ts';
 
 const promised: GroupGuarantees = {
@@ -53,12 +53,12 @@ class GroupScene extends Scene {
     groups.complete(commit, outcome, 4);
   }
 
-  judge(group: Partial<GroupGuarantees> = {}, others: Partial<Guarantees> = {}) {
+  checks(group: Partial<GroupGuarantees> = {}, others: Partial<Guarantees> = {}) {
     const groups = new Map([['billing', { ...promised, ...group }]]);
-    const judge = new Judge([1], guarantees({ groups, ...others }));
-    for (let offset = 0; offset < 5; offset++) judge.observe(appended(1, offset, 0), 0);
+    const checks = new Check([1], guarantees({ groups, ...others }));
+    for (let offset = 0; offset < 5; offset++) checks.observe(appended(1, offset, 0), 0);
     // What a group owes besides is told by its coordinators, and here is none.
-    return judge
+    return checks
       .conclude(this.history, () => true, 1_000_000)
       .filter(({ property }) => property.startsWith('processed-'));
   }
@@ -73,7 +73,7 @@ describe('processed-at-least-once', () => {
     scene.committed(stay, 5);
     const broken = (partitions: number, asked: string | null): number =>
       scene
-        .judge(
+        .checks(
           { reset: 'latest' },
           { asked, initial: [{ name: 'orders', partitions, configs: {} }] },
         )
@@ -87,7 +87,7 @@ describe('processed-at-least-once', () => {
     const stay = scene.stay();
     scene.processed(stay, 0, 1, 3);
     scene.committed(stay, 4);
-    const [violation, ...rest] = scene.judge();
+    const [violation, ...rest] = scene.checks();
     expect(rest).toEqual([]);
     expect(violation).toMatchObject({ property: 'processed-at-least-once', partition });
     expect(violationInWords(violation!)).toBe(
@@ -105,7 +105,7 @@ describe('processed-at-least-once', () => {
     scene.committed(first, 2);
     scene.committed(second, 4);
     scene.processed(second, 2, 3);
-    expect(scene.judge()).toEqual([]);
+    expect(scene.checks()).toEqual([]);
   });
 
   it('asks nothing of a commit that is not known to have happened', () => {
@@ -113,7 +113,7 @@ describe('processed-at-least-once', () => {
     const stay = scene.stay();
     scene.committed(stay, 5, 'info');
     scene.committed(stay, 4, 'fail');
-    expect(scene.judge()).toEqual([]);
+    expect(scene.checks()).toEqual([]);
   });
 
   it('begins with the first commit where the group begins at the end', () => {
@@ -122,19 +122,19 @@ describe('processed-at-least-once', () => {
     scene.committed(stay, 3);
     scene.processed(stay, 3);
     scene.committed(stay, 4);
-    expect(scene.judge({ reset: 'latest' })).toEqual([]);
-    expect(propertiesOf(scene.judge())).toEqual(['processed-at-least-once']);
+    expect(scene.checks({ reset: 'latest' })).toEqual([]);
+    expect(propertiesOf(scene.checks())).toEqual(['processed-at-least-once']);
     scene.committed(stay, 5);
-    expect(propertiesOf(scene.judge({ reset: 'latest' }))).toEqual(['processed-at-least-once']);
+    expect(propertiesOf(scene.checks({ reset: 'latest' }))).toEqual(['processed-at-least-once']);
   });
 
   it('is not guaranteed if the group commits before, but is despite a planned reset or expiry', () => {
     const scene = new GroupScene();
     scene.committed(scene.stay(), 5);
-    expect(scene.judge({ commits: 'before' })).toEqual([]);
+    expect(scene.checks({ commits: 'before' })).toEqual([]);
     for (const planned of [{ offsetsMove: true }, { offsetsExpire: true }])
-      expect(propertiesOf(scene.judge(planned))).toEqual(['processed-at-least-once']);
-    const asked = scene.judge({ commits: 'before' }, { asked: 'processed-at-least-once' });
+      expect(propertiesOf(scene.checks(planned))).toEqual(['processed-at-least-once']);
+    const asked = scene.checks({ commits: 'before' }, { asked: 'processed-at-least-once' });
     expect(propertiesOf(asked)).toEqual(['processed-at-least-once']);
   });
 });
@@ -147,7 +147,7 @@ describe('processed-once', () => {
     const scene = new GroupScene();
     for (const { id: stay } of [scene.stay('m1'), scene.stay('m2')])
       scene.history.groups.process({ stay, atUs: 2, partition: name, offsets: [0] });
-    expect(propertiesOf(scene.judge({ commits: 'before' }))).toEqual(broken);
+    expect(propertiesOf(scene.checks({ commits: 'before' }))).toEqual(broken);
   });
 
   it('two members processed one record', () => {
@@ -155,13 +155,13 @@ describe('processed-once', () => {
     const [first, second] = [scene.stay(), scene.stay('m2')];
     scene.processed(first, 0, 1);
     scene.processed(second, 1, 2);
-    const [violation, ...rest] = scene.judge({ commits: 'before' });
+    const [violation, ...rest] = scene.checks({ commits: 'before' });
     expect(rest).toEqual([]);
     expect(violation).toMatchObject({ property: 'processed-once', partition });
     expect(violationInWords(violation!)).toBe(
       'm1 of group billing processed offset 1 of orders-0, and m2 processed it again',
     );
-    expect(scene.judge()).toEqual([]);
+    expect(scene.checks()).toEqual([]);
   });
 
   it('is owed while what is committed stays', () => {
@@ -191,11 +191,11 @@ it('a member left behind by a deletion skips nothing where its group begins at t
     for (const offset of [0, 4])
       scene.history.poll({ ...reader, partition, atUs: 5, offsets: [offset], values: [offset] });
     const groups = new Map([['billing', { ...promised, reset }]]);
-    const judge = new Judge([1], guarantees({ groups }));
+    const checks = new Check([1], guarantees({ groups }));
     const { topicId } = appended(1, 0, 0) as { topicId: string };
-    for (let offset = 0; offset < 5; offset++) judge.observe(appended(1, offset, 0), 0);
-    judge.observe({ kind: 'log-start-moved', node: 1, partition, topicId, start: 2, nowMs: 0 }, 0);
-    const violations = judge.conclude(scene.history, () => true, 1_000_000);
+    for (let offset = 0; offset < 5; offset++) checks.observe(appended(1, offset, 0), 0);
+    checks.observe({ kind: 'log-start-moved', node: 1, partition, topicId, start: 2, nowMs: 0 }, 0);
+    const violations = checks.conclude(scene.history, () => true, 1_000_000);
     return propertiesOf(violations).filter((property) => property === 'poll-skip');
   };
   expect(skips('latest')).toEqual([]);

@@ -4,7 +4,7 @@ import { promptnessChecker } from '../../../src/kafka-suite/checks/liveness/prom
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { guarantees } from './scenes.ts';
 
 const calmUs = 1_000_000;
@@ -20,11 +20,13 @@ function told(tookMs: number, stuckMs = tookMs): string[] {
   }
   const checkers = [promptnessChecker(50, () => calmUs)];
   const own = { properties: [], checkers, invariants: [] };
-  const violations = new Judge([1], guarantees(), { own }).conclude(history, () => true, 5e6);
-  return violations.filter(({ property }) => property === 'prompt-when-calm').map(violationInWords);
+  const violations = new Check([1], guarantees(), { own }).conclude(history, () => true, 5e6);
+  return violations
+    .filter(({ property }) => property === 'low-latency-after-recovery')
+    .map(violationInWords);
 }
 
-describe('prompt-when-calm', () => {
+describe('low-latency-after-recovery', () => {
   it('half of the sends wait for a time-out while all is well', () => {
     expect(told(20)).toEqual([]);
     expect(told(250)).toEqual(['half of 27 sends took 250 ms or more; the limit is 50 ms']);

@@ -17,7 +17,7 @@ import { kindOf } from '../../../src/trial/faults/registry.ts';
 import { castOf, clusterOf } from '../../../src/trial/scenario/machines.ts';
 import { beyondBudget } from '../../../src/trial/scenario/survives.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { guarantees, nothingKnown, propertiesOf, topicId } from './scenes.ts';
 
 const log = { topicId: zeroUuid, partition: '__cluster_metadata-0' };
@@ -28,12 +28,12 @@ const storage: Storage = {
   eachBatch: (_node, _partition, visit) => visit(buildBatch({ records, leaderEpoch: 1 }), 0),
 };
 
-function judgeOf(observations: readonly Observation[], disks = storage): Judge {
-  const judge = new Judge([1, 2, 3], guarantees(), { storage: disks });
-  for (const observation of observations) judge.observe(observation, 1);
-  return judge;
+function checkOf(observations: readonly Observation[], disks = storage): Check {
+  const checks = new Check([1, 2, 3], guarantees(), { storage: disks });
+  for (const observation of observations) checks.observe(observation, 1);
+  return checks;
 }
-const broken = (...observations: Observation[]) => propertiesOf(judgeOf(observations).soFar());
+const broken = (...observations: Observation[]) => propertiesOf(checkOf(observations).soFar());
 
 const stored = (endOffset: number): Observation => ({
   ...{ kind: 'snapshot-stored', node: 1, origin: 'taken' },
@@ -65,7 +65,7 @@ describe('the checks of snapshots', () => {
   it('find a log that is overdue for a snapshot or for deletion', () => {
     const batches = [0, 1].map((offset) => ({ baseOffset: offset, lastOffset: offset, size: 100 }));
     const exceeded = (settings: Partial<NodeSettings>, ...more: Observation[]) => {
-      const { logs, model } = judgeOf(
+      const { logs, model } = checkOf(
         [
           { kind: 'metadata-image', node: 1, describe: () => [] },
           { kind: 'metadata-applied', node: 1, offset: 1 },
@@ -120,11 +120,11 @@ describe('the checks of voter changes', () => {
 
   it('count a majority of the voters in the leader’s log, until that record is cut', () => {
     expect(broken(...four, ...written(1, 2), commits(2))).toContain('high-watermark-replicated');
-    const judge = judgeOf(four);
-    expect([1, 2].map((node) => judge.logs.voters.of(node, []).length)).toEqual([4, 0]);
+    const checks = checkOf(four);
+    expect([1, 2].map((node) => checks.logs.voters.of(node, []).length)).toEqual([4, 0]);
     const cut = { node: 1, ...log, to: 1, highWatermark: 1, knowledge: nothingKnown };
-    judge.observe({ kind: 'log-truncated', ...cut }, 2);
-    expect(judge.logs.voters.of(1, [])).toEqual([]);
+    checks.observe({ kind: 'log-truncated', ...cut }, 2);
+    expect(checks.logs.voters.of(1, [])).toEqual([]);
   });
 
   it('require a node to know the committed voters', () => {
@@ -144,15 +144,15 @@ describe('the checks of voter changes', () => {
     'allow code %i only after the commit',
     (code) => {
       const responded = (...observations: Observation[]) => {
-        const judge = judgeOf(observations);
+        const checks = checkOf(observations);
         const request = { voterId: 4, ackWhenCommitted: true };
-        judge.statements.get('AddRaftVoter')({
+        checks.onResponse.get('AddRaftVoter')({
           atUs: 2,
           node: 1,
           request,
           answer: { errorCode: code },
         });
-        return propertiesOf(judge.soFar());
+        return propertiesOf(checks.soFar());
       };
       expect(responded(...four)).toEqual(['voter-change-committed']);
       expect(responded(...four, ...written(1, 2, 4), commits(2))).toEqual([]);

@@ -3,10 +3,10 @@ import type { Observation } from '../../../src/kafka/observation.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import {
   appended,
+  checkCluster,
   committed,
   flushed,
   guarantees,
-  judgeCluster,
   leaderMark,
   leads,
   ordersLog,
@@ -23,7 +23,7 @@ const orders = {
 };
 const promised = guarantees({ topics: new Map([['orders', orders]]) });
 
-const judged = (steps: readonly Observation[]) => propertiesOf(judgeCluster(steps, promised));
+const checked = (steps: readonly Observation[]) => propertiesOf(checkCluster(steps, promised));
 
 /** As `node` applies it: the leader is 1, and no longer is whoever is not among the replicas. */
 const placed = (
@@ -52,16 +52,16 @@ describe('a replica that goes as metadata wants it', () => {
   it('breaks nothing, and another begins empty', () => {
     const moved = [placed(3, 7, [1, 2, 4], 1), removed(3), placed(1, 7, [1, 2, 4], 1)];
     const joined = [appended(4, 0, 0), appended(4, 1, 0), flushed(4, 2)];
-    expect(judged([...before, ...joined, ...moved, leads(1, 1, 2)])).toEqual([]);
+    expect(checked([...before, ...joined, ...moved, leads(1, 1, 2)])).toEqual([]);
     const back = [placed(3, 8, [1, 2, 4, 3], 1, [1, 2, 4]), appended(3, 0, 0), flushed(3, 1)];
-    expect(judged([...before, ...joined, ...moved, leads(1, 1, 2), ...back])).toEqual([]);
+    expect(checked([...before, ...joined, ...moved, leads(1, 1, 2), ...back])).toEqual([]);
   });
 
   it('is counted on by a leader that has not heard of it, as far as it had come', () => {
     const unheard = [placed(3, 7, [1, 2], 1), removed(3)];
-    expect(judged([...before, ...unheard, leaderMark(1, 0, 2, [1, 2, 3])])).toEqual([]);
+    expect(checked([...before, ...unheard, leaderMark(1, 0, 2, [1, 2, 3])])).toEqual([]);
     const beyond = [1, 2].flatMap((node) => [appended(node, 2, 0), flushed(node, 3)]);
-    expect(judged([...before, ...unheard, ...beyond, leaderMark(1, 0, 3, [1, 2, 3])])).toEqual([
+    expect(checked([...before, ...unheard, ...beyond, leaderMark(1, 0, 3, [1, 2, 3])])).toEqual([
       'high-watermark-replicated',
       'synced-when-acknowledged',
     ]);
@@ -69,7 +69,7 @@ describe('a replica that goes as metadata wants it', () => {
 
   it('is not counted on by a leader of the epoch in which it went, nor by a later one', () => {
     const unheard = [placed(3, 7, [1, 2], 1), removed(3), leads(1, 1, 2)];
-    expect(judged([...before, ...unheard, leaderMark(1, 1, 2, [1, 2, 3])])).toContain(
+    expect(checked([...before, ...unheard, leaderMark(1, 1, 2, [1, 2, 3])])).toContain(
       'high-watermark-replicated',
     );
   });
@@ -77,16 +77,16 @@ describe('a replica that goes as metadata wants it', () => {
   it('is counted on as it was then, though it came and went again since', () => {
     const twice = [placed(3, 7, [1, 2], 1), removed(3), placed(3, 8, [1, 2, 3], 1, [1, 2])];
     const again = [placed(3, 9, [1, 2], 2), removed(3)];
-    expect(judged([...before, ...twice, ...again, leaderMark(1, 0, 2, [1, 2, 3])])).toEqual([]);
+    expect(checked([...before, ...twice, ...again, leaderMark(1, 0, 2, [1, 2, 3])])).toEqual([]);
     expect(
-      judged([...before, ...twice, ...again, leads(1, 1, 2), leaderMark(1, 1, 2, [1, 2, 3])]),
+      checked([...before, ...twice, ...again, leads(1, 1, 2), leaderMark(1, 1, 2, [1, 2, 3])]),
     ).toContain('high-watermark-replicated');
   });
 
   it('was one of those that had what is committed, however few are left', () => {
     const two = [...written(1, 3), leaderMark(1, 0, 1, [1, 3])];
     const unheard = [placed(3, 7, [1], 1), removed(3)];
-    expect(judged([...two, ...unheard, leaderMark(1, 0, 2, [1, 3])])).toEqual([]);
+    expect(checked([...two, ...unheard, leaderMark(1, 0, 2, [1, 3])])).toEqual([]);
   });
 });
 
@@ -94,13 +94,13 @@ describe('a replica that goes though nobody wants it', () => {
   const before = [...written(1, 2, 3), leaderMark(1, 0, 1, [1, 2, 3])];
 
   it('is missed where its leader counts on it', () => {
-    expect(judged([...before, removed(3), leaderMark(1, 0, 2, [1, 2, 3])])).toContain(
+    expect(checked([...before, removed(3), leaderMark(1, 0, 2, [1, 2, 3])])).toContain(
       'high-watermark-replicated',
     );
   });
 
   it('is missed where it may be elected', () => {
-    expect(judged([...before, removed(3), placed(1, 7, [1, 2, 3], 0)])).toContain(
+    expect(checked([...before, removed(3), placed(1, 7, [1, 2, 3], 0)])).toContain(
       'candidate-completeness',
     );
   });
@@ -110,7 +110,7 @@ describe('a reassignment that ends too early', () => {
   it('loses what only those had that went', () => {
     const before = [...written(1, 2), leaderMark(1, 0, 2, [1, 2])];
     const early = [placed(1, 7, [3], 1), removed(1), removed(2), leads(3, 1, 0)];
-    expect(judged([...before, ...early])).toEqual(
+    expect(checked([...before, ...early])).toEqual(
       expect.arrayContaining(['candidate-completeness', 'leader-completeness']),
     );
   });
@@ -126,7 +126,7 @@ describe('a replica in a log directory that has failed', () => {
     const places = [failed, other];
     const storage: Storage = { ...noStorage, opened: () => places.shift()! };
     const steps = [opened(0), ...written(1, 2, 3), ...between, opened(0)];
-    return propertiesOf(judgeCluster(steps, promised, undefined, storage));
+    return propertiesOf(checkCluster(steps, promised, undefined, storage));
   };
 
   it('cannot be removed, and begins empty elsewhere when it has gone and comes again', () => {

@@ -10,7 +10,7 @@ import {
 } from '../../../src/kafka-suite/model/stored/storage.ts';
 import { clusterOf } from '../../../src/trial/scenario/machines.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { appended, guarantees, leaderMark, ordersLog, propertiesOf, topicId } from './scenes.ts';
 
 const nextId = 'bmV4dC10b3BpYy0tLS0wMg';
@@ -64,21 +64,21 @@ class Directory implements Storage {
   }
 }
 
-function judged(steps: readonly Step[]) {
+function checked(steps: readonly Step[]) {
   const promised = { topic: 'orders', copies: 1, spares: 1, flushed: true } as const;
   const orders = { ...promised, keepsAll: true, cleanElections: true };
   const storage = new Directory();
-  const judge = new Judge([1], guarantees({ topics: new Map([['orders', orders]]) }), { storage });
+  const checks = new Check([1], guarantees({ topics: new Map([['orders', orders]]) }), { storage });
   for (const [atUs, step] of steps.entries()) {
     if ('holds' in step) storage.crcs = step.holds;
-    else judge.observe(step, atUs);
+    else checks.observe(step, atUs);
   }
   const [node] = clusterOf(
     scenario({ name: 'recreated', description: 'Only its nodes are wanted.' }),
   ).nodes;
   const config = { ...node!.config, settings: defaultNodeSettings };
-  judge.restsWith([{ config, boot: 1 }], false, 100);
-  return judge.conclude(new History(), () => true, 100);
+  checks.restsWith([{ config, boot: 1 }], false, 100);
+  return checks.conclude(new History(), () => true, 100);
 }
 
 describe('the files of a topic made anew under its name', () => {
@@ -87,9 +87,9 @@ describe('the files of a topic made anew under its name', () => {
 
   it('are held to what was appended to it, and not to what was in its predecessor', () => {
     // The node has not shown that it removed the first one's log.
-    const right = judged([...first, deleted, ...second, holds(20)]);
+    const right = checked([...first, deleted, ...second, holds(20)]);
     expect(right).toEqual([]);
-    const wrong = judged([...first, deleted, ...second, holds(10, 11)]);
+    const wrong = checked([...first, deleted, ...second, holds(10, 11)]);
     expect(wrong.map(({ property, partition }) => [property, partition])).toEqual([
       ['recovered-as-written', 'orders-0#2'],
     ]);
@@ -97,8 +97,8 @@ describe('the files of a topic made anew under its name', () => {
 
   it('owe nothing of what is deleted, even where a lost removal brings it back', () => {
     const back = [holds(10, 11), logDeleted(1), opened(2)];
-    expect(judged([...first, deleted, ...back])).toEqual([]);
-    expect(propertiesOf(judged([...first, ...back]))).toContain('recovered-as-written');
+    expect(checked([...first, deleted, ...back])).toEqual([]);
+    expect(propertiesOf(checked([...first, ...back]))).toContain('recovered-as-written');
   });
 });
 
@@ -110,7 +110,7 @@ describe('a leader that has not heard of the deletion', () => {
   const counts = [logDeleted(2), leaderMark(1, 0, 1, [1, 2]), holds(0)];
 
   it('counts on followers whose log is gone', () => {
-    expect(judged([...written, deleted, ...counts])).toEqual([]);
-    expect(propertiesOf(judged([...written, ...counts]))).toContain('synced-when-acknowledged');
+    expect(checked([...written, deleted, ...counts])).toEqual([]);
+    expect(propertiesOf(checked([...written, ...counts]))).toContain('synced-when-acknowledged');
   });
 });

@@ -7,7 +7,7 @@ import { History, type Send } from '../../../src/kafka-suite/history/history.ts'
 import { metadataPartition } from '../../../src/kafka-suite/model/partition-logs.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import type { Violation } from '../../../src/trial/checks/contract.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 
 export const partition = 'orders-0';
 export const topicId = 'dG9waWMtb3JkZXJzLS0wMQ';
@@ -77,7 +77,7 @@ export class Scene {
 
 /**
  * Every log of every node holds whatever was acknowledged, so that only the clients' side is
- * judged.
+ * checked.
  */
 /** What a replicated cluster with idempotent producers promises, with faults about. */
 export function guarantees(others: Partial<Guarantees> = {}): Guarantees {
@@ -93,30 +93,30 @@ export function guarantees(others: Partial<Guarantees> = {}): Guarantees {
   };
 }
 
-export function judgeClients(
+export function checkClients(
   scene: Scene,
   promised: boolean | Guarantees = true,
 ): readonly Violation[] {
   const isTable = typeof promised !== 'boolean';
-  const judge = new Judge([1], isTable ? promised : guarantees({ idempotent: promised }));
+  const checks = new Check([1], isTable ? promised : guarantees({ idempotent: promised }));
   const end = Math.max(0, ...scene.history.sends.map((send) => send.offset + 1));
-  for (let offset = 0; offset < end; offset++) judge.observe(appended(1, offset, 0), 0);
-  return judge.conclude(scene.history, () => true, 1_000_000);
+  for (let offset = 0; offset < end; offset++) checks.observe(appended(1, offset, 0), 0);
+  return checks.conclude(scene.history, () => true, 1_000_000);
 }
 
-export function judgeCluster(
+export function checkCluster(
   observations: readonly Observation[],
   promised = guarantees(),
   history = new History(),
   storage: Storage = noStorage,
 ): readonly Violation[] {
-  const judge = new Judge([1, 2, 3], promised, {
+  const checks = new Check([1, 2, 3], promised, {
     storage,
     deletableBelow: (partition) => history.operations.deletableBelow(partition),
   });
   for (const [index, observation] of observations.entries())
-    judge.observe(observation, index * 1000);
-  return judge.conclude(history, () => true, 1_000_000);
+    checks.observe(observation, index * 1000);
+  return checks.conclude(history, () => true, 1_000_000);
 }
 
 export const propertiesOf = (violations: readonly Violation[]): string[] =>

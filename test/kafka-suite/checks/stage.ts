@@ -4,12 +4,12 @@ import type { Observation } from '../../../src/kafka/observation.ts';
 import type { Guarantees } from '../../../src/kafka-suite/config/guarantees.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { noStorage } from '../../../src/kafka-suite/model/stored/storage.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import { guarantees, nothingKnown, ordersLog, propertiesOf } from './scenes.ts';
 
 /** The lag time and the session timeout are one second. All nodes share one clock. */
 export class Stage {
-  readonly judge: Judge;
+  readonly checks: Check;
   readonly disk = { losses: 0, damages: 0, replacements: 0 };
   /** The longest hold of the delay points. */
   pointMs = 0;
@@ -18,7 +18,7 @@ export class Stage {
   #heldUs = 0;
 
   constructor(promised: Guarantees = guarantees()) {
-    this.judge = new Judge([1, 2, 3], promised, {
+    this.checks = new Check([1, 2, 3], promised, {
       storage: { ...noStorage, pastOf: () => ({ ...this.disk }) },
       timeouts: {
         quorumFetchMs: 500,
@@ -48,33 +48,33 @@ export class Stage {
   }
 
   shows(...observations: readonly Observation[]): this {
-    for (const one of observations) this.judge.observe(one, this.atUs);
+    for (const one of observations) this.checks.observe(one, this.atUs);
     return this;
   }
 
   sends(api: string, request: object): this {
-    this.judge.demands.get(api)(this.#message(api, request, null));
+    this.checks.onRequest.get(api)(this.#message(api, request, null));
     return this;
   }
 
   /** Node 1 starts to process the request. */
   receives(api: string, request: object, peer = 'c1:1'): this {
-    this.judge.receipts.get(api)({ ...this.#message(api, request, null), peer });
+    this.checks.onReceive.get(api)({ ...this.#message(api, request, null), peer });
     return this;
   }
 
   responds(api: string, request: object, answer: object): this {
-    this.judge.statements.get(api)(this.#message(api, request, answer));
+    this.checks.onResponse.get(api)(this.#message(api, request, answer));
     return this;
   }
 
   /** The violated properties, then the excuses and settings that explained an anomaly. */
   get found(): string[] {
-    return [...propertiesOf(this.judge.soFar()), ...this.judge.rules];
+    return [...propertiesOf(this.checks.soFar()), ...this.checks.rules];
   }
 
   ends(history = new History()): this {
-    this.judge.conclude(history, () => true, this.atUs);
+    this.checks.conclude(history, () => true, this.atUs);
     return this;
   }
 

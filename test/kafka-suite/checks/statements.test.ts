@@ -8,7 +8,7 @@ import type { Demand, Statement } from '../../../src/kafka-suite/checks/requests
 import { metadataPartition } from '../../../src/kafka-suite/model/partition-logs.ts';
 import type { KeptElection } from '../../../src/kafka-suite/model/stored/election.ts';
 import { noStorage } from '../../../src/kafka-suite/model/stored/storage.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import {
   appended,
   committed,
@@ -41,24 +41,24 @@ type Step =
   | Told
   | { readonly replaced: number };
 
-function judged(steps: readonly Step[], kept?: KeptElection | null): string[] {
+function checked(steps: readonly Step[], kept?: KeptElection | null): string[] {
   const storage = { ...noStorage, electionOf: () => kept };
-  const judge = new Judge([1, 2, 3], guarantees(), {
+  const checks = new Check([1, 2, 3], guarantees(), {
     storage,
     timeouts: { quorumFetchMs: 500, replicaLagMs: () => 1_000, brokerSessionMs: () => 1_000 },
   });
   for (const step of steps) {
-    if ('kind' in step) judge.observe(step, ('atMs' in step ? step.atMs : 0) * 1_000);
-    else if ('replaced' in step) judge.diskReplaced(step.replaced);
+    if ('kind' in step) checks.observe(step, ('atMs' in step ? step.atMs : 0) * 1_000);
+    else if ('replaced' in step) checks.diskReplaced(step.replaced);
     else if ('asks' in step) {
       const { asks, atMs, request } = step;
-      judge.demands.get(asks)?.({ atUs: atMs * 1_000, machine: 'b', request } as Demand);
+      checks.onRequest.get(asks)?.({ atUs: atMs * 1_000, machine: 'b', request } as Demand);
     } else {
       const { api, node, atMs = 0, request, answer } = step;
-      judge.statements.get(api)?.({ atUs: atMs * 1_000, node, request, answer } as Statement);
+      checks.onResponse.get(api)?.({ atUs: atMs * 1_000, node, request, answer } as Statement);
     }
   }
-  return propertiesOf(judge.soFar());
+  return propertiesOf(checks.soFar());
 }
 
 describe('what brokers answer about partitions', () => {
@@ -98,30 +98,30 @@ describe('what brokers answer about partitions', () => {
     },
   });
 
-  it('answers-in-epoch: a fetch of another epoch is answered, not refused', () => {
-    expect(judged([...led, fetch(3, 1)])).toEqual(['answers-in-epoch']);
-    expect(judged([...led, fetch(3, 1, 74), fetch(4, 1), fetch(-1, 1)])).toEqual([]);
+  it('responds-in-current-epoch: a fetch of another epoch is answered, not refused', () => {
+    expect(checked([...led, fetch(3, 1)])).toEqual(['responds-in-current-epoch']);
+    expect(checked([...led, fetch(3, 1, 74), fetch(4, 1), fetch(-1, 1)])).toEqual([]);
   });
 
-  it('shows-what-is-committed: a high watermark is told that was never reached', () => {
-    expect(judged([...led, fetch(4, 2)])).toEqual(['shows-what-is-committed']);
+  it('reads-stop-at-high-watermark: a high watermark is told that was never reached', () => {
+    expect(checked([...led, fetch(4, 2)])).toEqual(['reads-stop-at-high-watermark']);
   });
 
-  it('lists-what-is-committed: an offset beyond it, or an end before that of the last leader', () => {
+  it('list-offsets-within-committed: an offset beyond it, or an end before that of the last leader', () => {
     const again = [...led, leads(1, 5, 2)];
-    expect(judged([...again, lists(1), lists(0, -2), lists(0, -1, 1)])).toEqual([]);
-    expect(judged([...again, lists(2)])).toEqual(['lists-what-is-committed']);
-    expect(judged([...again, lists(0)])).toEqual(['lists-what-is-committed']);
+    expect(checked([...again, lists(1), lists(0, -2), lists(0, -1, 1)])).toEqual([]);
+    expect(checked([...again, lists(2)])).toEqual(['list-offsets-within-committed']);
+    expect(checked([...again, lists(0)])).toEqual(['list-offsets-within-committed']);
   });
 
-  it('lists-what-is-committed: a last stable offset at a stale high watermark', () => {
+  it('list-offsets-within-committed: a last stable offset at a stale high watermark', () => {
     const stale = { ...lists(0, -1, 1), node: 2 };
-    expect(judged([...led, appended(2, 0, 4), leads(2, 5, 1), stale])).toEqual([
-      'lists-what-is-committed',
+    expect(checked([...led, appended(2, 0, 4), leads(2, 5, 1), stale])).toEqual([
+      'list-offsets-within-committed',
     ]);
   });
 
-  describe('shows-what-is-decided', () => {
+  describe('reads-stop-at-lso', () => {
     const of = (offset: number, inTransaction: 'records' | 'abort') =>
       ({ ...appended(1, offset, 4), producerId: 7, inTransaction }) as Observation;
     const open = [...led, of(2, 'records'), of(3, 'records'), leaderMark(1, 4, 4, [1])];
@@ -152,19 +152,19 @@ describe('what brokers answer about partitions', () => {
       ['records', tells(1, gives(1)), tells(1, gives(2))],
     ])('%s may go beyond where a transaction begins once it has its marker', (_, upTo, beyond) => {
       const marked = [...open, of(4, 'abort')];
-      expect(judged([...open, upTo])).toEqual([]);
-      expect(judged([...open, beyond])).toEqual(['shows-what-is-decided']);
-      expect(judged([...marked, beyond])).toEqual([]);
+      expect(checked([...open, upTo])).toEqual([]);
+      expect(checked([...open, beyond])).toEqual(['reads-stop-at-lso']);
+      expect(checked([...marked, beyond])).toEqual([]);
     });
 
     it('does not take the marker of one transaction for that of the next', () => {
       const next = [...open, of(4, 'abort'), of(5, 'records'), leaderMark(1, 4, 6, [1])];
-      expect(judged([...next, lists(5, -1, 1)])).toEqual([]);
-      expect(judged([...next, lists(6, -1, 1)])).toEqual(['shows-what-is-decided']);
+      expect(checked([...next, lists(5, -1, 1)])).toEqual([]);
+      expect(checked([...next, lists(6, -1, 1)])).toEqual(['reads-stop-at-lso']);
     });
 
     it('holds up nobody who reads all records', () => {
-      expect(judged([...open, lists(4), tells(0, gives(3))])).toEqual([]);
+      expect(checked([...open, lists(4), tells(0, gives(3))])).toEqual([]);
     });
 
     it('passes over a transaction whose beginning is deleted', () => {
@@ -175,7 +175,7 @@ describe('what brokers answer about partitions', () => {
         start: 3,
         nowMs: 0,
       } as const;
-      expect(judged([...open, deleted, lists(4, -1, 1)])).not.toContain('shows-what-is-decided');
+      expect(checked([...open, deleted, lists(4, -1, 1)])).not.toContain('reads-stop-at-lso');
     });
   });
 
@@ -207,10 +207,10 @@ describe('what brokers answer about partitions', () => {
       },
     });
     const scene = [settings, ...led, isr];
-    expect(judged([...scene, told(2, 0), told(2, 500)])).toEqual(['high-watermark-moves']);
-    expect(judged([...scene, told(1, 0), told(1, 500)])).toEqual([]);
+    expect(checked([...scene, told(2, 0), told(2, 500)])).toEqual(['high-watermark-moves']);
+    expect(checked([...scene, told(1, 0), told(1, 500)])).toEqual([]);
     // It moved in the meantime, or had no time to.
-    expect(judged([...scene, told(2, 0), told(1, 200), told(2, 210)])).toEqual([]);
+    expect(checked([...scene, told(2, 0), told(1, 200), told(2, 210)])).toEqual([]);
     // Another follower has asked and ended before it was answered: it might have joined the ISR.
     const { request } = told(1, 0) as { request: object };
     const asks = {
@@ -218,16 +218,16 @@ describe('what brokers answer about partitions', () => {
       atMs: 0,
       request: { ...request, replicaState: { replicaId: 3 } },
     };
-    expect(judged([...scene, asks, told(2, 0), told(2, 500)])).toEqual([]);
+    expect(checked([...scene, asks, told(2, 0), told(2, 500)])).toEqual([]);
     const goesOn = [0, 900, 1_800, 2_100, 2_500].map((atMs) => told(2, atMs));
-    expect(judged([...scene, asks, ...goesOn])).toEqual(['high-watermark-moves']);
+    expect(checked([...scene, asks, ...goesOn])).toEqual(['high-watermark-moves']);
     // Held up, it has found the request of the other only now.
-    expect(judged([...scene, asks, told(2, 2_100), told(2, 2_500)])).toEqual([]);
+    expect(checked([...scene, asks, told(2, 2_100), told(2, 2_500)])).toEqual([]);
   });
 
   it('acked-when-committed: acks=all is answered before the high watermark has passed', () => {
-    expect(judged([...led, produce(1)])).toEqual(['acked-when-committed']);
-    expect(judged([...led, produce(0), produce(1, 1)])).toEqual([]);
+    expect(checked([...led, produce(1)])).toEqual(['acked-when-committed']);
+    expect(checked([...led, produce(0), produce(1, 1)])).toEqual([]);
   });
 });
 
@@ -244,7 +244,7 @@ describe('what is heard of a process that another has replaced', () => {
   });
   const lives = [registered(5, 'first'), registered(9, 'second')];
 
-  it('heeds-a-former-life: its fetch is answered', () => {
+  it('stale-broker-epoch-accepted: its fetch is answered', () => {
     const fetch = (replicaEpoch: number, atMs: number, errorCode = 0): Told => ({
       api: 'Fetch',
       node: 1,
@@ -252,14 +252,14 @@ describe('what is heard of a process that another has replaced', () => {
       request: { replicaId: -1, replicaState: { replicaId: 3, replicaEpoch }, topics: [] },
       answer: { responses: [{ topicId, partitions: [{ partitionIndex: 0, errorCode }] }] },
     });
-    expect(judged([...lives, fetch(5, 500)])).toEqual(['heeds-a-former-life']);
-    expect(judged([...lives, fetch(9, 500), fetch(5, 500, 77), fetch(5, 0)])).toEqual([]);
+    expect(checked([...lives, fetch(5, 500)])).toEqual(['stale-broker-epoch-accepted']);
+    expect(checked([...lives, fetch(9, 500), fetch(5, 500, 77), fetch(5, 0)])).toEqual([]);
   });
 
-  it('heeds-a-former-life: it comes into an ISR for what it had', () => {
+  it('stale-broker-epoch-accepted: it comes into an ISR for what it had', () => {
     const state = { leader: 1, leaderEpoch: 1 };
     const altered = (brokerEpoch: number): string[] =>
-      judged([
+      checked([
         ...lives,
         committed(10, { ...state, partitionEpoch: 1, isr: [1, 2] }),
         committed(11, { ...state, partitionEpoch: 2, isr: [1, 2, 3] }),
@@ -276,8 +276,8 @@ describe('what is heard of a process that another has replaced', () => {
           },
         },
       ]);
-    expect(altered(5)).toEqual(['heeds-a-former-life']);
-    expect(altered(-1)).toEqual(['heeds-a-former-life']);
+    expect(altered(5)).toEqual(['stale-broker-epoch-accepted']);
+    expect(altered(-1)).toEqual(['stale-broker-epoch-accepted']);
     expect(altered(9)).toEqual([]);
   });
 });
@@ -300,17 +300,17 @@ describe('what controllers answer about elections', () => {
 
   it('vote-is-kept: a vote is told that a power loss would take back', () => {
     for (const kept of [null, { epoch: 7, votedFor: -1 }, { epoch: 6, votedFor: 2 }])
-      expect(judged([vote(false)], kept)).toEqual(['vote-is-kept']);
-    expect(judged([vote(false)], { epoch: 7, votedFor: 2 })).toEqual([]);
-    expect(judged([vote(false)], { epoch: 8, votedFor: -1 })).toEqual([]);
+      expect(checked([vote(false)], kept)).toEqual(['vote-is-kept']);
+    expect(checked([vote(false)], { epoch: 7, votedFor: 2 })).toEqual([]);
+    expect(checked([vote(false)], { epoch: 8, votedFor: -1 })).toEqual([]);
   });
 
-  it('asked-before-elected: a candidate has not asked, or no majority was for it', () => {
-    expect(judged([becomes('candidate')])).toEqual(['asked-before-elected']);
-    expect(judged([becomes('prospective'), vote(true), becomes('candidate')])).toEqual([]);
+  it('pre-vote-before-election: a candidate has not asked, or no majority was for it', () => {
+    expect(checked([becomes('candidate')])).toEqual(['pre-vote-before-election']);
+    expect(checked([becomes('prospective'), vote(true), becomes('candidate')])).toEqual([]);
     // What was said before it last asked does not count.
-    expect(judged([vote(true), becomes('prospective'), becomes('candidate')])).toEqual([
-      'asked-before-elected',
+    expect(checked([vote(true), becomes('prospective'), becomes('candidate')])).toEqual([
+      'pre-vote-before-election',
     ]);
   });
 
@@ -332,9 +332,9 @@ describe('what controllers answer about elections', () => {
         topics: [{ partitions: [{ replicaId: 2, preVote: true, lastOffsetEpoch, lastOffset }] }],
       },
     });
-    expect(judged([...own, asked(3, 1)])).toEqual(['votes-for-complete-logs']);
-    expect(judged([...own, asked(2, 9)])).toEqual(['votes-for-complete-logs']);
-    expect(judged([...own, asked(3, 2), asked(4, 0)])).toEqual([]);
+    expect(checked([...own, asked(3, 1)])).toEqual(['votes-for-complete-logs']);
+    expect(checked([...own, asked(2, 9)])).toEqual(['votes-for-complete-logs']);
+    expect(checked([...own, asked(3, 2), asked(4, 0)])).toEqual([]);
   });
 
   it('healthy-controller-stays: one stands though the others hear from the controller', () => {
@@ -354,17 +354,17 @@ describe('what controllers answer about elections', () => {
       { ...vote(true), atMs: askedMs },
       stands,
     ];
-    expect(judged(steps(1_900))).toEqual(['healthy-controller-stays']);
-    expect(judged(steps(1_000))).toEqual([]);
+    expect(checked(steps(1_900))).toEqual(['healthy-controller-stays']);
+    expect(checked(steps(1_000))).toEqual([]);
     // Its vote for itself took long to store: nobody led when the others were asked.
-    expect(judged(steps(1_900, 50))).toEqual([]);
+    expect(checked(steps(1_900, 50))).toEqual([]);
   });
 
   it('only-voters-vote: a voter votes on, or stands, though its disk was replaced', () => {
     const replaced = { replaced: 2 };
-    expect(judged([replaced, vote(true, 1), vote(false, 2)])).toEqual(['only-voters-vote']);
-    expect(judged([replaced, becomes('leader')])).toEqual(['only-voters-vote']);
-    expect(judged([replaced, becomes('leader', 3), vote(false, 1)])).toEqual([]);
+    expect(checked([replaced, vote(true, 1), vote(false, 2)])).toEqual(['only-voters-vote']);
+    expect(checked([replaced, becomes('leader')])).toEqual(['only-voters-vote']);
+    expect(checked([replaced, becomes('leader', 3), vote(false, 1)])).toEqual([]);
   });
 
   it('leads-with-majority: a controller answers long after it has heard a majority', () => {
@@ -384,22 +384,22 @@ describe('what controllers answer about elections', () => {
     });
     const lead = becomes('leader');
     const goesOn = [2_500, 3_000, 3_500, 4_000].map(heartbeat);
-    expect(judged([lead, ...goesOn])).toEqual(['leads-with-majority']);
-    expect(judged([lead, fetched(2_000), heartbeat(2_500), heartbeat(3_000)])).toEqual([]);
+    expect(checked([lead, ...goesOn])).toEqual(['leads-with-majority']);
+    expect(checked([lead, fetched(2_000), heartbeat(2_500), heartbeat(3_000)])).toEqual([]);
     // It was held up, and steps down before it answers again.
-    expect(judged([lead, heartbeat(2_500)])).toEqual([]);
+    expect(checked([lead, heartbeat(2_500)])).toEqual([]);
     const appends = goesOn.map(({ atMs }, offset) => ({ ...appended(2, offset, 4), atMs: atMs! }));
-    expect(judged([lead, ...appends])).toEqual([]);
+    expect(checked([lead, ...appends])).toEqual([]);
     const ofMetadata = { topicId: zeroUuid, partition: '__cluster_metadata-0' };
     const decides = appends.map((one) => ({ ...one, ...ofMetadata }));
-    expect(judged([lead, ...decides])).toEqual(['leads-with-majority']);
+    expect(checked([lead, ...decides])).toEqual(['leads-with-majority']);
     const observer = { replicaState: { replicaId: 7 }, topics: [] };
     const serves = goesOn.map(({ atMs }) => ({ ...fetched(atMs!), request: observer }));
-    expect(judged([lead, ...serves])).toEqual(['leads-with-majority']);
+    expect(checked([lead, ...serves])).toEqual(['leads-with-majority']);
     // Cut off from everybody, it can only go on telling the voters that it leads.
     const request = { topics: [{ partitions: [{ leaderId: 2, leaderEpoch: 7 }] }] };
     const claims = goesOn.map(({ atMs }) => ({ asks: 'BeginQuorumEpoch', atMs: atMs!, request }));
-    expect(judged([lead, ...claims])).toEqual(['leads-with-majority']);
+    expect(checked([lead, ...claims])).toEqual(['leads-with-majority']);
   });
 });
 
@@ -410,15 +410,15 @@ it('producer-ids-differ: only a transactional id is given its producer id again'
     request: { transactionalId },
     answer: { errorCode: 0, producerId },
   });
-  expect(judged([gives(1), gives(2, 'a'), gives(2, 'a')])).toEqual([]);
-  expect(judged([gives(1), gives(1)])).toEqual(['producer-ids-differ']);
-  expect(judged([gives(1, 'a'), gives(1, 'b')])).toEqual(['producer-ids-differ']);
+  expect(checked([gives(1), gives(2, 'a'), gives(2, 'a')])).toEqual([]);
+  expect(checked([gives(1), gives(1)])).toEqual(['producer-ids-differ']);
+  expect(checked([gives(1, 'a'), gives(1, 'b')])).toEqual(['producer-ids-differ']);
 });
 
 describe('what producers ask of brokers', () => {
   /** Of one record each: epoch and sequence. */
   const sent = (...batches: readonly (readonly [epoch: number, sequence: number])[]): string[] => {
-    const judge = new Judge([1], guarantees());
+    const checks = new Check([1], guarantees());
     for (const [producerEpoch, baseSequence] of batches) {
       const producer = { producerId: 7, producerEpoch, baseSequence };
       const records = buildBatch({
@@ -426,14 +426,14 @@ describe('what producers ask of brokers', () => {
         ...producer,
       });
       const request = { topicData: [{ name: 'orders', partitionData: [{ index: 0, records }] }] };
-      judge.demands.get('Produce')!({ atUs: 0, machine: 'p1', request } as unknown as Demand);
+      checks.onRequest.get('Produce')!({ atUs: 0, machine: 'p1', request } as unknown as Demand);
     }
-    return propertiesOf(judge.soFar());
+    return propertiesOf(checks.soFar());
   };
 
-  it('numbers-in-order: a number is left out, or a new epoch goes on with the old numbers', () => {
+  it('sequence-numbers-in-order: a number is left out, or a new epoch goes on with the old numbers', () => {
     expect(sent([0, 0], [0, 1], [0, 1], [0, 2], [1, 0], [1, 1])).toEqual([]);
-    expect(sent([0, 0], [0, 2])).toEqual(['numbers-in-order']);
-    expect(sent([0, 0], [0, 1], [1, 2])).toEqual(['numbers-in-order']);
+    expect(sent([0, 0], [0, 2])).toEqual(['sequence-numbers-in-order']);
+    expect(sent([0, 0], [0, 1], [1, 2])).toEqual(['sequence-numbers-in-order']);
   });
 });

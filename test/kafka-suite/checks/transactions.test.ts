@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { Outcome } from '../../../src/kafka-suite/history/outcome.ts';
 import type { Transaction } from '../../../src/kafka-suite/history/transactions.ts';
-import { Judge } from './judge.ts';
-import { appended, guarantees, judgeClients, partition, propertiesOf, Scene } from './scenes.ts';
+import { Check } from './checks-kit.ts';
+import { appended, checkClients, guarantees, partition, propertiesOf, Scene } from './scenes.ts';
 
 type Ended = Exclude<Outcome, 'pending'>;
 
@@ -49,7 +49,7 @@ describe('readers of committed records', () => {
       [0, 0],
       [2, 2],
     ]);
-    expect(judgeClients(ledger)).toEqual([]);
+    expect(checkClients(ledger)).toEqual([]);
   });
 
   it('aborted-read: a value of an aborted transaction was read', () => {
@@ -58,7 +58,7 @@ describe('readers of committed records', () => {
     ledger.write(aborted);
     ledger.end(aborted, 'fail');
     ledger.read([[0, 0]]);
-    expect(propertiesOf(judgeClients(ledger))).toEqual(['aborted-read']);
+    expect(propertiesOf(checkClients(ledger))).toEqual(['aborted-read']);
   });
 
   it('precommitted-read: a value was read before its commit was asked for', () => {
@@ -67,7 +67,7 @@ describe('readers of committed records', () => {
     ledger.write(open);
     ledger.read([[0, 0]]);
     ledger.end(open, 'ok', [0]);
-    expect(propertiesOf(judgeClients(ledger))).toEqual(['precommitted-read']);
+    expect(propertiesOf(checkClients(ledger))).toEqual(['precommitted-read']);
   });
 
   it('torn-transaction: of one that nobody knows the end of, a part counts', () => {
@@ -77,7 +77,7 @@ describe('readers of committed records', () => {
     ledger.end(unknown, 'info');
     for (let i = 0; i < 9; i++) ledger.read([]);
     ledger.read([[0, 0]]);
-    expect(propertiesOf(judgeClients(ledger))).toEqual(['torn-transaction']);
+    expect(propertiesOf(checkClients(ledger))).toEqual(['torn-transaction']);
   });
 
   it('are owed nothing of a topic that was deleted or emptied before anybody read it', () => {
@@ -89,19 +89,19 @@ describe('readers of committed records', () => {
     transaction.places.set(1, { partition: 'deleted-0', offset: 0 });
     ledger.end(transaction, 'info');
     ledger.read([[0, 0]]);
-    const judgedWhere = (deleted: boolean, start = 0) => {
-      const judge = new Judge([1], guarantees());
-      judge.observe(appended(1, 0, 0), 0);
+    const checkedWhere = (deleted: boolean, start = 0) => {
+      const checks = new Check([1], guarantees());
+      checks.observe(appended(1, 0, 0), 0);
       const ofIt = { partition: 'deleted-0', topicId: 'another' };
-      judge.observe({ ...appended(1, 0, 0), ...ofIt } as Observation, 0);
-      judge.observe({ kind: 'log-start-moved', node: 1, ...ofIt, start, nowMs: 0 }, 0);
+      checks.observe({ ...appended(1, 0, 0), ...ofIt } as Observation, 0);
+      checks.observe({ kind: 'log-start-moved', node: 1, ...ofIt, start, nowMs: 0 }, 0);
       const topic = { node: 1, offset: 9, topicId: 'another', topic: 'deleted', deleted };
-      judge.observe({ kind: 'topic-committed', ...topic }, 0);
-      return propertiesOf(judge.conclude(ledger.history, () => true, 1_000_000));
+      checks.observe({ kind: 'topic-committed', ...topic }, 0);
+      return propertiesOf(checks.conclude(ledger.history, () => true, 1_000_000));
     };
-    expect(judgedWhere(false)).toContain('torn-transaction');
-    expect(judgedWhere(false, 1)).not.toContain('torn-transaction');
-    expect(judgedWhere(true)).not.toContain('torn-transaction');
+    expect(checkedWhere(false)).toContain('torn-transaction');
+    expect(checkedWhere(false, 1)).not.toContain('torn-transaction');
+    expect(checkedWhere(true)).not.toContain('torn-transaction');
   });
 
   it('write-cycle: a transaction stands before one that had ended when it began', () => {
@@ -116,12 +116,15 @@ describe('readers of committed records', () => {
       [0, 1],
       [1, 0],
     ]);
-    expect(propertiesOf(judgeClients(ledger))).toContain('write-cycle');
+    expect(propertiesOf(checkClients(ledger))).toContain('write-cycle');
   });
 });
 
 describe('a group that writes results', () => {
-  /** `lost`: a result of this input is acknowledged and never read. `deletedBelow` is of the results. */
+  /**
+   * `lost`: a result of this input is acknowledged and never read. `deletedBelow` is of the
+   * results.
+   */
   const results = (
     counts: readonly number[],
     committed: number,
@@ -163,12 +166,12 @@ describe('a group that writes results', () => {
     const kept = { offsetsMove: false, offsetsExpire: false } as const;
     const g = { commits: 'with-results', reset: 'earliest', ...kept } as const;
     const promised = guarantees({ groups: new Map([['g', g]]) });
-    const judge = new Judge([1], promised);
-    for (let offset = 0; offset < at; offset++) judge.observe(appended(1, offset, 0), 0);
+    const checks = new Check([1], promised);
+    for (let offset = 0; offset < at; offset++) checks.observe(appended(1, offset, 0), 0);
     const log = { node: 1, partition: 'results-0', topicId: 'results' };
-    judge.observe({ ...appended(1, 0, 0), ...log } as Observation, 0);
-    judge.observe({ kind: 'log-start-moved', ...log, start: deletedBelow, nowMs: 0 }, 0);
-    const violations = judge.conclude(scene.history, () => true, 1_000_000);
+    checks.observe({ ...appended(1, 0, 0), ...log } as Observation, 0);
+    checks.observe({ kind: 'log-start-moved', ...log, start: deletedBelow, nowMs: 0 }, 0);
+    const violations = checks.conclude(scene.history, () => true, 1_000_000);
     const found = violations.flatMap(({ property, brokeWith }) => [property, ...brokeWith]);
     return [...new Set(found)].filter((name) => name === 'exactly-once');
   };

@@ -22,7 +22,7 @@ import { eligibleInvariant } from '../../../src/kafka-suite/checks/replication/e
 import { offsetEffects } from '../../../src/kafka-suite/checks/transactions/offset-effects.ts';
 import { nodeSettings } from '../../../src/kafka-suite/config/settings.ts';
 import { noStorage } from '../../../src/kafka-suite/model/stored/storage.ts';
-import { Judge } from './judge.ts';
+import { Check } from './checks-kit.ts';
 import {
   appended,
   committed,
@@ -42,7 +42,9 @@ const seen = (observation: object): never => stub({ id: 0, atUs: 0, boot: 1, obs
 
 type Report = (property: { readonly name: string }) => void;
 
-/** In order: the excuse of each skip, `exercised` for each `atRisk` and `reported` for each report. */
+/**
+ * In order: the excuse of each skip, `exercised` for each `atRisk` and `reported` for each report.
+ */
 function outcomeOf(act: (report: Report) => void): string[] {
   const outcome: string[] = [];
   countRisksIn({
@@ -58,7 +60,7 @@ function outcomeOf(act: (report: Report) => void): string[] {
   return outcome;
 }
 
-const modelWith = (storage = noStorage): Judge => new Judge([1, 2, 3], guarantees(), { storage });
+const modelWith = (storage = noStorage): Check => new Check([1, 2, 3], guarantees(), { storage });
 
 const node = { config: { nodeId: 1, settings: nodeSettings({}) }, boot: 1 };
 
@@ -102,7 +104,7 @@ describe('checks of the quorum', () => {
       const request = { topics: [{ partitions: [asked] }] };
       const answer = { topics: [{ partitions: [{ voteGranted: true }] }] };
       return outcomeOf((report) =>
-        voteStatements(logs, [1, 2], report).statements!.Vote!(stub({ node: 1, request, answer })),
+        voteStatements(logs, [1, 2], report).onResponse!.Vote!(stub({ node: 1, request, answer })),
       );
     };
     // The comparison of the logs comes first.
@@ -137,21 +139,21 @@ describe('checks of replicas', () => {
     highWatermark: 0,
     knowledge: nothingKnown,
   });
-  const skipsOf = (judge: Judge, ...observations: Observation[]): string[] =>
-    judge.skipsIn(() => {
-      for (const one of observations) judge.observe(one, 0);
-      judge.soFar();
+  const skipsOf = (checks: Check, ...observations: Observation[]): string[] =>
+    checks.skipsIn(() => {
+      for (const one of observations) checks.observe(one, 0);
+      checks.soFar();
     });
 
   it('skip a copy or truncation of what the leader has compacted', () => {
-    const compacted = (below: number): Judge => {
-      const judge = modelWith();
-      for (const one of [leads(1, 0, 0), appended(1, 0, 0), follows]) judge.observe(one, 0);
-      judge.logs.partition(partition, ordersLog.topicId).compactedBelow = below;
-      return judge;
+    const compacted = (below: number): Check => {
+      const checks = modelWith();
+      for (const one of [leads(1, 0, 0), appended(1, 0, 0), follows]) checks.observe(one, 0);
+      checks.logs.partition(partition, ordersLog.topicId).compactedBelow = below;
+      return checks;
     };
-    const removedIn = (judge: Judge) =>
-      skipsOf(judge, appended(2, 0, 0), cut).filter((one) => one === 'leader-batch-removed');
+    const removedIn = (checks: Check) =>
+      skipsOf(checks, appended(2, 0, 0), cut).filter((one) => one === 'leader-batch-removed');
     expect(removedIn(compacted(1))).toHaveLength(2);
     expect(removedIn(compacted(0))).toEqual([]);
   });

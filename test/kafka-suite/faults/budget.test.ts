@@ -12,12 +12,12 @@ function budgetWhile(adding: number[], removing: number[]): Budget {
 }
 
 function budgetOf(state: object, isPresent: (node: number) => boolean): Budget {
-  const arena = {
-    wholeness: { isInUse: () => true, isPresent, isDamaged: (node) => !isPresent(node) },
+  const faultContext = {
+    health: { isInUse: () => true, isPresent, isDamaged: (node) => !isPresent(node) },
     view: { partitions: new Map([['orders-0', state]]) },
-    roster: { nodes: ['b1', 'b2', 'b3'], machineOf: (node: number) => `b${node}` },
+    topology: { nodes: ['b1', 'b2', 'b3'], machineOf: (node: number) => `b${node}` },
   } as unknown as FaultContext;
-  return new Budget(arena);
+  return new Budget(faultContext);
 }
 
 const whyNot = (adding: number[], removing: number[]): string | null =>
@@ -26,12 +26,12 @@ const whyNot = (adding: number[], removing: number[]): string | null =>
 it.each([
   ['late-request', 'BrokerRegistration', 'beyond the budget while registrations come late'],
   ['stragglers', 'BrokerRegistration', 'beyond the budget while registrations come late'],
-  ['lost-answer', 'BrokerRegistration', null],
+  ['lost-response', 'BrokerRegistration', null],
   ['late-request', 'Produce', null],
 ])('the budget, for a wipe during %s of %s: %s', (kind, api, why) => {
   const budget = budgetWhile([], []);
   const fault = { kind, api } as Fault;
-  budget.struck(fault, ['b3']);
+  budget.injected(fault, ['b3']);
   expect(budget.unmetNeed(wipe, ['b1'])?.label ?? null).toBe(why);
   budget.ended(fault);
   expect(budget.unmetNeed(wipe, ['b1'])).toBeNull();

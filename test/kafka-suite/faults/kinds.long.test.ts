@@ -8,66 +8,69 @@ import {
 } from '../../../src/trial/faults/registry.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
-/** One fault on a busy cluster, and the words in which its report says that it struck. */
+/** One fault on a busy cluster, and the words in which its report says that it hit. */
 const cases: Record<string, { fault: FaultInput; effect: RegExp }> = {
-  crash: { fault: strike('crash'), effect: /killed the process, reset [1-9]\d* connections/ },
+  crash: { fault: inject('crash'), effect: /killed the process, reset [1-9]\d* connections/ },
   'power-loss': {
-    fault: strike('power-loss'),
+    fault: inject('power-loss'),
     effect: /silenced [1-9]\d* connections, lost [1-9]\d* writes/,
   },
-  pause: { fault: strike('pause'), effect: /froze the process for 6000 ms/ },
-  restart: { fault: strike('restart'), effect: /shut down and started again/ },
-  wipe: { fault: strike('wipe', { target: 'b4' }), effect: /cut the power, silenced [1-9]/ },
-  isolate: { fault: strike('isolate'), effect: /held [1-9]\d* segments/ },
-  'cut-link': { fault: strike('cut-link', { to: 'p1' }), effect: /held [1-9]\d* segments/ },
-  'one-way-partition': { fault: strike('one-way-partition'), effect: /held [1-9]\d* segments/ },
-  split: { fault: strike('split'), effect: /held [1-9]\d* segments/ },
-  bridge: { fault: strike('bridge'), effect: /held [1-9]\d* segments/ },
-  'majority-ring': { fault: strike('majority-ring'), effect: /held [1-9]\d* segments/ },
-  clog: { fault: strike('clog'), effect: /held [1-9]\d* segments/ },
-  swizzle: { fault: strike('swizzle'), effect: /held [1-9]\d* segments/ },
+  pause: { fault: inject('pause'), effect: /froze the process for 6000 ms/ },
+  restart: { fault: inject('restart'), effect: /shut down and started again/ },
+  wipe: { fault: inject('wipe', { target: 'b4' }), effect: /cut the power, silenced [1-9]/ },
+  isolate: { fault: inject('isolate'), effect: /held [1-9]\d* segments/ },
+  'link-partition': {
+    fault: inject('link-partition', { to: 'p1' }),
+    effect: /held [1-9]\d* segments/,
+  },
+  'one-way-partition': { fault: inject('one-way-partition'), effect: /held [1-9]\d* segments/ },
+  split: { fault: inject('split'), effect: /held [1-9]\d* segments/ },
+  bridge: { fault: inject('bridge'), effect: /held [1-9]\d* segments/ },
+  'majority-ring': { fault: inject('majority-ring'), effect: /held [1-9]\d* segments/ },
+  clog: { fault: inject('clog'), effect: /held [1-9]\d* segments/ },
+  swizzle: { fault: inject('swizzle'), effect: /held [1-9]\d* segments/ },
   'slow-network': {
-    fault: strike('slow-network', { factor: 50 }),
+    fault: inject('slow-network', { factor: 50 }),
     effect: /slowed [1-9]\d* segments/,
   },
-  'full-disk': { fault: strike('full-disk'), effect: /rejected [1-9]\d* writes/ },
+  'full-disk': { fault: inject('full-disk'), effect: /rejected [1-9]\d* writes/ },
   'slow-disk': {
-    fault: strike('slow-disk', { factor: 50 }),
+    fault: inject('slow-disk', { factor: 50 }),
     effect: /delayed [1-9]\d* disk operations/,
   },
-  'stalled-disk': { fault: strike('stalled-disk'), effect: /delayed [1-9]\d* disk operations/ },
-  'failed-sync': { fault: strike('failed-sync'), effect: /failed 1 syncs/ },
-  'read-error': { fault: strike('read-error'), effect: /failed 1 reads/ },
+  'stalled-disk': { fault: inject('stalled-disk'), effect: /delayed [1-9]\d* disk operations/ },
+  'failed-sync': { fault: inject('failed-sync'), effect: /failed 1 syncs/ },
+  'read-error': { fault: inject('read-error'), effect: /failed 1 reads/ },
   'clock-jump': {
-    fault: strike('clock-jump', { offsetMs: -5_000 }),
+    fault: inject('clock-jump', { offsetMs: -5_000 }),
     effect: /moved the wall clock by -5000 ms/,
   },
-  'clock-drift': { fault: strike('clock-drift'), effect: /drift by 50000 parts per million/ },
-  'lost-answer': { fault: strike('lost-answer', { answers: 5 }), effect: /lost 5 responses/ },
+  'clock-drift': { fault: inject('clock-drift'), effect: /drift by 50000 parts per million/ },
+  'lost-response': { fault: inject('lost-response', { answers: 5 }), effect: /lost 5 responses/ },
   'late-request': {
-    fault: strike('late-request', { requests: 2 }),
+    fault: inject('late-request', { requests: 2 }),
     effect: /held 2 Produce requests/,
   },
-  stragglers: { fault: strike('stragglers'), effect: /delayed [1-9]\d* Produce requests/ },
+  stragglers: { fault: inject('stragglers'), effect: /delayed [1-9]\d* Produce requests/ },
   'slow-connection': {
-    fault: strike('slow-connection', { nth: 3, lagMs: 200 }),
+    fault: inject('slow-connection', { nth: 3, lagMs: 200 }),
     effect: /slowed [1-9]\d* segments of one connection/,
   },
-  'flapping-link': { fault: strike('flapping-link'), effect: /held [1-9]\d* segments/ },
+  'flapping-link': { fault: inject('flapping-link'), effect: /held [1-9]\d* segments/ },
   'rolling-restart': {
-    fault: strike('rolling-restart', { target: 'all brokers' }),
+    fault: inject('rolling-restart', { target: 'all brokers' }),
     effect: /b1: shut down and started again; b2: shut .* b3: shut .* b4: shut down/,
   },
   reconfigure: {
-    fault: strike('reconfigure', { settings: { replicaFetchMaxBytes: 1 } }),
+    fault: inject('reconfigure', { settings: { replicaFetchMaxBytes: 1 } }),
     effect: /shut down and started again/,
   },
   'replaced-disk': {
-    fault: strike('replaced-disk', { target: 'k2', needs: 'whole' }),
+    fault: inject('replaced-disk', { target: 'k2', needs: 'whole' }),
     effect: /cut the power, silenced [1-9]/,
   },
   'slow-start': {
-    fault: strike('slow-start'),
+    fault: inject('slow-start'),
     effect: /killed the process, slowed [1-9]\d* syncs, delayed [1-9]\d* disk operations/,
   },
   // What nobody reads any more is borne: the records of a replica that never leads.
@@ -80,22 +83,22 @@ const cases: Record<string, { fault: FaultInput; effect: RegExp }> = {
     fault: damage('unreadable-sector'),
     effect: /made 1 sectors unreadable/,
   },
-  'ignored-sync': { fault: strike('ignored-sync'), effect: /ignored [1-9]\d* syncs/ },
+  'ignored-sync': { fault: inject('ignored-sync'), effect: /ignored [1-9]\d* syncs/ },
   'partition-error': {
-    fault: strike('partition-error', { requests: 2 }),
+    fault: inject('partition-error', { requests: 2 }),
     effect: /failed one partition in 2 Produce requests/,
   },
-  throttle: { fault: strike('throttle'), effect: /throttled [1-9]\d* responses/ },
-  'failed-directory': { fault: strike('failed-directory'), effect: /rejected [1-9]\d* calls/ },
+  throttle: { fault: inject('throttle'), effect: /throttled [1-9]\d* responses/ },
+  'failed-directory': { fault: inject('failed-directory'), effect: /rejected [1-9]\d* calls/ },
 };
 
-function strike(kind: FaultKindName, parameters: object = {}): FaultInput {
+function inject(kind: FaultKindName, parameters: object = {}): FaultInput {
   const when = { atMs: 1_000, target: 'leader of orders-0', durationMs: 6_000 };
   return { kind, ...when, ...parameters } as FaultInput;
 }
 
 function damage(kind: FaultKindName, parameters: object = {}): FaultInput {
-  return strike(kind, { target: 'a follower of orders-0', ...parameters });
+  return inject(kind, { target: 'a follower of orders-0', ...parameters });
 }
 
 describe('faults', () => {
@@ -124,7 +127,7 @@ describe('faults', () => {
     expect(faultEffectInWords(result.faults[1]!)).toBe('no effect: nothing was affected');
   });
 
-  it('a fault that needs a whole cluster is withheld while it is not', async () => {
+  it('a fault that needs a whole cluster is skipped while it is not', async () => {
     const first: FaultInput = { kind: 'crash', atMs: 1_000, target: 'b2', durationMs: 5_000 };
     const second: FaultInput = {
       kind: 'power-loss',
@@ -139,7 +142,7 @@ describe('faults', () => {
     );
   });
 
-  it('a fault that needs a copy strikes while others are down, not where only its machine has all', async () => {
+  it('a fault that needs a copy hits while others are down, not where only its machine has all', async () => {
     const crash = (target: string): FaultInput => {
       return { kind: 'crash', atMs: 1_000, target, durationMs: 25_000 };
     };
@@ -151,21 +154,21 @@ describe('faults', () => {
       needs: 'copy',
     };
     const one = (await runTrial(oneFault(crash('b2'), cut), '1')).result;
-    expect(one.faults[1]!.withheld).toBeNull();
+    expect(one.faults[1]!.skipped).toBeNull();
     expect(one.violations).toEqual([]);
     const others = [crash('b1'), crash('b2'), crash('b4')];
     const alone = (await runTrial(oneFault(...others, cut), '1')).result;
-    expect(alone.faults.at(-1)!.withheld).toMatch(/fault budget: orders-\d+ has no other safe/);
+    expect(alone.faults.at(-1)!.skipped).toMatch(/fault budget: orders-\d+ has no other safe/);
   });
 
   it('a broker that is still shutting down is no copy, though its fault is over', async () => {
     const stop: FaultInput = { kind: 'restart', atMs: 1_000, target: 'b2', durationMs: 0 };
     const cut: FaultInput = { ...stop, kind: 'wipe', atMs: 1_001, target: 'b3', needs: 'whole' };
     const { result } = await runTrial(oneFault(stop, cut), '1');
-    expect(result.faults[1]!.withheld).toBe('it would exceed the fault budget: b2 shuts down');
+    expect(result.faults[1]!.skipped).toBe('it would exceed the fault budget: b2 shuts down');
   });
 
-  it('until a loss is known to the cluster, nobody is struck who may have to make up for it', async () => {
+  it('until a loss is known to the cluster, nobody is hit who may have to make up for it', async () => {
     const cut: FaultInput = {
       kind: 'wipe',
       atMs: 1_000,
@@ -180,36 +183,36 @@ describe('faults', () => {
       '1',
     );
     const tooSoon = expect.stringMatching(/fault budget: orders-\d+ has no other safe/);
-    const withheld = result.faults.map((fault) => fault.withheld);
-    expect(withheld).toEqual([null, tooSoon, tooSoon, null]);
+    const skipped = result.faults.map((fault) => fault.skipped);
+    expect(skipped).toEqual([null, tooSoon, tooSoon, null]);
     expect(result.violations).toEqual([]);
   });
 });
 
 describe('what several machines lose at once', () => {
   it('everybody loses the power where every append is flushed', async () => {
-    const fault = strike('power-loss', { target: 'all nodes', durationMs: 1_000 });
+    const fault = inject('power-loss', { target: 'all nodes', durationMs: 1_000 });
     const { result } = await runTrial(oneFault(fault), '1');
     const [all] = result.faults;
-    expect(all!.struck.map(({ machine }) => machine)).toHaveLength(7);
-    for (const { effect } of all!.struck) expect(effect).toMatchObject({ powerCut: 1 });
+    expect(all!.affected.map(({ machine }) => machine)).toHaveLength(7);
+    for (const { effect } of all!.affected) expect(effect).toMatchObject({ powerCut: 1 });
     expect(result.violations).toEqual([]);
   });
 
   it('a rack is lost', async () => {
     for (const kind of ['power-loss', 'isolate'] as const) {
-      const { result } = await runTrial(oneFault(strike(kind, { target: 'rack east' })), '1');
-      expect(result.faults[0]!.struck.map(({ machine }) => machine)).toEqual(['b1', 'b3']);
+      const { result } = await runTrial(oneFault(inject(kind, { target: 'rack east' })), '1');
+      expect(result.faults[0]!.affected.map(({ machine }) => machine)).toEqual(['b1', 'b3']);
       expect(result.faults[0]!.tookEffect).toBe(true);
     }
   });
 
   it("a second voter's disk is not replaced where only a majority is left", async () => {
-    const first = strike('replaced-disk', { target: 'k1', durationMs: 500, needs: 'whole' });
+    const first = inject('replaced-disk', { target: 'k1', durationMs: 500, needs: 'whole' });
     const second = { ...first, target: 'k2', atMs: 7_000 };
     const again = { ...first, atMs: 7_500 };
     const { result } = await runTrial(oneFault(first, second, again), '1');
-    expect(result.faults.map(({ withheld }) => withheld)).toEqual([
+    expect(result.faults.map(({ skipped }) => skipped)).toEqual([
       null,
       'it would exceed the fault budget: too many voters have replaced disks',
       null,

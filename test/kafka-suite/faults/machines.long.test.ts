@@ -100,12 +100,12 @@ async function run(...script: object[]) {
       for (const name of names) sample(name);
       nowMs += 50;
       if (nowMs > beginMs + durationMs + 100) throw new Done();
-      return { atMs: nowMs, strike: null };
+      return { atMs: nowMs, inject: null };
     },
   };
   const experiment = new Trial(kafka, scenario(given), '1', { hand });
   const { world, cluster, tap } = (experiment.running as KafkaRunning).experiment;
-  const names = [...cluster.roster.nodes, ...cluster.roster.clients];
+  const names = [...cluster.topology.nodes, ...cluster.topology.clients];
   const sample = (name: string): void => {
     const { state, isStopping, clock } = world.machine(name);
     const skewMs = clock.wallAt(world.now) - world.now / 1000;
@@ -153,7 +153,7 @@ async function run(...script: object[]) {
 const faultOf = (fields: object): FaultInput =>
   ({ atMs: beginMs, durationMs, ...fields }) as FaultInput;
 
-const affected = ({ struck }: FaultReport): string[] => struck.map(({ machine }) => machine);
+const affected = ({ affected }: FaultReport): string[] => affected.map(({ machine }) => machine);
 
 type Shows = (probe: Probe) => boolean;
 const state =
@@ -371,23 +371,24 @@ describe('a fault that does not apply', () => {
   });
 
   it('is rejected when it is injected manually', async () => {
-    const strike = faultSchema.parse(faultOf({ kind: 'bit-rot', target: 'k1' }));
+    const injection = faultSchema.parse(faultOf({ kind: 'bit-rot', target: 'k1' }));
     const hand: Hand = {
-      next: async (problem) => (problem === null ? { atMs: 0, strike } : Promise.reject(problem)),
+      next: async (problem) =>
+        problem === null ? { atMs: 0, injection } : Promise.reject(problem),
     };
     await expect(runPhases(new Trial(kafka, scenario(base), '1', { hand }))).rejects.toMatch(
       'bit-rot does not apply to "k1"',
     );
   });
 
-  it.each(['previous target', 'last struck'])(
+  it.each(['previous target', 'previous target'])(
     'is skipped where %s resolves to it',
     async (target) => {
       const first = { kind: 'clock-jump', target: 'kv1', atMs: 0 };
       const { reports, probe } = await run(first, { kind: 'reconfigure', target });
       expect(reports[1]).toMatchObject({
-        struck: [],
-        withheld: 'kv1 has no broker settings: use restart',
+        affected: [],
+        skipped: 'kv1 has no broker settings: use restart',
       });
       expect(stops(probe('kv1'))).toBe(false);
     },
@@ -400,6 +401,6 @@ describe('a fault that does not apply', () => {
       { kind: 'failed-directory', target: 'previous target', atMs: 400 },
     );
     expect(reports.map(affected)).toEqual([['b1', 'b2'], ['k1'], []]);
-    expect(reports[2]!.withheld).toMatch(onlyBrokers);
+    expect(reports[2]!.skipped).toMatch(onlyBrokers);
   });
 });

@@ -9,7 +9,11 @@ function reachedIn(count: number): string[] {
   const world = new World({ seed: 'ring' });
   const nodes = Array.from({ length: count }, (_, i) => `b${i + 1}`);
   for (const node of nodes) world.addMachine(node);
-  const arena = { world, topology: { nodes }, links: new LinkFaults() } as unknown as FaultContext;
+  const faultContext = {
+    world,
+    topology: { nodes },
+    links: new LinkFaults(),
+  } as unknown as FaultContext;
   const fault = {
     kind: 'majority-ring',
     target: 'b2',
@@ -17,12 +21,12 @@ function reachedIn(count: number): string[] {
     durationMs: 1,
     needs: 'nothing',
   } as const;
-  majorityRing.strike({
+  majorityRing.inject({
     fault,
     machine: world.machine('b2'),
     machines: ['b2'],
-    arena,
-    context: arena,
+    faultContext,
+    context: faultContext,
   });
   const isOpen = (a: string, b: string): boolean => !world.network.link(a, b).blocked;
   return nodes.map((a) => nodes.filter((b) => a === b || (isOpen(a, b) && isOpen(b, a))).join());

@@ -7,20 +7,20 @@ import type { ActiveFault } from '../../../src/harness/faults/kind.ts';
 import type { FaultContext } from '../../../src/kafka-services/faults/context.ts';
 import { RequestsUnderFault } from '../../../src/kafka-suite/faults/requests.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
-import type { Roster } from '../../../src/kafka-suite/model/roster.ts';
-import { Wholeness } from '../../../src/kafka-suite/model/wholeness.ts';
+import { ClusterHealth } from '../../../src/kafka-suite/model/health.ts';
+import type { ClusterTopology } from '../../../src/kafka-suite/model/topology.ts';
 import type { Machine } from '../../../src/sim/machine.ts';
 import { World } from '../../../src/sim/world.ts';
 import { type FaultInput, faultSchema, kindOf } from '../../../src/trial/faults/registry.ts';
 
 /** A machine, and how to put a fault of a kind in force on it. */
-function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault; world: World } {
+function aMachine(): { machine: Machine; inject: (fault: object) => ActiveFault; world: World } {
   const world = new World({ seed: 'overlap' });
   const machine = world.addMachine('b1');
   world.addMachine('b2');
   const view = new ClusterView();
   const names = ['b1', 'b2'];
-  const roster: Roster = {
+  const topology: ClusterTopology = {
     brokers: names,
     nodes: names,
     servers: names,
@@ -33,9 +33,9 @@ function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault;
     machineOf: (node) => `b${node}`,
   };
   const supervisor = new Supervisor(world);
-  const health = new Wholeness(world, view, supervisor, [], false);
-  const arena: FaultContext = {
-    ...{ world, view, roster, topology: roster, health, wholeness: health },
+  const health = new ClusterHealth(world, view, supervisor, [], false);
+  const faultContext: FaultContext = {
+    ...{ world, view, topology, health },
     supervisor,
     requests: new RequestsUnderFault(),
     links: new LinkFaults(),
@@ -45,11 +45,17 @@ function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault;
     onDiskReplaced: () => {},
   };
   const when = { atMs: 0, durationMs: 1, target: 'b1' };
-  const strike = (input: object): ActiveFault => {
+  const inject = (input: object): ActiveFault => {
     const fault = faultSchema.parse({ ...when, ...input } as FaultInput);
-    return kindOf(fault).strike({ fault, machine, machines: ['b1'], arena, context: arena });
+    return kindOf(fault).inject({
+      fault,
+      machine,
+      machines: ['b1'],
+      faultContext,
+      context: faultContext,
+    });
   };
-  return { machine, strike, world };
+  return { machine, inject, world };
 }
 
 /** What of a machine and its links faults may change and must put back. */
@@ -93,10 +99,10 @@ const pairs: readonly [object, object][] = [
 
 describe('two faults of one machine at a time', () => {
   it.each(pairs)('%o and %o: neither ends the other, and nothing outlives both', (one, two) => {
-    const { machine, strike, world } = aMachine();
+    const { machine, inject, world } = aMachine();
     const healthy = stateOf(machine, world);
     for (const order of [0, 1]) {
-      const faults = [strike(one), strike(two)];
+      const faults = [inject(one), inject(two)];
       faults[order]!.end();
       expect(stateOf(machine, world)).not.toEqual(healthy);
       faults[1 - order]!.end();
@@ -105,23 +111,23 @@ describe('two faults of one machine at a time', () => {
   });
 
   it('the end of a read error does not take back a sync that is to fail', () => {
-    const { machine, strike } = aMachine();
-    const sync = strike({ kind: 'failed-sync' });
-    strike({ kind: 'read-error' }).end();
+    const { machine, inject } = aMachine();
+    const sync = inject({ kind: 'failed-sync' });
+    inject({ kind: 'read-error' }).end();
     expect(machine.disk.faults.refusesRead()).toBe(false);
     expect(machine.disk.faults.refusesSync('a')).toBe(true);
     sync.end();
-    strike({ kind: 'failed-sync' }).end();
+    inject({ kind: 'failed-sync' }).end();
     expect(machine.disk.faults.refusesSync('a')).toBe(false);
   });
 });
 
 describe('many faults on one machine', () => {
   it('never stop its clock, nor push it beyond what a timestamp holds', () => {
-    const { machine, strike } = aMachine();
+    const { machine, inject } = aMachine();
     const faults = Array.from({ length: 6 }, () => [
-      strike({ kind: 'clock-drift', partsPerMillion: -200_000 }),
-      strike({ kind: 'clock-jump', offsetMs: -900_000_000_000 }),
+      inject({ kind: 'clock-drift', partsPerMillion: -200_000 }),
+      inject({ kind: 'clock-jump', offsetMs: -900_000_000_000 }),
     ]).flat();
     expect(machine.clock.driftPpm).toBe(-500_000);
     expect(machine.clock.wallAt(0)).toBeGreaterThan(0);
@@ -130,9 +136,9 @@ describe('many faults on one machine', () => {
   });
 
   it('never slow its links beyond what one may', () => {
-    const { strike, world } = aMachine();
+    const { inject, world } = aMachine();
     const usual = world.network.link('b1', 'b2').latency;
-    const faults = Array.from({ length: 5 }, () => strike({ kind: 'slow-network', factor: 1_000 }));
+    const faults = Array.from({ length: 5 }, () => inject({ kind: 'slow-network', factor: 1_000 }));
     expect(world.network.link('b1', 'b2').latency.baseUs).toBe(usual.baseUs * 1_000);
     for (const fault of faults) fault.end();
     expect(world.network.link('b1', 'b2').latency).toEqual(usual);

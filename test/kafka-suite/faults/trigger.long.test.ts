@@ -32,7 +32,7 @@ const registered: Observation = {
 
 describe('a trigger', () => {
   it('waits for the nth sight, and is seen once', () => {
-    const second = watch({ seen: 'leader-elected', nth: 2 });
+    const second = watch({ event: 'leader-elected', nth: 2 });
     const sights = [1, 2, 3].map((epoch) => second.observe(leads(1, epoch, 0)));
     expect(sights).toEqual([false, true, false]);
   });
@@ -54,7 +54,7 @@ describe('a trigger', () => {
   });
 
   it('sees a change of the metadata once, whichever nodes tell of it, and not again when one starts', () => {
-    const second = watch({ seen: 'registered', nth: 2 });
+    const second = watch({ event: 'registered', nth: 2 });
     const again = { ...registered, offset: 9, brokerEpoch: 9 };
     const told = [
       registered,
@@ -67,18 +67,18 @@ describe('a trigger', () => {
   });
 
   it('may be about a partition, a node, or the broker that a record is about', () => {
-    expect(watch({ seen: 'leader-elected', of: 'orders-0' }).observe(leads(1, 1, 0))).toBe(true);
-    expect(watch({ seen: 'leader-elected', of: 'orders-1' }).observe(leads(1, 1, 0))).toBe(false);
-    expect(watch({ seen: 'leader-elected', of: 'b1' }).observe(leads(1, 1, 0))).toBe(true);
-    expect(watch({ seen: 'registered', of: 'b3' }).observe(registered)).toBe(true);
-    expect(watch({ seen: 'registered', of: 'b1' }).observe(registered)).toBe(false);
+    expect(watch({ event: 'leader-elected', of: 'orders-0' }).observe(leads(1, 1, 0))).toBe(true);
+    expect(watch({ event: 'leader-elected', of: 'orders-1' }).observe(leads(1, 1, 0))).toBe(false);
+    expect(watch({ event: 'leader-elected', of: 'b1' }).observe(leads(1, 1, 0))).toBe(true);
+    expect(watch({ event: 'registered', of: 'b3' }).observe(registered)).toBe(true);
+    expect(watch({ event: 'registered', of: 'b1' }).observe(registered)).toBe(false);
   });
 });
 
 const triggered = (...script: FaultInput[]) =>
   scenario({
     name: 'triggered',
-    description: 'Faults that strike when something is seen.',
+    description: 'Faults that injection when something is seen.',
     topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2', 'segment.ms': '5000' } }],
     cluster: { settings: { replicaLagTimeMaxMs: 2_000 } },
     phases: { warmUpMs: 4_000, chaosMs: 12_000, calmMs: 1_000 },
@@ -86,7 +86,7 @@ const triggered = (...script: FaultInput[]) =>
   });
 
 describe('a fault with a trigger', () => {
-  it('strikes so long after the sight', async () => {
+  it('hits so long after the sight', async () => {
     const { result } = await runTrial(
       triggered(
         { kind: 'restart', atMs: 1_000, target: 'leader of orders-0', durationMs: 1_000 },
@@ -94,9 +94,9 @@ describe('a fault with a trigger', () => {
           kind: 'pause',
           target: 'leader of orders-0',
           durationMs: 500,
-          when: { seen: 'leader-elected', of: 'orders-0', afterMs: 300 },
+          when: { event: 'leader-elected', of: 'orders-0', afterMs: 300 },
         },
-        { kind: 'pause', target: 'b1', durationMs: 500, when: { seen: 'truncated', nth: 10_000 } },
+        { kind: 'pause', target: 'b1', durationMs: 500, when: { event: 'truncated', nth: 10_000 } },
       ),
       '1',
     );
@@ -104,9 +104,9 @@ describe('a fault with a trigger', () => {
     expect(pause).toMatchObject({ kind: 'pause', tookEffect: true });
     expect(pause!.at).toBeGreaterThan(shutDown!.at + 300);
     expect(pause!.at).toBeLessThan(shutDown!.at + 2_000);
-    expect(pause!.struck[0]!.machine).not.toBe(shutDown!.struck[0]!.machine);
+    expect(pause!.affected[0]!.machine).not.toBe(shutDown!.affected[0]!.machine);
     expect(never).toMatchObject({ at: -1, tookEffect: false });
-    expect(never!.withheld).toContain('never fired');
+    expect(never!.skipped).toContain('never fired');
     expect(result.violations).toEqual([]);
   });
 
@@ -124,7 +124,7 @@ describe('a fault with a trigger', () => {
     const { result, plan } = await runTrial(triggered(...script, ...events), '1');
     const unseen = result.faults
       .filter(({ at }) => at < 0)
-      .map(({ id }) => plan.faults[id]!.when!.seen);
+      .map(({ id }) => plan.faults[id]!.when!.event);
     expect(unseen).toEqual([]);
   });
 });

@@ -43,14 +43,14 @@ describe('a fault with waitMs', () => {
       { ...loss, atMs: 1 },
       { ...loss, atMs: 2, waitMs: 8_000 },
     );
-    expect(faults[1]!.withheld).toMatch(/fault budget/);
-    expect(faults[2]).toMatchObject({ withheld: null, tookEffect: true });
+    expect(faults[1]!.skipped).toMatch(/fault budget/);
+    expect(faults[2]).toMatchObject({ skipped: null, tookEffect: true });
   });
 
-  it('is reported as withheld if its request never comes', async () => {
+  it('is reported as skipped if its request never comes', async () => {
     const late = { kind: 'late-request', api: 'JoinGroup', waitMs: 60_000 } as const;
     const { faults } = await run({}, { ...late, target: 'all brokers', durationMs: 1 });
-    expect(faults).toMatchObject([{ withheld: 'the chaos phase ended while it waited' }]);
+    expect(faults).toMatchObject([{ skipped: 'the chaos phase ended while it waited' }]);
   });
 });
 

@@ -37,7 +37,7 @@ import {
 } from '../../../src/kafka-suite/checks/admin/questions/requests-refused.ts';
 import { whatSessionsRead } from '../../../src/kafka-suite/checks/admin/questions/sessions.ts';
 import { whichSettingsHold } from '../../../src/kafka-suite/checks/admin/questions/settings.ts';
-import { whichSettingsAreTaken } from '../../../src/kafka-suite/checks/admin/questions/settings-judged.ts';
+import { whichSettingsAreTaken } from '../../../src/kafka-suite/checks/admin/questions/settings-checked.ts';
 import {
   whichTopicsAreUnknown,
   whoLeads,

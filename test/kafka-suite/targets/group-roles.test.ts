@@ -24,7 +24,7 @@ const cast = castOf(
     },
   }),
 );
-const { roster } = cast;
+const { topology } = cast;
 
 /** A cluster in which broker `leader` leads this partition of the groups' topic, and 3 the rest. */
 function viewOf(count: number, led: number, leader: number): ClusterView {
@@ -51,7 +51,7 @@ function viewOf(count: number, led: number, leader: number): ClusterView {
 }
 
 const resolve = (target: string, view = new ClusterView()): readonly string[] =>
-  resolveTarget(target, { roster, view, lastStruck: [], seen: [] });
+  resolveTarget(target, { topology, view, previousTarget: [], seen: [] });
 
 describe('roles in a consumer group', () => {
   it('its coordinator leads the partition in which it is kept, once there is one', () => {
@@ -59,7 +59,7 @@ describe('roles in a consumer group', () => {
     const led = partitionOfKey('billing', 5);
     expect(resolve('coordinator of billing', viewOf(5, led, 2))).toEqual(['b2']);
     expect(resolve('coordinator of billing', viewOf(5, led, -1))).toEqual([]);
-    expect(candidatesOf('coordinator of billing', roster)).toEqual(['b1', 'b2', 'b3']);
+    expect(candidatesOf('coordinator of billing', topology)).toEqual(['b1', 'b2', 'b3']);
   });
 
   it('a member is one of its machines, every member all of them', () => {
@@ -67,7 +67,7 @@ describe('roles in a consumer group', () => {
     expect(resolve('every member of billing')).toEqual(['m1', 'm2']);
     expect(resolve('a member of stock')).toEqual(['m3']);
     expect(resolve('m1')).toEqual(['m1']);
-    expect(formOf('every member of stock', roster)).toBe('every member of <group>');
+    expect(formOf('every member of stock', topology)).toBe('every member of <group>');
   });
 
   it('are refused for a group that nobody is in', () => {
@@ -76,17 +76,17 @@ describe('roles in a consumer group', () => {
     expect(targetProblem('m4', cast)).toContain('matches nothing');
   });
 
-  it('are drawn where there are groups, and draw nothing where there are none', () => {
+  it('are generated where there are groups, and generate nothing where there are none', () => {
     const own = targetKinds.filter(({ form }) => form.endsWith('<group>'));
     expect(own).toHaveLength(3);
     const random = new SimRandom('1', 'targets/').stream('draw');
     for (const kind of own) {
-      const drawn = Array.from({ length: 20 }, () => kind.draw(cast, random)!);
-      expect(new Set(drawn).size).toBe(2);
-      for (const target of drawn) expect(targetProblem(target, cast)).toBeNull();
+      const generated = Array.from({ length: 20 }, () => kind.generate(cast, random)!);
+      expect(new Set(generated).size).toBe(2);
+      for (const target of generated) expect(targetProblem(target, cast)).toBeNull();
     }
-    const none = { ...cast, roster: { ...roster, groups: new Map() } };
+    const none = { ...cast, topology: { ...topology, groups: new Map() } };
     const untouched = { int: () => expect.unreachable() } as never;
-    expect(own.map((kind) => kind.draw(none, untouched))).toEqual([null, null, null]);
+    expect(own.map((kind) => kind.generate(none, untouched))).toEqual([null, null, null]);
   });
 });

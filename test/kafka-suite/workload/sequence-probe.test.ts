@@ -48,8 +48,8 @@ it('sends every kind of wrong sequence, and a correct broker passes', async () =
     seen.add(`${kindOf(batch, own)}: ${errorName(errorCode)}`);
     if (baseOffset > (log[0]?.baseOffset ?? -1)) log.unshift({ ...batch, baseOffset });
   };
-  const judge = { invariants: [() => ({ onResponse: { Produce } })] };
-  const { result } = await runTrial(probed({ judge }), '1');
+  const checks = { invariants: [() => ({ onResponse: { Produce } })] };
+  const { result } = await runTrial(probed({ checks }), '1');
   expect([result.verdict, result.anomalies ?? []]).toEqual(['pass', []]);
   expect([...seen]).toEqual(
     expect.arrayContaining([
@@ -68,7 +68,7 @@ it('sends every kind of wrong sequence, and a correct broker passes', async () =
 });
 
 it('finds a broker that accepts any sequence, without faults', async () => {
-  const log = { ...kafkaLogRules, judgeSequence: () => 'in-order' as const };
+  const log = { ...kafkaLogRules, checkSequence: () => 'in-order' as const };
   const { result } = await runTrial(probed(), '1', { rules: { log } });
   expect(result.violations.map(({ property }) => property)).toContain('batch-judged-by-sequence');
 });

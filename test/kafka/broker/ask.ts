@@ -123,7 +123,7 @@ export function contextWith(parts: Partial<BrokerContext>): BrokerContext {
     config: configOf(1),
     image: new MetadataImage(),
     replicas: unused('replicas'),
-    fetchSessions: new FetchSessions({ slots: 10, nowUs: () => 0, draw: () => 6 }),
+    fetchSessions: new FetchSessions({ slots: 10, nowUs: () => 0, generate: () => 6 }),
     forwarder: unused('forwarder'),
     producerIds: unused('producerIds'),
     groups: unused('groups'),

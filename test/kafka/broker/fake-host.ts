@@ -16,7 +16,7 @@ export class FakeHost {
   readonly #due = new Set<Due>();
 
   constructor() {
-    let draws = 0;
+    let generates = 0;
     this.host = {
       machine: 'm1',
       clock: { monotonicUs: () => this.nowUs, wallMs: () => Math.floor(this.nowUs / 1000) },
@@ -27,7 +27,7 @@ export class FakeHost {
           return { cancel: () => this.#due.delete(due) };
         },
       },
-      random: { stream: () => ({ next: () => 0.5, int: (bound: number) => draws++ % bound }) },
+      random: { stream: () => ({ next: () => 0.5, int: (bound: number) => generates++ % bound }) },
       log: (level: string, message: string) => this.logged.push(`${level}: ${message}`),
       points: immediatePoints,
     } as unknown as Host;

@@ -56,7 +56,7 @@ class Bench {
     this.sessions = new FetchSessions({
       slots,
       nowUs: () => this.nowUs,
-      draw: () => this.next++,
+      generate: () => this.next++,
       ...(mostPartitions === undefined ? {} : { mostPartitions }),
     });
   }

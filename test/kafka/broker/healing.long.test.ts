@@ -20,7 +20,7 @@ async function aCluster(seed: string, replicas = 3, given = {}): Promise<TestClu
   await cluster.createTopic('orders', 1, replicas, { 'internal.segment.bytes': '600' });
   const leader = await cluster.leaderOf('orders', 0);
   for (const value of values) await cluster.produce(leader, 'orders', 0, [value]);
-  // Damage strikes what is durable, and what nobody writes any more.
+  // Damage hits what is durable, and what nobody writes any more.
   await cluster.run(31);
   return cluster;
 }
@@ -76,23 +76,23 @@ describe('a replica whose disk damages what it holds', () => {
   ])('is healed while its broker runs: a %s, where %s', async (role, what) => {
     const cluster = await aCluster(`${role} ${what}`);
     const leader = await cluster.leaderOf('orders', 0);
-    const struck = role === 'leader' ? leader : cluster.brokers.find((id) => id !== leader)!;
-    const { faults } = cluster.machine(struck).disk;
+    const affected = role === 'leader' ? leader : cluster.brokers.find((id) => id !== leader)!;
+    const { faults } = cluster.machine(affected).disk;
     if (what === 'bits flip') faults.rot(3, recordsOf);
     else faults.breakSectors(2, recordsOf);
     await cluster.run(8);
     expect(cluster.warnings.join('\n')).toMatch(
-      new RegExp(`m${struck}: .*orders-0/.*; the replica is fetched anew from its leader`),
+      new RegExp(`m${affected}: .*orders-0/.*; the replica is fetched anew from its leader`),
     );
-    await cluster.metadataWhere(struck, 'in sync again', ({ topics }) => {
+    await cluster.metadataWhere(affected, 'in sync again', ({ topics }) => {
       return topics[0]!.partitions[0]!.isrNodes.length === 3;
     });
     // Whoever is left alone has all of it.
-    for (const id of cluster.brokers) if (id !== struck) cluster.machine(id).stop();
-    await cluster.metadataWhere(struck, 'led by it', ({ topics }) => {
-      return topics[0]!.partitions[0]!.leaderId === struck;
+    for (const id of cluster.brokers) if (id !== affected) cluster.machine(id).stop();
+    await cluster.metadataWhere(affected, 'led by it', ({ topics }) => {
+      return topics[0]!.partitions[0]!.leaderId === affected;
     });
-    expect(await readAll(cluster, struck)).toEqual(values);
+    expect(await readAll(cluster, affected)).toEqual(values);
     expect(cluster.exits.filter((text) => !text.endsWith('shut down'))).toEqual([]);
   });
 
@@ -190,13 +190,13 @@ describe('a replica whose disk damages what it holds', () => {
     async (role) => {
       const cluster = await aCluster(`epoch of a ${role}`);
       const leader = await cluster.leaderOf('orders', 0);
-      const struck = role === 'leader' ? leader : cluster.brokers.find((id) => id !== leader)!;
-      cluster.machine(struck).crash();
-      raiseLastEpoch(new Files(cluster.machine(struck).disk));
+      const affected = role === 'leader' ? leader : cluster.brokers.find((id) => id !== leader)!;
+      cluster.machine(affected).crash();
+      raiseLastEpoch(new Files(cluster.machine(affected).disk));
       // The others notice that it was gone, and drop it.
       await cluster.run(15);
-      cluster.start(struck);
-      const other = cluster.brokers.find((id) => id !== struck)!;
+      cluster.start(affected);
+      const other = cluster.brokers.find((id) => id !== affected)!;
       await cluster.metadataWhere(other, 'in sync again', ({ brokers, topics }) => {
         return brokers.length === 3 && topics[0]!.partitions[0]!.isrNodes.length === 3;
       });

@@ -138,7 +138,7 @@ export function cluster(look: ClusterLook = {}): Cluster {
   };
 }
 
-/** A fixed, varied sequence of draws. */
+/** A fixed, varied sequence of generates. */
 export function countingRandom(seed = 1): RandomStream {
   let state = seed >>> 0;
   const step = (): number => {

@@ -15,7 +15,9 @@ const points = (Object.keys(kafkaPoints) as KafkaPoint[]).map((name) => ({
 }));
 const groups = ['a', 'b', 'c'];
 
-/** What is known of a group's one offset: nothing below `least` may be told, nothing above `most`. */
+/**
+ * What is known of a group's one offset: nothing below `least` may be told, nothing above `most`.
+ */
 interface Known {
   least: number;
   most: number;
@@ -41,7 +43,7 @@ class Ordeal {
 
   async run(steps: number): Promise<void> {
     for (let step = 0; step < steps; step++) {
-      await this.#strike();
+      await this.#inject();
       for (const group of groups) await this.#use(group);
       await this.#cluster.run(this.#random() * 6);
     }
@@ -49,12 +51,12 @@ class Ordeal {
     await this.#cluster.run(30);
     for (const group of groups) {
       const told = await this.#cluster.committed(group, 0);
-      this.#judge(group, told);
+      this.#checks(group, told);
       expect(await this.#cluster.commit(group, 0, told + 1)).toBe(0);
     }
   }
 
-  async #strike(): Promise<void> {
+  async #inject(): Promise<void> {
     if (this.#down !== null) {
       if (this.#random() < 0.6) await this.#heal();
       return;
@@ -94,7 +96,7 @@ class Ordeal {
     // One that is cut off does not know yet what others acknowledge.
     if (nodeId !== this.#down) {
       const told = await this.#cluster.fetchAt(nodeId, group, 0);
-      if (typeof told === 'number') this.#judge(group, told);
+      if (typeof told === 'number') this.#checks(group, told);
     }
     known.most += 1;
     const offset = known.most;
@@ -103,7 +105,7 @@ class Ordeal {
     this.acknowledged += 1;
   }
 
-  #judge(group: string, told: number): void {
+  #checks(group: string, told: number): void {
     const { least, most } = this.#known.get(group)!;
     expect(told, `${group}: acknowledged ${least}, tried ${most}`).toBeGreaterThanOrEqual(least);
     expect(told).toBeLessThanOrEqual(most);
@@ -118,9 +120,9 @@ async function ordeal(seed: number, rules: Partial<NodeRules> = {}) {
     rules,
     settings: { leaderImbalanceCheckIntervalSeconds: 5 },
   });
-  const struck = new Ordeal(cluster, `ordeal ${seed}`);
-  await struck.run(25);
-  return { acknowledged: struck.acknowledged, observations: cluster.observations };
+  const affected = new Ordeal(cluster, `ordeal ${seed}`);
+  await affected.run(25);
+  return { acknowledged: affected.acknowledged, observations: cluster.observations };
 }
 
 it.each([1, 2, 3, 4])('no acknowledged commit is lost or goes back, seed %i', async (seed) => {

@@ -102,14 +102,14 @@ describe('a leader appends', () => {
 
 describe('a segment that is old enough', () => {
   it('is closed, and up to segment.jitter.ms earlier, by chance', () => {
-    const rollsAfter = (drawn: number): number => {
+    const rollsAfter = (generated: number): number => {
       const settings = { segmentMs: 1000, segmentJitterMs: 300 };
-      const draw = (below: number): number => Math.min(drawn, below - 1);
+      const generate = (below: number): number => Math.min(generated, below - 1);
       const disk = new MemoryDisk();
-      const log = openLog(disk, { settings, draw });
+      const log = openLog(disk, { settings, generate });
       const at = (ms: number): Uint8Array =>
         buildBatch({ records: [{ timestamp: startMs + ms, key: null, value: null, headers: [] }] });
-      // The first segment is there before anything is drawn.
+      // The first segment is there before anything is generated.
       log.append(at(0), 0);
       log.append(at(1001), 0);
       for (let ms = 1002; ; ms += 100) {
@@ -126,15 +126,18 @@ describe('a segment that is old enough', () => {
     [0, []],
     [300, [300]],
     [5000, [1000]],
-  ])('draws for a jitter of %i below %j: never more than its age', (segmentJitterMs, expected) => {
-    const bounds: number[] = [];
-    const settings = { segmentMs: 1000, segmentJitterMs };
-    const log = openLog(new MemoryDisk(), { settings, draw: (below) => bounds.push(below) });
-    log.truncateFullyAndStartAt(5);
-    expect(bounds).toEqual(expected);
-  });
+  ])(
+    'generates for a jitter of %i below %j: never more than its age',
+    (segmentJitterMs, expected) => {
+      const bounds: number[] = [];
+      const settings = { segmentMs: 1000, segmentJitterMs };
+      const log = openLog(new MemoryDisk(), { settings, generate: (below) => bounds.push(below) });
+      log.truncateFullyAndStartAt(5);
+      expect(bounds).toEqual(expected);
+    },
+  );
 
-  it('is closed at its full age where nobody draws', () => {
+  it('is closed at its full age where nobody generates', () => {
     const log = openLog(new MemoryDisk(), { settings: { segmentMs: 1000, segmentJitterMs: 300 } });
     for (const ms of [0, 1001, 2001, 2002]) log.append(at(ms), 0);
     expect(log.segments.map(({ baseOffset }) => baseOffset)).toEqual([0, 1, 3]);

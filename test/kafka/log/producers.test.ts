@@ -103,7 +103,7 @@ describe('an idempotent producer', () => {
     const rules = {
       ...kafkaLogRules,
       recognisesDuplicates: () => false,
-      judgeSequence: () => 'in-order' as const,
+      checkSequence: () => 'in-order' as const,
     };
     const log = openLog(new MemoryDisk(), { rules });
     send(log, 0);

@@ -62,11 +62,11 @@ describe('the records of an image', () => {
 describe('the difference to a later image', () => {
   it('extends a pending delta as the records in between would', async () => {
     await fc.assert(
-      fc.property(metadataLog, fc.nat(), fc.nat(), (drawn, a, b) => {
+      fc.property(metadataLog, fc.nat(), fc.nat(), (generated, a, b) => {
         // A controller never uses a topic id twice.
-        const ids = drawn.map(({ type, body }) => (type === 'topic' ? body.topicId : null));
+        const ids = generated.map(({ type, body }) => (type === 'topic' ? body.topicId : null));
         const reuse = ids.findIndex((id, at) => id !== null && ids.indexOf(id) < at);
-        const log = reuse < 0 ? drawn : drawn.slice(0, reuse);
+        const log = reuse < 0 ? generated : generated.slice(0, reuse);
         const [published, applied] = [a, b].map((n) => n % (log.length + 1)).sort((x, y) => x - y);
         const deltaUpTo = (end: number) => {
           const [image, delta] = [imageOf(log.slice(0, published)), emptyDelta()];

@@ -1,7 +1,7 @@
 /**
  * Nodes that run nothing but their quorum, on the simulated world. What each was told is kept, and
- * judged as it happens: committed batches agree everywhere and come in order, once per incarnation;
- * one leader per epoch.
+ * checked as it happens: committed batches agree everywhere and come in order, once per
+ * incarnation; one leader per epoch.
  */
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../../src/base/ids.ts';
 import { secondsToMicros } from '../../../src/base/time.ts';

@@ -5,7 +5,7 @@ import { Cluster, type QuorumNode } from './cluster.ts';
 
 const kinds = ['crash', 'power', 'power', 'cut', 'heal', 'pause', 'slow disk', 'resume'] as const;
 
-function strike(cluster: Cluster, victim: QuorumNode, kind: (typeof kinds)[number]): void {
+function inject(cluster: Cluster, victim: QuorumNode, kind: (typeof kinds)[number]): void {
   const { machine, id } = victim;
   if (kind === 'crash' && machine.state === 'running') machine.crash();
   else if (kind === 'power') machine.powerLoss();
@@ -34,9 +34,9 @@ async function torment(seed: number, rules: Partial<RaftRules> = {}): Promise<Cl
     await cluster.run(chance.int(2500) / 1000);
     cluster.leader()?.append(`${round}`);
     await cluster.run(chance.int(40) / 1000);
-    for (let strikes = 1 + chance.int(voters); strikes > 0; strikes--) {
+    for (let injections = 1 + chance.int(voters); injections > 0; injections--) {
       const victim = cluster.node(1 + chance.int(voters + 1));
-      strike(cluster, victim, kinds[chance.int(kinds.length)] ?? 'heal');
+      inject(cluster, victim, kinds[chance.int(kinds.length)] ?? 'heal');
       await cluster.run(chance.int(3) / 1000);
     }
     if (round % 5 !== 4) continue;

@@ -1,6 +1,6 @@
 /**
- * What must hold of a quorum whatever happens, judged after each effect and at the end. Each throws
- * with a sentence.
+ * What must hold of a quorum whatever happens, checked after each effect and at the end. Each
+ * throws with a sentence.
  */
 import type { LeaderEpoch, NodeId, Offset } from '../../../src/base/ids.ts';
 import type { Effect } from '../../../src/kafka/raft/effects.ts';

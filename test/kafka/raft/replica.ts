@@ -1,6 +1,6 @@
 /**
  * One state machine whose peers and disk the test plays. It is node 1, and its log holds a record
- * of epoch 1 and one of epoch 2. Chance always draws the most, so every wait is the longest.
+ * of epoch 1 and one of epoch 2. Chance always generates the most, so every wait is the longest.
  */
 import type { Micros, NodeId } from '../../../src/base/ids.ts';
 import type { Effect } from '../../../src/kafka/raft/effects.ts';

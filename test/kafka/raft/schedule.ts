@@ -1,4 +1,4 @@
-/** Runs a random schedule of everything that can happen to a quorum, judged by the invariants. */
+/** Runs a random schedule of everything that can happen to a quorum, checked by the invariants. */
 import type { RaftRules } from '../../../src/kafka/raft/rules.ts';
 import { Broken, Invariants } from './invariants.ts';
 import { Lab, type LabNode, testRandom } from './lab.ts';
@@ -91,8 +91,8 @@ function perform(lab: Lab, nodes: readonly LabNode[], [kind, pick]: Step, index:
   }
 }
 
-/** A schedule drawn from a seed. */
-export function drawSchedule(seed: number, length: number): Step[] {
+/** A schedule generated from a seed. */
+export function generateSchedule(seed: number, length: number): Step[] {
   const random = testRandom(seed);
   for (let warm = 0; warm < 8; warm++) random.int(2);
   return Array.from({ length }, () => [random.int(100), random.int(1000)] as const);

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RaftRules } from '../../../src/kafka/raft/rules.ts';
 import { cases } from '../../seed.ts';
-import { drawSchedule, runSchedule } from './schedule.ts';
+import { generateSchedule, runSchedule } from './schedule.ts';
 
 /** The first of these seeds under which a wrong rule shows, with what it breaks. */
 function firstBroken(
@@ -12,7 +12,7 @@ function firstBroken(
   seeds = 400,
 ): string | null {
   for (let seed = 1; seed <= seeds; seed++) {
-    const { broken } = runSchedule(voters, drawSchedule(seed, length), rules);
+    const { broken } = runSchedule(voters, generateSchedule(seed, length), rules);
     if (broken !== null) return broken;
   }
   return null;
@@ -39,7 +39,7 @@ describe('any schedule of messages, losses, crashes and slow disks', () => {
 
   it('and the schedules do elect leaders and commit', () => {
     const outcomes = Array.from({ length: 40 }, (_, seed) =>
-      runSchedule(3, drawSchedule(seed, 1500)),
+      runSchedule(3, generateSchedule(seed, 1500)),
     );
     for (const outcome of outcomes) expect(outcome.broken).toBeNull();
     expect(outcomes.filter((outcome) => outcome.committed > 10).length).toBeGreaterThan(20);

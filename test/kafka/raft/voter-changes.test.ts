@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { changedVoters, type VoterChange } from '../../../src/kafka/raft/voters/voter-set.ts';
 import { key, leading, never, Replica } from './replica.ts';
-import { drawSchedule, runSchedule } from './schedule.ts';
+import { generateSchedule, runSchedule } from './schedule.ts';
 
 const add = (id: number): VoterChange => ({ kind: 'add', key: key(id), host: `m${id}`, port: 1 });
 const remove = (id: number): VoterChange => ({ kind: 'remove', key: key(id) });
@@ -118,7 +118,7 @@ describe('a leader that removes itself', () => {
 it('random schedules with voter changes keep every invariant of the quorum', () => {
   let changes = 0;
   for (let seed = 1; seed <= 40; seed++) {
-    const outcome = runSchedule(2 + (seed % 2), drawSchedule(seed, 1_500), {}, 2);
+    const outcome = runSchedule(2 + (seed % 2), generateSchedule(seed, 1_500), {}, 2);
     expect(outcome.broken, `seed ${seed}`).toBeNull();
     changes += outcome.changes;
   }

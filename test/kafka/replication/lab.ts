@@ -302,16 +302,16 @@ export class Lab {
 
   /** The controller answers the oldest proposal, and the leader hears it. */
   answer(): void {
-    this.judge();
+    this.decide();
     this.hear();
   }
 
   /** The controller decides on the oldest proposal; its answer is on the way. */
-  judge(): void {
+  decide(): void {
     const sent = this.proposals.shift();
     if (sent === undefined) return;
     const { from, incarnation, proposal } = sent;
-    const answer = this.#judge(from, proposal);
+    const answer = this.#decide(from, proposal);
     this.#say(`controller: ISR ${proposal.isr} of ${from}: ${errorName(answer.errorCode)}`);
     this.answers.push({ from, incarnation, proposal, answer });
   }
@@ -325,7 +325,7 @@ export class Lab {
     this.check();
   }
 
-  #judge(from: NodeId, proposal: IsrProposal): ProposalAnswer {
+  #decide(from: NodeId, proposal: IsrProposal): ProposalAnswer {
     const { leader, leaderEpoch, partitionEpoch } = this.state;
     let code: number = errorCode.none;
     if (proposal.leaderEpoch < leaderEpoch) code = errorCode.fencedLeaderEpoch;

@@ -4,7 +4,7 @@
  *   produce N [times] · fetch N [times] (a whole round trip)
  *   ask N NAME · arrive NAME · deliver NAME (the parts of one, which others may overtake)
  *   learn N… · learn-all · elect N · crash N · wipe N · restart N · checkpoint N
- *   lag N (the laggards' timer) · judge · hear · answer (judge and hear) · wait SECONDS · state
+ *   lag N (the laggards' timer) · decide · hear · answer (decide and hear) · wait SECONDS · state
  */
 import type { FetchInFlight, LabOptions } from './lab.ts';
 import { Lab } from './lab.ts';
@@ -49,7 +49,7 @@ function runCommand(
     restart: () => lab.restart(id),
     checkpoint: () => lab.checkpoint(id),
     lag: () => lab.checkLag(id),
-    judge: () => lab.judge(),
+    decide: () => lab.decide(),
     hear: () => lab.hear(),
     answer: () => lab.answer(),
     wait: () => {

@@ -192,7 +192,7 @@ const bugs: readonly HistoricalBug[] = [
       restart 2
       learn-all
       fetch 2
-      judge
+      decide
       wait 31
       produce 1
       fetch 3 2
@@ -214,7 +214,7 @@ const bugs: readonly HistoricalBug[] = [
       fetch 2 2
       wipe 2
       restart 2
-      judge
+      decide
       elect 2
       learn 2`,
     wrong: { proposedBrokerEpoch: () => -1 },

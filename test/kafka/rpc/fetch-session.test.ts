@@ -75,7 +75,7 @@ describe('the session in which a reader fetches', () => {
     await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         let ids = 0;
-        const options = { slots: 10, nowUs: () => 0, draw: () => ids++ };
+        const options = { slots: 10, nowUs: () => 0, generate: () => ids++ };
         let broker = new FetchSessions(options);
         const reader = new FetchSession();
         for (const { wants: offsets, isLost, isEvicted } of steps) {

@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Scenario, trial } from '../../../src/index.ts';
-import { propertyLabel } from '../../../src/report/text/words.ts';
 import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -21,6 +20,6 @@ describe('the page on clients', () => {
     const plan =
       file === undefined ? {} : { plan: parsePlan(readFileSync(join(root, file), 'utf8'), file) };
     const { result } = await trial(given, { seed, ...plan });
-    expect(result.violations.map((one) => propertyLabel(one.property))).toContain(property);
+    expect(result.violations.map((one) => one.property)).toContain(property);
   });
 });

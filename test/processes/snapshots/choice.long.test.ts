@@ -4,7 +4,7 @@ import { SimRandom } from '../../../src/sim/random.ts';
 import { explorationPlan } from '../../../src/sweep/explore/plan.ts';
 import { anyScenario } from '../../../src/sweep/systems.ts';
 import { hasCauseOf } from '../../../src/sweep/trial/advised-trial.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { signatureOf } from '../../../src/trial/search/shrink/signature.ts';
 
 const scenarioWith = (fields) =>
@@ -17,7 +17,7 @@ const scenarioWith = (fields) =>
   });
 
 const usesSnapshots = (fields, seed = '1') =>
-  drawPlan(scenarioWith(fields), seed, new SimRandom(seed, 'plan/')).snapshots;
+  generatePlan(scenarioWith(fields), seed, new SimRandom(seed, 'plan/')).snapshots;
 
 it('plans real starts for one seed in ten, unless the scenario decides', () => {
   const modes = (fields) => ['1', '9', '10', '20'].map((seed) => usesSnapshots(fields, seed));

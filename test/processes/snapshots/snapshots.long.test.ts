@@ -57,9 +57,9 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
   it('is restored with its files, locks, pipes and sockets, and new random values', async () => {
     const { result, plan, seen, distinct } = await run();
     expect([result.verdict, plan.snapshots, seen.length]).toEqual(['pass', true, 4]);
-    expect([distinct('drawnAtStart'), distinct('startedMs')]).toEqual([1, 1]);
-    const drawn = 'held secure drbg local splittable math uuid ofNewThread ofVirtualThread';
-    for (const name of drawn.split(' ')) expect(distinct(name), name).toBe(4);
+    expect([distinct('generatedAtStart'), distinct('startedMs')]).toEqual([1, 1]);
+    const generated = 'held secure drbg local splittable math uuid ofNewThread ofVirtualThread';
+    for (const name of generated.split(' ')) expect(distinct(name), name).toBe(4);
     for (const one of seen) {
       const same = { note: 'cdeftrue', hasInode: 'true', isLocked: 'true', selected: '1' };
       expect(one).toMatchObject({ ...same, hasTimedOut: 'false' });
@@ -132,7 +132,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
   ])('starts anew for %s', async (_, given, name, expected) => {
     const [cold, warm] = [await run(given), await run(given)];
     expect(cold.seen.slice(0, 3).map((one) => one[name])).toEqual(expected);
-    if (name !== 'listed') expect(cold.distinct('drawnAfterInputs')).toBeGreaterThan(1);
+    if (name !== 'listed') expect(cold.distinct('generatedAfterInputs')).toBeGreaterThan(1);
     expect([cold.plan.snapshots, warm.result.digest]).toEqual([true, cold.result.digest]);
   });
 
@@ -142,7 +142,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(warm.result.digest).toBe(cold.result.digest);
   });
 
-  it('draws new values from a generator that it first uses after the start-up', async () => {
+  it('generates new values from a generator that it first uses after the start-up', async () => {
     expect((await run({ features: 'late' })).distinct('math')).toBe(4);
   });
 
@@ -192,13 +192,13 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
 
   it('starts for real if it cannot be saved, and says why', async () => {
     const { result, distinct, warned } = await run({ features: 'udp' });
-    expect([result.verdict, distinct('drawnAtStart')]).toEqual(['pass', 4]);
+    expect([result.verdict, distinct('generatedAtStart')]).toEqual(['pass', 4]);
     expect(warned('no-snapshot')).toContain('UDP');
   });
 
   it.each([{ seed: '10' }, { snapshots: false }])('starts for real with %o', async (given) => {
     const { plan, distinct } = await run(given);
-    expect([plan.snapshots, distinct('drawnAtStart')]).toEqual([false, 4]);
+    expect([plan.snapshots, distinct('generatedAtStart')]).toEqual([false, 4]);
   });
 
   it('starts for real with workload.script, and warns that snapshots has no effect', async () => {
@@ -225,7 +225,7 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     });
     const { plan } = await trial(scenario, { seed: '1' });
     const { result } = await trial(scenario, { seed: '1', plan: { ...plan, snapshots: true } });
-    expect(new Set(seen.map(({ drawnAtStart }) => drawnAtStart)).size).toBe(2);
+    expect(new Set(seen.map(({ generatedAtStart }) => generatedAtStart)).size).toBe(2);
     expect(result.warnings.map(({ message }) => message).join()).toContain('need real starts');
   });
 
@@ -268,6 +268,6 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     const { result, plan, distinct } = await run({ check: (seen) => seen.length < 2 });
     expect([result.verdict, plan.snapshots]).toEqual(['fail', true]);
     // The last trial was the one with real starts.
-    expect(distinct('drawnAtStart')).toBeGreaterThan(1);
+    expect(distinct('generatedAtStart')).toBeGreaterThan(1);
   });
 });

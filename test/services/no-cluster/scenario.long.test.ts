@@ -45,7 +45,7 @@ describe('a scenario with cluster: false', () => {
     [/needs a service/, { machines: {} }],
     [/throttle needs Kafka/, { faults: { random: { everyMs: 500, kinds: ['throttle'] } } }],
     [/api needs Kafka/, fault({ kind: 'lost-response', api: 'Produce' })],
-    [/trigger appended needs Kafka/, fault({ when: { seen: 'appended' } })],
+    [/trigger appended needs Kafka/, fault({ when: { event: 'appended' } })],
     [/"controller" matches no machine/, fault({ target: 'controller' })],
     [/plan's cluster/, { plan: { scenario: 'echo', seed: '1', cluster: {}, faults: [] } }],
   ])('is refused with %s', (message, more) => {

@@ -4,7 +4,7 @@ import { redis } from '../../../src/redis.ts';
 import { mixPartNames, optionalPartNames } from '../../../src/services/faults/parts.ts';
 import { partsOf } from '../../../src/services/faults/table.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { base, billing, paid } from '../../kafka-services/kit.ts';
 
 const machines = { billing: { program: billing(), count: 2 }, cache: redis() };
@@ -12,7 +12,7 @@ const machines = { billing: { program: billing(), count: 2 }, cache: redis() };
 function faultsOf(name, service = {}, topics = base.topics) {
   const given = scenario({ ...base, name, topics, machines, expect: paid(), faults: { service } });
   return Array.from({ length: 10 }, (_, at) => String(at + 1)).flatMap(
-    (seed) => drawPlan(given, seed, new SimRandom(`${name}/${seed}`, 'plan/')).faults,
+    (seed) => generatePlan(given, seed, new SimRandom(`${name}/${seed}`, 'plan/')).faults,
   );
 }
 const partsIn = (faults) =>

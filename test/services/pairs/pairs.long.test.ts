@@ -44,7 +44,7 @@ it.each([
   ['the newest stored record', false, 'fail'],
   ['only records whose predecessors are stored', true, 'pass'],
 ])(
-  'with rare inputs, crash-during-delay judges a concurrent service that commits %s',
+  'with rare inputs, crash-during-delay checks a concurrent service that commits %s',
   async (_, inOrder, verdict) => {
     const args = [inOrder ? 'timer-commits-in-order' : 'timer-commits-newest'];
     const machine = { entry: new URL('caller.mjs', import.meta.url), args };
@@ -97,7 +97,7 @@ it.each([
   ['after it has committed', false, 'fail'],
   ['before it commits', true, 'pass'],
 ])(
-  'crash-during-errors judges a service that retries a file write %s',
+  'crash-during-errors checks a service that retries a file write %s',
   async (_, waits, verdict) => {
     const service = billing(async ({ n, value }, { host, sleep, commit }) => {
       const write = async () =>

@@ -13,7 +13,7 @@ function allowedBy(name, { version = '4.4.0', eligibleLeaders = 0, found, ...abo
     machine === 'b1' && kinds.includes('stall-threads') && fromUs <= 2e6 && toUs >= 1e6;
   const realNodes = new RealNodeFacts();
   realNodes.features.set('eligible.leader.replicas.version', eligibleLeaders);
-  const cluster = { roster: { machineOf: (node) => `b${node}` } };
+  const cluster = { topology: { machineOf: (node) => `b${node}` } };
   const scene = { cluster, impairments: { hadFault }, realNodes, trial: { world: { now: 4e6 } } };
   const report = reportOnApache((_, one) => reported.push(one), scene, version);
   const lines = [
@@ -40,8 +40,12 @@ const unannounced = { what: 'did not announce its shutdown', prints: [starts, si
 const cases = [
   ['broker-follows-lifecycle', unannounced, { prints: [starts, started, signal] }],
   ['broker-follows-lifecycle', unannounced, { what: 'exited without permission' }],
-  ['transaction-goes-on', { stored, storedUs: 4e6 }, { storedUs: 4e6 + 1 }],
-  ['transaction-goes-on', { stored, storedUs: 4e6 }, { stored: { ...stored, status: 'Ongoing' } }],
+  ['legal-transaction-transitions', { stored, storedUs: 4e6 }, { storedUs: 4e6 + 1 }],
+  [
+    'legal-transaction-transitions',
+    { stored, storedUs: 4e6 },
+    { stored: { ...stored, status: 'Ongoing' } },
+  ],
   [
     'no-false-fencing',
     { group: 'billing', generation: 7, error: 'ILLEGAL_GENERATION' },
@@ -57,7 +61,7 @@ const cases = [
     { generation: 8 },
   ],
   ['rebalance-ends', { waitedMs: 40_000, isAbandoned: true }, { isAbandoned: undefined }],
-  ['in-sync-lives', { isLast: true }, { isLast: undefined }],
+  ['no-fenced-broker-in-isr', { isLast: true }, { isLast: undefined }],
   ['fenced-by-session', { fenced: false, silentMs: 9_000, sessionMs: 8_000 }, { silentMs: 9_001 }],
   ['lso-advances', { partition: 'orders-0', lastStableOffset: 3 }, { againUs: 1_000 }],
   ['marker-matches-decision', { ...abort, version: '4.1.2', protocol: 1 }, { version: '4.2.0' }],
@@ -66,7 +70,7 @@ const cases = [
     { problem: 'a write has it as the start offset' },
     { problem: 'another' },
   ],
-  ['answers-what-is-kept', { found: true }, { found: false }],
+  ['responds-after-replication', { found: true }, { found: false }],
   ['marker-matches-decision', { ...abort, protocol: 2, decidedIn: 2 }, { decidedIn: 0 }],
 ];
 
@@ -98,7 +102,9 @@ it.each([
 });
 
 it('reports a fenced last member of an ISR if there are eligible leader replicas', () => {
-  expect(allowedBy('in-sync-lives', { isLast: true, eligibleLeaders: 1 })).toBeUndefined();
+  expect(
+    allowedBy('no-fenced-broker-in-isr', { isLast: true, eligibleLeaders: 1 }),
+  ).toBeUndefined();
 });
 
 it('allows no violation of a guarantee', () => {

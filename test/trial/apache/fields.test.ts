@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import billing from '../../../examples/billing/billing.ts';
-import { versionOfPlan } from '../../../src/harness/scenario/plan.ts';
 import { scenario, trial } from '../../../src/index.ts';
 import { expectedOn } from '../../../src/trial/apache/versions.ts';
 import { smallOf } from '../../../src/trial/generate/cover.ts';
@@ -48,20 +47,15 @@ it.each([1, 2])('places replicas as the scenario says, with seed %i', async (see
     },
     { seed },
   );
-  expect(result.faults.map(({ struck }) => struck[0].machine)).toEqual(['b3', 'b1', 'b2', 'b3']);
+  expect(result.faults.map(({ affected }) => affected[0].machine)).toEqual([
+    'b3',
+    'b1',
+    'b2',
+    'b3',
+  ]);
 });
 
 it("keeps the replicas of a service's topics in an upgrade", () => {
   const factorOf = (apache) => smallOf({ ...billing, apache }).topics[0].replicationFactor;
   expect([factorOf(undefined), factorOf({ upgrade: 'finalize' })]).toEqual([1, 3]);
-});
-
-it.each([
-  [{ cluster: { fixedPlacement: true } }, 4],
-  [{ topics: [{ replicas: [[1]] }] }, 4],
-  [{ faults: [{ kind: 'at-effect', actions: ['cut', 'crash-during-delay'] }] }, 5],
-  [{ faults: [{ kind: 'at-effect', actions: ['cut'] }] }, 3],
-  [{ cluster: { brokers: 3 }, topics: [{ name: 'orders' }] }, 3],
-])('saves a plan with %j as version %i', (fields, version) => {
-  expect(versionOfPlan({ faults: [], ...fields })).toBe(version);
 });

@@ -23,7 +23,7 @@ function trial({ voters = [1], hasFault = true, isRegistered = true } = {}) {
   const nameOf = watchKnown({
     events,
     realNodes,
-    cluster: { voters, roster: { machineOf: (node) => `b${node}` } },
+    cluster: { voters, topology: { machineOf: (node) => `b${node}` } },
     impairments: { hadFault: () => hasFault },
     model: { logs: { partition, find: partition }, lives: { isCurrent: () => isRegistered } },
     view: { partitions: new Map([['orders-0', {}]]) },
@@ -155,8 +155,10 @@ it('names the markers of an unregistered coordinator only if its log is behind',
 });
 
 it('attributes a fetch with broker epoch -1 to leads-unregistered, and not one with an old epoch', () => {
-  expect(trial().names('heeds-a-former-life', { of: 2, epoch: -1 })).toBe('leads-unregistered');
-  expect(trial().names('heeds-a-former-life', { of: 2, epoch: 3 })).toBeUndefined();
+  expect(trial().names('stale-broker-epoch-accepted', { of: 2, epoch: -1 })).toBe(
+    'leads-unregistered',
+  );
+  expect(trial().names('stale-broker-epoch-accepted', { of: 2, epoch: 3 })).toBeUndefined();
 });
 
 it('names a skipped marker only for a partition that exists, and only there', () => {

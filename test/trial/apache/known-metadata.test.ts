@@ -66,6 +66,6 @@ describe('the settings of a deleted topic', () => {
   });
 
   it('do not explain another property', () => {
-    expect(nameAfter(inherits, {}, 'metadata-made-up')).toBeUndefined();
+    expect(nameAfter(inherits, {}, 'uncommitted-metadata-returned')).toBeUndefined();
   });
 });

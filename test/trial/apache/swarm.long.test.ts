@@ -8,12 +8,12 @@ import { SimRandom } from '../../../src/sim/random.ts';
 import { checkTrial, runAnyTrial } from '../../../src/sweep/systems.ts';
 import { simulatedPartOf, whySimulatedOnly } from '../../../src/trial/apache/limits.ts';
 import { topicFor } from '../../../src/trial/apache/node-command.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { configured } from '../../../src/trial/scenario/plan.ts';
 
 const plansFor = (version) =>
   Array.from({ length: 60 }, (_, seed) =>
-    drawPlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/'), false, version),
+    generatePlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/'), false, version),
   );
 
 it.each(['3.9.1', '4.0.0', '4.2.0', '4.4.0'])('generates plans that %s can run', (version) => {

@@ -5,8 +5,8 @@ import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
 import { appended, leaderMark, leads } from '../../kafka-suite/checks/scenes.ts';
 
-const struck = scenario({
-  name: 'struck',
+const affected = scenario({
+  name: 'affected',
   description: 'A leader restarts.',
   phases: { warmUpMs: 3_000, chaosMs: 5_000, calmMs: 500 },
   faults: {
@@ -29,11 +29,11 @@ describe('coverage', () => {
 
   it('is the same for the same trial, and changes nothing in it', async () => {
     const [first, second] = [new Coverage(), new Coverage()];
-    const counted = await runTrial(struck, '1', { coverage: first });
-    await runTrial(struck, '1', { coverage: second });
-    const uncounted = await runTrial(struck, '1');
+    const counted = await runTrial(affected, '1', { coverage: first });
+    await runTrial(affected, '1', { coverage: second });
+    const uncounted = await runTrial(affected, '1');
     expect([...first.features]).toEqual([...second.features]);
-    expect(first.features.get('fault restart on leader of <partition>: struck')).toBe(1);
+    expect(first.features.get('fault restart on leader of <partition>: affected')).toBe(1);
     expect(first.times('risk', 'flushed-survives')).toBeGreaterThan(0);
     expect(first.times('risk', 'synced-when-acknowledged')).toBe(0);
     expect(counted.result.digest).toBe(uncounted.result.digest);
@@ -41,7 +41,7 @@ describe('coverage', () => {
 
   it('ends with its trial', async () => {
     const coverage = new Coverage();
-    await runTrial(struck, '1', { coverage });
+    await runTrial(affected, '1', { coverage });
     mark('after the trial');
     expect(coverage.features.has('mark after the trial')).toBe(false);
   });

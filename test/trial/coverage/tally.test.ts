@@ -8,7 +8,7 @@ const trials: readonly Reached[] = [
   [
     ['mark', 'duplicate-batch', 3],
     ['sometimes', 'a hope', 0],
-    ['fault', 'crash on <node>: struck', 1],
+    ['fault', 'crash on <node>: affected', 1],
   ],
   [
     ['mark', 'duplicate-batch', 2],

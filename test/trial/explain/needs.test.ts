@@ -7,7 +7,7 @@ import {
 } from '../../../src/harness/search/explain/needs.ts';
 import { explanationInWords } from '../../../src/report/explanation.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import type { Plan } from '../../../src/trial/scenario/plan.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { saferSettings } from '../../../src/trial/search/safer-settings.ts';
@@ -22,7 +22,7 @@ const asked = scenario({
   phases: { chaosMs: 30_000 },
   faults: { script: [pause, crash] },
 });
-const plan = drawPlan(asked, '1', new SimRandom('explained/1', 'plan/'));
+const plan = generatePlan(asked, '1', new SimRandom('explained/1', 'plan/'));
 
 /** A cluster that breaks where a crash of b1 lasts from 10 to 15 s of chaos. */
 const breaksLate = async ({ faults }: Plan): Promise<Outcome> => {
@@ -45,7 +45,7 @@ describe('what a failure needs', () => {
     expect(await needsOf(many, () => Promise.reject(new Error('it ran')))).toBeNull();
   });
 
-  it('is how long a fault lasts, how early and how late it strikes, to a few per cent', async () => {
+  it('is how long a fault lasts, how early and how late it hits, to a few per cent', async () => {
     const [, need] = (await needsOf(plan, breaksLate))!;
     const { lasting, earliest, latest } = need!;
     expect(lasting!.holdsMs).toBeLessThan(6_500);

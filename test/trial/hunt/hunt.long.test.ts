@@ -4,13 +4,13 @@ import { chooseCorpus } from '../../../src/harness/search/hunt/corpus.ts';
 import { type Candidate, Hunt, roundSize } from '../../../src/harness/search/hunt/hunt.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { faultSchema } from '../../../src/trial/faults/registry.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { type Plan, parsePlan } from '../../../src/trial/scenario/plan.ts';
 import { kafkaSearch } from '../../../src/trial/search/rules.ts';
 import { vary } from '../../../src/trial/search/vary.ts';
 
 const planOf = ({ seed, plan }: Candidate): Plan =>
-  plan ?? drawPlan(swarm, seed, new SimRandom(seed, 'plan/'));
+  plan ?? generatePlan(swarm, seed, new SimRandom(seed, 'plan/'));
 
 /** A world in which long plans reach more. */
 const featuresOf = ({ faults }: Plan): Map<string, number> =>
@@ -74,7 +74,7 @@ describe('a hunt', () => {
     const faults = (target: string) =>
       Array.from({ length: 300 }, (_, nth) => fault(nth * 100, target));
     const random = new SimRandom('7', '').stream('vary');
-    const seeded = drawPlan(swarm, '1', new SimRandom('1', 'plan/'));
+    const seeded = generatePlan(swarm, '1', new SimRandom('1', 'plan/'));
     const [one, other] = [faults('b1'), faults('b2')].map((own) => ({ ...seeded, faults: own }));
     const varied = Array.from({ length: 40 }, () => vary(one!, other!, random).faults);
     const lasts = varied.map((own) => own.at(-1)!.atMs);
@@ -83,15 +83,15 @@ describe('a hunt', () => {
     expect(varied.some((own) => own.some(({ target }) => target === 'b2'))).toBe(true);
   });
 
-  it('strikes who was seen only where a fault waits for somebody', () => {
-    const seeded = drawPlan(swarm, '1', new SimRandom('1', 'plan/'));
+  it('hits trigger node only where a fault waits for somebody', () => {
+    const seeded = generatePlan(swarm, '1', new SimRandom('1', 'plan/'));
     const crash = { kind: 'crash', atMs: 100, durationMs: 10 };
-    const waits = { ...crash, target: 'who was seen', when: { seen: 'registered' } };
+    const waits = { ...crash, target: 'trigger node', when: { event: 'registered' } };
     const faults = [{ ...crash, target: 'b1' }, waits].map((one) => faultSchema.parse(one));
     const plan = { ...seeded, faults };
     const random = new SimRandom('7', '').stream('vary');
     const varied = Array.from({ length: 200 }, () => vary(plan, plan, random).faults).flat();
-    const seen = varied.filter(({ target }) => target === 'who was seen');
+    const seen = varied.filter(({ target }) => target === 'trigger node');
     expect(seen.filter(({ when }) => when === undefined)).toEqual([]);
   });
 
@@ -101,7 +101,7 @@ describe('a hunt', () => {
     const needed = (plan: Plan): Set<string> =>
       new Set(plan.faults.map(({ kind, target, needs }) => `${kind} ${target} ${needs}`));
     for (let seed = 0; seed < 40; seed++) {
-      const plan = drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
+      const plan = generatePlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
       const before = needed(plan);
       expect([...needed(vary(plan, plan, random))].filter((one) => !before.has(one))).toEqual([]);
     }
@@ -109,7 +109,7 @@ describe('a hunt', () => {
 });
 
 describe('a corpus', () => {
-  const plan = (seed: string): Plan => drawPlan(swarm, seed, new SimRandom(seed, 'plan/'));
+  const plan = (seed: string): Plan => generatePlan(swarm, seed, new SimRandom(seed, 'plan/'));
   const member = (seed: string, ...features: string[]) => {
     return { plan: plan(seed), features: new Map(features.map((name) => [name, 1])), events: 1 };
   };

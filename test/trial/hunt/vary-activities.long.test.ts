@@ -3,14 +3,14 @@ import swarm from '../../../scenarios/swarm.ts';
 import type { Activity } from '../../../src/kafka-suite/activities/registry.ts';
 import { guaranteesOf } from '../../../src/kafka-suite/config/guarantees-of.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { configured } from '../../../src/trial/scenario/plan.ts';
 import { relationProblems } from '../../../src/trial/scenario/relations.ts';
 import { isFree, varyActivities } from '../../../src/trial/search/vary-activities.ts';
 
 const random = new SimRandom('9', '').stream('vary');
 const plans = Array.from({ length: 40 }, (_, seed) =>
-  drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/')),
+  generatePlan(swarm, String(seed), new SimRandom(String(seed), 'plan/')),
 ).filter(({ activities }) => activities !== undefined);
 
 const binding = (activities: readonly Activity[]) => activities.filter((one) => !isFree(one));

@@ -8,16 +8,16 @@ import {
 import { isPromised } from '../../../src/kafka-suite/config/guarantees.ts';
 import { guaranteesOf } from '../../../src/kafka-suite/config/guarantees-of.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { configured, type Plan, parsePlan } from '../../../src/trial/scenario/plan.ts';
 import { relationProblems } from '../../../src/trial/scenario/relations.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
-const draw = (seed: number): Plan =>
-  drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
-const plans = Array.from({ length: 200 }, (_, seed) => draw(seed));
+const generate = (seed: number): Plan =>
+  generatePlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
+const plans = Array.from({ length: 200 }, (_, seed) => generate(seed));
 
-describe('activities drawn from a seed', () => {
+describe('activities generated from a seed', () => {
   it('are of every kind over the seeds, of some in each, and of none in some', () => {
     const kinds = plans.map(
       ({ activities = [] }) => new Set(activities.map((activity) => activity.kind)),
@@ -44,7 +44,7 @@ describe('activities drawn from a seed', () => {
     expect(churned.length / grouped.length).toBeGreaterThan(0.8);
   });
 
-  it('are possible in their trial, in order of time, and read back as they were drawn', () => {
+  it('are possible in their trial, in order of time, and read back as they were generated', () => {
     for (const plan of plans) {
       const { activities = [], faults } = plan;
       expect(relationProblems(configured(swarm, plan), faults, activities)).toEqual([]);
@@ -64,12 +64,12 @@ describe('activities drawn from a seed', () => {
     }
   });
 
-  it('change no other draw', () => {
+  it('change no other generate', () => {
     const { activities, ...others } = swarm;
     expect(activities.random).toBeDefined();
     const calm = { ...others, activities: { script: [] } };
     const busy = plans.findIndex((plan) => (plan.activities ?? []).length > 0);
-    const plan = drawPlan(calm, String(busy), new SimRandom(String(busy), 'plan/'));
+    const plan = generatePlan(calm, String(busy), new SimRandom(String(busy), 'plan/'));
     expect(plan.activities).toBeUndefined();
     const { cluster, topics, workload } = plans[busy]!;
     expect(plan).toMatchObject({ cluster, topics, workload });
@@ -131,8 +131,10 @@ describe('what a configuration that changes promises', () => {
     const each = [{}, { acks: 1 as const, idempotent: false }];
     const { workload } = scenario({ name: 'x', description: 'Mixed clients.', workload: { each } });
     const mixed = { ...guaranteesOf(base, { workload, faults: [] }), faulty: true };
-    const promised = (pledge: 'acknowledged-stays' | 'idempotence') =>
-      [1, 2, 3, undefined].map((producer) => isPromised(pledge, mixed, 'orders-0', { producer }));
+    const promised = (appliesWhen: 'acknowledged-stays' | 'idempotence') =>
+      [1, 2, 3, undefined].map((producer) =>
+        isPromised(appliesWhen, mixed, 'orders-0', { producer }),
+      );
     expect(promised('acknowledged-stays')).toEqual([true, false, true, true]);
     expect(promised('idempotence')).toEqual([true, false, true, true]);
   });

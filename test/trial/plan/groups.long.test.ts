@@ -5,16 +5,16 @@ import { groupsOf } from '../../../src/kafka-suite/config/group.ts';
 import { guaranteesOf } from '../../../src/kafka-suite/config/guarantees-of.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { checkTrial } from '../../../src/sweep/systems.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { configured, type Plan, parsePlan } from '../../../src/trial/scenario/plan.ts';
 
-const draw = (seed: number): Plan =>
-  drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
-const plans = Array.from({ length: 200 }, (_, seed) => draw(seed));
+const generate = (seed: number): Plan =>
+  generatePlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
+const plans = Array.from({ length: 200 }, (_, seed) => generate(seed));
 const grouped = plans.filter(({ workload }) => groupsOf(workload).length > 0);
 const groups = grouped.flatMap(({ workload }) => groupsOf(workload));
 
-describe('groups that a swarm draws', () => {
+describe('groups that a swarm generates', () => {
   it('are in a part of the seeds, of all sorts', () => {
     expect(grouped.length).toBeGreaterThan(30);
     expect(grouped.length).toBeLessThan(170);

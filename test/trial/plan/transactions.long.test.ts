@@ -7,18 +7,18 @@ import { hasTransactions, producerWorkload } from '../../../src/kafka-suite/conf
 import { isFastNetwork } from '../../../src/kafka-suite/swarm/swarm.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { checkTrial } from '../../../src/sweep/systems.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { configured, type Plan, parsePlan } from '../../../src/trial/scenario/plan.ts';
 
-const draw = (seed: number): Plan =>
-  drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
-const plans = Array.from({ length: 200 }, (_, seed) => draw(seed));
+const generate = (seed: number): Plan =>
+  generatePlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
+const plans = Array.from({ length: 200 }, (_, seed) => generate(seed));
 const transacting = plans.filter(({ workload }) => hasTransactions(workload));
 const pipelines = transacting.flatMap(({ workload }) =>
   groupsOf(workload).filter(({ commits }) => commits === 'with-results'),
 );
 
-describe('transactions that a swarm draws', () => {
+describe('transactions that a swarm generates', () => {
   it('are in a part of the seeds, of both protocols, with pipelines among them', () => {
     expect(transacting.length).toBeGreaterThan(40);
     expect(transacting.length).toBeLessThan(150);
@@ -53,7 +53,7 @@ describe('transactions that a swarm draws', () => {
     for (const one of withResults) expect(one.maxPollIntervalMs).toBeGreaterThanOrEqual(15_000);
   });
 
-  it('have faults strike their coordinators, and their leads handed over', () => {
+  it('have faults inject their coordinators, and their leads handed over', () => {
     const targets = transacting.flatMap(({ faults }) => faults.map(({ target }) => target));
     expect(targets.some((target) => /^transaction coordinator of [pm]\d+$/.test(target))).toBe(
       true,

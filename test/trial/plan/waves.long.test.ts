@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { survivesAll } from '../../../src/trial/scenario/survives.ts';
 
 const plans = Array.from({ length: 80 }, (_, seed) =>
-  drawPlan(swarm, String(seed), new SimRandom(String(seed), '')),
+  generatePlan(swarm, String(seed), new SimRandom(String(seed), '')),
 );
 const faults = plans.flatMap((plan) => plan.faults.map((fault) => ({ ...fault, plan })));
 
@@ -29,7 +29,7 @@ describe('the faults of a swarm', () => {
   });
 
   it('wait for a shutdown only together with a restart', () => {
-    const waiting = faults.filter(({ when }) => when?.seen === 'shutting-down');
+    const waiting = faults.filter(({ when }) => when?.event === 'shutting-down');
     expect(waiting.length).toBeGreaterThan(3);
     for (const { atMs, when, plan } of waiting) {
       expect(when!.nth).toBe(1);
@@ -38,7 +38,7 @@ describe('the faults of a swarm', () => {
   });
 
   it('still follow one new leader after another', () => {
-    const deep = faults.filter(({ when }) => when?.seen === 'leader-elected' && when.nth >= 4);
+    const deep = faults.filter(({ when }) => when?.event === 'leader-elected' && when.nth >= 4);
     expect(deep.length).toBeGreaterThan(10);
   });
 

@@ -1,6 +1,6 @@
-/** What a scenario brings of its own: processes, faults, and what they are judged by. */
+/** What a scenario brings of its own: processes, faults, and what they are checked by. */
 import { describe, expect, it } from 'vitest';
-import { type Checker, operationEvidence, seenEvidence } from '../../../src/checkers.ts';
+import { type Checker, eventEvidence, operationEvidence } from '../../../src/checkers.ts';
 import {
   faultKind,
   type OwnProgram,
@@ -32,13 +32,13 @@ const small = {
   acceptGaps: ['loss-not-checked'],
 } satisfies ScenarioInput;
 
-const strike = (kind: 'crash' | 'power-loss' | 'pause', target: string) => ({
+const inject = (kind: 'crash' | 'power-loss' | 'pause', target: string) => ({
   ...small,
   faults: { script: [{ atMs: 1_000, kind, target, durationMs: 2_000 }] },
 });
 
 describe('machines of a scenario', () => {
-  it('live through the trial and are stopped before it is judged', async () => {
+  it('live through the trial and are stopped before it is checked', async () => {
     const { result, history } = await trial(small);
     expect(result.verdict).toBe('pass');
     const ends = [{ at: expect.any(Number), code: 0, reason: 'asked to' }];
@@ -50,14 +50,14 @@ describe('machines of a scenario', () => {
   });
 
   it.each(['crash', 'power-loss'] as const)('come back after a %s', async (kind) => {
-    const { result } = await trial(strike(kind, 'a clock'));
-    expect(result.faults[0]!.struck.map(({ machine }) => machine)).toEqual(['clock2']);
+    const { result } = await trial(inject(kind, 'a clock'));
+    expect(result.faults[0]!.affected.map(({ machine }) => machine)).toEqual(['clock2']);
     expect(result.processes!.map(({ started }) => started)).toEqual([1, 2]);
   });
 
-  it('are struck together', async () => {
-    const { result } = await trial(strike('pause', 'every clock'));
-    expect(result.faults[0]!.struck.map(({ machine }) => machine)).toEqual(['clock1', 'clock2']);
+  it('are hit together', async () => {
+    const { result } = await trial(inject('pause', 'every clock'));
+    expect(result.faults[0]!.affected.map(({ machine }) => machine)).toEqual(['clock1', 'clock2']);
   });
 
   it('have names of their own', () => {
@@ -69,7 +69,7 @@ describe('machines of a scenario', () => {
   });
 });
 
-describe('what a scenario judges by', () => {
+describe('what a scenario checks by', () => {
   const silent = property({
     name: 'never-ticks',
     sentence: 'a clock ticked',
@@ -84,7 +84,7 @@ describe('what a scenario judges by', () => {
     };
     const { result } = await trial({
       ...small,
-      judge: { properties: [silent], checkers: [check] },
+      checks: { properties: [silent], checkers: [check] },
     });
     expect(result.verdict).toBe('fail');
     const said = expect.stringMatching(/^clock[12] ticked$/);
@@ -92,8 +92,8 @@ describe('what a scenario judges by', () => {
       { property: 'never-ticks', words: { sentence: 'a clock ticked', said } },
     ]);
     expect(headlineOf(result.violations[0]!)).toBe('A clock ticked');
-    const judge = { properties: [silent], checkers: [check] };
-    const known = await trial({ ...small, judge, mayBreak: ['never-ticks'] });
+    const checks = { properties: [silent], checkers: [check] };
+    const known = await trial({ ...small, checks, mayBreak: ['never-ticks'] });
     expect(known.result).toMatchObject({ verdict: 'pass', violations: [{}] });
   });
 
@@ -103,21 +103,21 @@ describe('what a scenario judges by', () => {
       sentence: 'a leader was elected',
       say: ({ partition }: { partition: string }) => `${partition} got a leader`,
     });
-    const judge: ScenarioInput['judge'] = {
+    const checks: ScenarioInput['checks'] = {
       properties: [elects],
       invariants: [
         (report) => ({
           on: {
             'leader-started': (seen) => {
               const { partition } = seen.observation;
-              const evidence = [seenEvidence(seen)] as const;
+              const evidence = [eventEvidence(seen)] as const;
               report(elects, { about: { partition }, atUs: seen.atUs, partition, evidence });
             },
           },
         }),
       ],
     };
-    const { result } = await trial({ ...small, judge, breaks: 'never-elects' });
+    const { result } = await trial({ ...small, checks, breaks: 'never-elects' });
     expect(result.verdict).toBe('pass');
     expect(result.violations[0]!.at).toBeLessThan(5_000);
   });
@@ -170,8 +170,8 @@ describe('a kind of fault of its own', () => {
     harm: 'nothing',
     onClients: true,
     fields: {},
-    draw: () => ({}),
-    strike({ machine, arena: { supervisor, world } }) {
+    generate: () => ({}),
+    inject({ machine, context: { supervisor, world } }) {
       let count = 0;
       let ended = false;
       const next = (): void => {
@@ -195,7 +195,7 @@ describe('a kind of fault of its own', () => {
     },
   } satisfies ScenarioInput;
 
-  it('is drawn, scripted, told and replayed as ours are', async () => {
+  it('is generated, scripted, told and replayed as ours are', async () => {
     const first = await trial(given, { seed: 2 });
     expect(first.result.faults.length).toBeGreaterThan(1);
     expect(first.result.faults[0]).toMatchObject({ kind: 'hiccups', tookEffect: true });

@@ -1,6 +1,6 @@
 /** The facts that decide what excuses a violation, and what a pass must have checked. */
 import { describe, expect, it } from 'vitest';
-import { judge } from '../../../src/harness/run/execute.ts';
+import { decide } from '../../../src/harness/run/execute.ts';
 import { flow, scenario, trial } from '../../../src/index.ts';
 import { notCheckedLines } from '../../../src/report/checked-note.ts';
 import { finishTrial } from '../../../src/trial/run/trial.ts';
@@ -21,9 +21,9 @@ describe('on a slow host', () => {
     const mayBreak = ['service-makes-progress'];
     const machines = { billing: { program, catchUpWithinMs: 2_000, mayBreak } };
     const done = await finishTrial(scenario({ ...base, machines, expect: paid() }), '1', {});
-    expect(judge(done).result.verdict).toBe('fail');
+    expect(decide(done).result.verdict).toBe('fail');
     const facts = { ...done.facts, strain: { level: 'busy', reason: 'late' } };
-    expect(judge({ ...done, facts }).result.verdict).toBe(verdict);
+    expect(decide({ ...done, facts }).result.verdict).toBe(verdict);
   });
 });
 
@@ -37,7 +37,7 @@ describe('a service that lacks a server', () => {
     const expected = [flow({ from: 'orders', to: 'payments', id })];
     const done = await finishTrial(scenario({ ...given, expect: expected }), '1', {});
     const lacks = new Map([[lacking, 'it never reached cache:6379']]);
-    return judge({ ...done, facts: { ...done.facts, lacks } }).result.verdict;
+    return decide({ ...done, facts: { ...done.facts, lacks } }).result.verdict;
   }
 
   it('is not failed for its own loss', async () => {

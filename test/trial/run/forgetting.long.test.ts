@@ -20,7 +20,7 @@ describe('where brokers forget a producer before it repeats a batch', () => {
     cluster: { settings: { producerIdExpirationMs: 1 } },
     workload: { producers: 1, consumers: 1, recordsPerSecond: 10 },
     faults: {
-      script: [{ kind: 'lost-answer', target: 'all brokers', api: 'Produce', durationMs: 3_000 }],
+      script: [{ kind: 'lost-response', target: 'all brokers', api: 'Produce', durationMs: 3_000 }],
     },
   };
 
@@ -51,7 +51,7 @@ describe('where brokers forget a producer before it repeats a batch', () => {
             };
           }),
           {
-            kind: 'lost-answer',
+            kind: 'lost-response',
             target: 'all brokers',
             api: 'Produce',
             atMs: 15_000,

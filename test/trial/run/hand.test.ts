@@ -6,7 +6,7 @@ import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const played = scenario({
   name: 'played',
-  description: 'Somebody strikes by hand.',
+  description: 'Somebody injections by hand.',
   workload: { producers: 1, consumers: 1, recordsPerSecond: 20 },
   phases: { warmUpMs: 1_000, chaosMs: 60_000, calmMs: 0 },
 });
@@ -27,14 +27,14 @@ function handOf(moves: readonly Move[]) {
 describe('a trial played by hand', () => {
   it('is a plan that gives the same trial again', async () => {
     const hand = handOf([
-      { atMs: 100, strike: null },
-      { atMs: 300, strike: crash },
-      { atMs: 350, strike: null },
-      { atMs: 900, strike: { ...crash, target: 'controller' } },
-      { atMs: 2_000, strike: null },
+      { atMs: 100, inject: null },
+      { atMs: 300, inject: crash },
+      { atMs: 350, inject: null },
+      { atMs: 900, inject: { ...crash, target: 'controller' } },
+      { atMs: 2_000, inject: null },
     ]);
     const { result, plan } = await runTrial(played, '1', { hand });
-    expect(result.faults.map(({ struck, tookEffect }) => [struck.length, tookEffect])).toEqual([
+    expect(result.faults.map(({ affected, tookEffect }) => [affected.length, tookEffect])).toEqual([
       [1, true],
       [1, true],
     ]);
@@ -46,8 +46,8 @@ describe('a trial played by hand', () => {
     expect(again.result.digest).toBe(result.digest);
   });
 
-  it('tells why a strike cannot be', async () => {
-    const hand = handOf([{ atMs: 10, strike: { ...crash, target: 'b9' } }]);
+  it('tells why a inject cannot be', async () => {
+    const hand = handOf([{ atMs: 10, inject: { ...crash, target: 'b9' } }]);
     const { plan } = await runTrial(played, '1', { hand });
     expect(hand.problems[1]).toContain('b9');
     expect(plan.faults).toEqual([]);

@@ -22,7 +22,7 @@ async function without(limp: string[], options: KafkaOptions = {}, of = limping)
 }
 
 const unserved = ({ violations }: TrialResult) =>
-  violations.filter(({ property }) => property === 'serves-without');
+  violations.filter(({ property }) => property === 'available-when-degraded');
 
 /** Nobody ever leaves an ISR, so that records wait for the dead. */
 const nobodyLeaves: KafkaOptions = {

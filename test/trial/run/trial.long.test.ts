@@ -3,7 +3,7 @@ import steady from '../../../scenarios/steady.ts';
 import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { InvalidInputError } from '../../../src/harness/scenario/input-error.ts';
 import { recordOf, traceSorts } from '../../../src/harness/trace/record.ts';
-import { swapped } from '../../../src/kafka-suite/bugs/exhibit.ts';
+import { swapped } from '../../../src/kafka-suite/bugs/historical-bug.ts';
 import type { TraceEntry } from '../../../src/sim/trace.ts';
 import type { TrialResult } from '../../../src/trial/run/result.ts';
 import { parsePlan } from '../../../src/trial/scenario/plan.ts';

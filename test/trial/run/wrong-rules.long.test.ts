@@ -53,7 +53,7 @@ const wrongRules: readonly WrongRule[] = [
       log: {
         ...kafkaLogRules,
         recognisesDuplicates: () => false,
-        judgeSequence: () => 'in-order',
+        checkSequence: () => 'in-order',
       },
     },
     breaks: 'duplicate',

@@ -1,6 +1,6 @@
 /**
  * Whatever the schema takes ends with a verdict, whatever it does not take is refused: scenarios,
- * settings and plans drawn over and beyond their bounds. `ANY_SCENARIOS=500 npx vitest run
+ * settings and plans generated over and beyond their bounds. `ANY_SCENARIOS=500 npx vitest run
  * test/trial/scenario/any-scenario.long.test.ts` is the long form.
  */
 import * as fc from 'fast-check';
@@ -133,7 +133,7 @@ async function ends(given: unknown, plan: unknown): Promise<boolean> {
 describe('any scenario', () => {
   it('ends with a verdict, or is refused', { timeout: 60_000 * runs }, async () => {
     let verdicts = 0;
-    // So many are refused that ten times as many must be drawn.
+    // So many are refused that ten times as many must be generated.
     const property = fc.property(input, async (given) => {
       if (verdicts < runs && (await ends(given, null))) verdicts++;
     });

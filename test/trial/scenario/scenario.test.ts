@@ -17,7 +17,7 @@ describe('a scenario', () => {
       acks: 'all',
       idempotent: true,
     });
-    expect(checked.faults).toEqual({ kinds: [], script: [], points: 'drawn' });
+    expect(checked.faults).toEqual({ kinds: [], script: [], points: 'random' });
   });
 
   it.each([

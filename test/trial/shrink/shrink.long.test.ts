@@ -4,7 +4,7 @@ import type { Attempts, Failing } from '../../../src/harness/search/shrink/attem
 import { shrink } from '../../../src/harness/search/shrink/shrink.ts';
 import type { ScriptedRecord } from '../../../src/kafka-suite/config/workload.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import type { TrialResult } from '../../../src/trial/run/result.ts';
 import { type Plan, parsePlan } from '../../../src/trial/scenario/plan.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
@@ -50,7 +50,7 @@ class Asked implements Attempts {
 }
 
 const planOf = (seed: number): Plan =>
-  drawPlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/'));
+  generatePlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/'));
 
 const seedsWithFaults = Array.from({ length: 40 }, (_, index) => planOf(index + 1)).filter(
   ({ faults }) => faults.length > 30,
@@ -73,8 +73,8 @@ describe('shrinking a plan', () => {
       return { ...fault, atMs: 1_000 * nth, durationMs: nth } as Plan['faults'][number];
     });
     const last = faults.length - 1;
-    const struck = faults.map(({ atMs }, id) => ({ id, at: 7_000 + atMs, struck: ['b1'] }));
-    const failing = { ...failingPlan({ ...plan, faults }), result: { faults: struck } };
+    const affected = faults.map(({ atMs }, id) => ({ id, at: 7_000 + atMs, affected: ['b1'] }));
+    const failing = { ...failingPlan({ ...plan, faults }), result: { faults: affected } };
     const fails = ({ faults: left, chance }: Plan) =>
       left.length === faults.length ||
       (chance === '2' &&
@@ -107,7 +107,7 @@ describe('shrinking a plan', () => {
     for (const { atMs } of activities) expect(atMs).toBeLessThan(10_000);
   });
 
-  it('leaves out whatever else a seed draws, and brings the configuration to its defaults', async () => {
+  it('leaves out whatever else a seed generates, and brings the configuration to its defaults', async () => {
     for (const plan of seedsWithFaults) {
       const { plan: smallest } = await shrink(
         kafkaSearch.shrinkPasses,
@@ -125,7 +125,7 @@ describe('shrinking a plan', () => {
     }
   });
 
-  it('says what is left in the plainest way, the same for seeds that drew it differently', async () => {
+  it('says what is left in the plainest way, the same for seeds that generated it differently', async () => {
     const isEnough = ({ faults }: Plan) => faults.some(({ target }) => /^leader/.test(target));
     const stories = seedsWithFaults.filter(isEnough).map(async (plan) => {
       const { plan: smallest } = await shrink(
@@ -174,10 +174,10 @@ describe('shrinking a plan', () => {
   it('brings what a fault is made with to its default, or as near as it still fails', async () => {
     const { faults: _, ...plan } = planOf(1);
     const slow = { kind: 'slow-network', factor: 900, target: 'b1', atMs: 700, durationMs: 8_000 };
-    const lost = { kind: 'lost-answer', answers: 7, target: 'b2', atMs: 900, durationMs: 10 };
+    const lost = { kind: 'lost-response', answers: 7, target: 'b2', atMs: 900, durationMs: 10 };
     const given = parsePlan(JSON.stringify({ ...plan, faults: [slow, lost] }), 'of a test');
     const isEnough = ({ faults: [first, second] }: Plan): boolean =>
-      first?.kind === 'slow-network' && first.factor >= 100 && second?.kind === 'lost-answer';
+      first?.kind === 'slow-network' && first.factor >= 100 && second?.kind === 'lost-response';
     const { plan: smallest } = await shrink(
       kafkaSearch.shrinkPasses,
       failingPlan(given),

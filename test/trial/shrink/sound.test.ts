@@ -25,11 +25,11 @@ it('the calm stays where somebody’s own checker looks at what came of it', () 
   const planOf = (calmMs: number) => {
     return { scenario: 'shaped', seed: '1', workload, faults: [], phases: { ...phases, calmMs } };
   };
-  const judged = scenario({ ...fields, judge: { checkers: [() => {}] } });
+  const checked = scenario({ ...fields, checks: { checkers: [() => {}] } });
   for (const [given, expected] of [
     [plain, [true, true]],
     [withShop, [false, true]],
-    [judged, [false, true]],
+    [checked, [false, true]],
   ] as const)
     expect([0, phases.calmMs].map((ms) => fits(given, planOf(ms), false))).toEqual(expected);
 });

@@ -31,5 +31,5 @@ export default scenario({
   faults: {
     script: [{ kind: 'crash', target: 'leader of orders-0', atMs: 10_000, durationMs: 15_000 }],
   },
-  judge: { properties: [promptly], checkers: [noLongWait] },
+  checks: { properties: [promptly], checkers: [noLongWait] },
 });

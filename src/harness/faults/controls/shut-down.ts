@@ -10,14 +10,14 @@ export const shutDownWords = {
 
 /** Asks for a clean shutdown; the machine starts again when the fault ends. */
 export function shutDown(machine: Machine, { supervisor }: BaseFaultContext): ActiveFault {
-  const strikes = isUp(machine);
+  const injections = isUp(machine);
   const { incarnation } = machine;
   supervisor.hold(machine);
   machine.stop();
   return {
     end: () => supervisor.release(machine),
     effect() {
-      if (!strikes) return {};
+      if (!injections) return {};
       const ended = machine.incarnation > incarnation || !isUp(machine);
       return ended ? { shutDown: 1 } : { asked: 1 };
     },

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { msToMicros } from '../../../base/time.ts';
 import { counterparts, linksBetween } from '../controls/link-sets.ts';
 import { LinkTally, obstructionWords } from '../controls/links.ts';
@@ -18,8 +18,8 @@ export const flappingLink = baseKind({
     from: z.enum(['brokers', 'nodes', 'everybody']).default('nodes'),
   },
   generate: (random) => ({
-    periodMs: 20 + random.int(drawOne([200, 2_000], random)),
-    from: drawOne(['brokers', 'nodes', 'everybody'] as const, random),
+    periodMs: 20 + random.int(pickOne([200, 2_000], random)),
+    from: pickOne(['brokers', 'nodes', 'everybody'] as const, random),
   }),
   inject({ fault: { periodMs, from }, machine: { name }, context }) {
     const others = counterparts(name, from, context);

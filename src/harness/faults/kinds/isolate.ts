@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { counterparts, linksBetween } from '../controls/link-sets.ts';
 import { obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
@@ -14,7 +14,7 @@ export const isolate = baseKind({
   onClients: true,
   unseats: true,
   fields: { from: z.enum(['brokers', 'nodes', 'clients', 'everybody']).default('nodes') },
-  generate: (random) => ({ from: drawOne(['brokers', 'nodes', 'everybody'] as const, random) }),
+  generate: (random) => ({ from: pickOne(['brokers', 'nodes', 'everybody'] as const, random) }),
   inject({ fault, machine: { name }, context }) {
     const others = counterparts(name, fault.from, context);
     const links = [

@@ -29,6 +29,3 @@ export const linkPartition = baseKind({
   },
   messages: obstructionWords,
 });
-
-/** The former name. */
-export const cutLink = { ...linkPartition, name: 'cut-link' } as const;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { counterparts, linksBetween } from '../controls/link-sets.ts';
 import { obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
@@ -18,8 +18,8 @@ export const oneWayPartition = baseKind({
     from: z.enum(['nodes', 'clients', 'everybody']).default('nodes'),
   },
   generate: (random) => ({
-    direction: drawOne(['inbound', 'outbound'] as const, random),
-    from: drawOne(['nodes', 'clients', 'everybody'] as const, random),
+    direction: pickOne(['inbound', 'outbound'] as const, random),
+    from: pickOne(['nodes', 'clients', 'everybody'] as const, random),
   }),
   inject({ fault, machine: { name }, context }) {
     const others = counterparts(name, fault.from, context);

@@ -11,7 +11,7 @@ export const pause = baseKind({
   unseats: true,
   fields: {},
   inject({ machine, context: { supervisor, world } }) {
-    const strikes = isUp(machine);
+    const injections = isUp(machine);
     const since = world.now;
     let until: number | null = null;
     supervisor.pause(machine);
@@ -20,7 +20,7 @@ export const pause = baseKind({
         supervisor.resume(machine);
         until = world.now;
       },
-      effect: () => (strikes ? { frozenMs: microsToMs((until ?? world.now) - since) } : {}),
+      effect: () => (injections ? { frozenMs: microsToMs((until ?? world.now) - since) } : {}),
     };
   },
   messages: { frozenMs: 'froze the process for % ms' },

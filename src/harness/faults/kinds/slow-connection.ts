@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { msToMicros } from '../../../base/time.ts';
 import { baseKind } from '../kind.ts';
 
@@ -16,7 +16,7 @@ export const slowConnection = baseKind({
   },
   generate: (random) => ({
     nth: 1 + random.int(30),
-    lagMs: 1 + random.int(drawOne([50, 3_000], random)),
+    lagMs: 1 + random.int(pickOne([50, 3_000], random)),
   }),
   inject({ fault: { nth, lagMs }, machine: { name }, context }) {
     const open = [...context.world.network.node(name)!.ends]

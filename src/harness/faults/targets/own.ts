@@ -17,11 +17,11 @@ function ownTarget(
     many: kind.many,
     match: (text) =>
       /^\w+ [a-z0-9-]+$/.test(text) && text.startsWith(prefix) ? text.slice(prefix.length) : null,
-    names: ({ roster }) => [...roster.own.keys()],
-    resolve: (name, { roster }) => kind.choose(machinesOf(name, roster)),
+    names: ({ topology }) => [...topology.own.keys()],
+    resolve: (name, { topology }) => kind.choose(machinesOf(name, topology)),
     candidates: machinesOf,
-    draw({ roster }, random) {
-      const names = [...roster.own.keys()];
+    generate({ topology }, random) {
+      const names = [...topology.own.keys()];
       return names.length === 0 ? null : `${prefix}${names[random.int(names.length)]}`;
     },
   };

@@ -6,17 +6,17 @@ import { type BaseTarget, plainTarget } from './target.ts';
 const machineName = /^(?!controller$)[a-z][a-z0-9-]*$/;
 
 /** Machines by their names, of one sort. */
-function named(form: string, means: string, sort: (roster: Topology) => readonly string[]) {
+function named(form: string, means: string, sort: (topology: Topology) => readonly string[]) {
   const target: BaseTarget = {
     form,
     means,
     many: false,
     match: (text) => (machineName.test(text) ? text : null),
-    names: ({ roster }) => sort(roster),
+    names: ({ topology }) => sort(topology),
     resolve: (name) => [name],
     candidates: (name) => [name],
-    draw({ roster }, random: RandomStream) {
-      const machines = sort(roster);
+    generate({ topology }, random: RandomStream) {
+      const machines = sort(topology);
       return machines.length === 0 ? null : machines[random.int(machines.length)]!;
     },
   };
@@ -34,34 +34,31 @@ export const client = named(
   (r) => [...r.clients],
 );
 
-/** For repeats: whoever had the role when the fault before struck, may have lost it by it. */
-export const lastStruck = plainTarget('previous target', {
-  alias: 'last struck',
+/** For repeats: whoever had the role when the fault before hit, may have lost it by it. */
+export const previousTarget = plainTarget('previous target', {
   means: 'the machines that the previous fault was injected on',
   many: true,
-  resolve: (stage) => stage.lastStruck,
-  candidates: (roster) => [...roster.nodes, ...roster.clients],
-  drawn: false,
+  resolve: (stage) => stage.previousTarget,
+  candidates: (topology) => [...topology.nodes, ...topology.clients],
+  generated: false,
 });
 
 /** The moment of a trigger is most dangerous to whoever has just done what was seen. */
 export const whoWasSeen = plainTarget('trigger node', {
-  alias: 'who was seen',
   means: 'the node that the trigger event is about, such as the newly elected leader',
   many: false,
   resolve: (stage) => stage.seen,
-  candidates: (roster) => roster.nodes,
-  drawn: false,
+  candidates: (topology) => topology.nodes,
+  generated: false,
 });
 
 export const whoAsked = plainTarget('trigger client', {
-  alias: 'who asked',
   means:
     'the client or service that a `*-response` trigger event is addressed to. It has not received the response yet',
   many: false,
   resolve: (stage) => stage.asked ?? [],
-  candidates: (roster) => roster.clients,
-  drawn: false,
+  candidates: (topology) => topology.clients,
+  generated: false,
 });
 
 /** Whether it means anybody only in a fault with a trigger. */

@@ -1,15 +1,15 @@
 /**
  * The contract of a kind of target: what stands in a fault's `target`, a machine or a role that is
- * resolved when the fault strikes. One object in one file, listed in `registry.ts`.
+ * resolved when the fault hits. One object in one file, listed in `registry.ts`.
  */
 import type { RandomStream } from '../../../host/random.ts';
 import type { Topology } from '../topology.ts';
 
 /** What a role is resolved by. */
 export interface BaseStage {
-  readonly roster: Topology;
-  /** The machines that the fault before struck. */
-  readonly lastStruck: readonly string[];
+  readonly topology: Topology;
+  /** The machines that the fault before hit. */
+  readonly previousTarget: readonly string[];
   /** Whom the sight was about that the fault waited for; empty where it waited for none. */
   readonly seen: readonly string[];
   /** The client whose request that sight was the answer to. */
@@ -18,14 +18,12 @@ export interface BaseStage {
 
 /** What can be known of a trial before it runs. */
 export interface BaseCast {
-  readonly roster: Topology;
+  readonly topology: Topology;
 }
 
 export interface BaseTarget<S extends BaseStage = BaseStage, C extends BaseCast = BaseCast> {
   /** `leader of <partition>`: how it is written. */
   readonly form: string;
-  /** Its former spelling, which is still accepted. */
-  readonly alias?: string;
   /** Whom it means, in a line of the documentation. */
   readonly means: string;
   /** True when it may mean several machines at once. */
@@ -40,29 +38,28 @@ export interface BaseTarget<S extends BaseStage = BaseStage, C extends BaseCast 
   /** The machines meant now; empty when nobody has that role. */
   resolve(name: string, stage: S): readonly string[];
   /** All machines that it may ever mean, for the budget. */
-  candidates(name: string, roster: S['roster']): readonly string[];
-  /** A target for a fault drawn from a seed; null when this trial has none. */
-  draw(cast: C, random: RandomStream): string | null;
+  candidates(name: string, topology: S['topology']): readonly string[];
+  /** A target for a fault generated from a seed; null when this trial has none. */
+  generate(cast: C, random: RandomStream): string | null;
 }
 
 /** A role that stands for itself: `controller`. */
 export function plainTarget<S extends BaseStage = BaseStage>(
   form: string,
-  kind: Pick<BaseTarget, 'means' | 'many' | 'alias'> & {
+  kind: Pick<BaseTarget, 'means' | 'many'> & {
     resolve(stage: S): readonly string[];
-    candidates(roster: S['roster']): readonly string[];
-    readonly drawn: boolean;
+    candidates(topology: S['topology']): readonly string[];
+    readonly generated: boolean;
   },
 ): BaseTarget<S> {
   return {
     form,
     means: kind.means,
     many: kind.many,
-    ...(kind.alias === undefined ? {} : { alias: kind.alias }),
-    match: (text) => (text === form || text === kind.alias ? '' : null),
+    match: (text) => (text === form ? '' : null),
     names: () => [''],
     resolve: (_, stage) => kind.resolve(stage),
-    candidates: (_, roster) => kind.candidates(roster),
-    draw: () => (kind.drawn ? form : null),
+    candidates: (_, topology) => kind.candidates(topology),
+    generate: () => (kind.generated ? form : null),
   };
 }

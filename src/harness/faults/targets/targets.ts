@@ -9,13 +9,13 @@ export interface Targets<S extends BaseStage, C extends BaseCast> {
   /** The machines that a valid target means now. Empty if no machine has that role. */
   resolveTarget(target: string, stage: S): readonly string[];
   /** All machines that it can ever mean. */
-  candidatesOf(target: string, roster: S['roster']): readonly string[];
+  candidatesOf(target: string, topology: S['topology']): readonly string[];
   /** Whether it can mean several machines at once. */
   meansMany(target: string): boolean;
   /** Why it can mean no machine of this trial; null if it is valid. */
   targetProblem(target: string, cast: C): string | null;
   /** Its form, as coverage counts store it, such as `<node>`. */
-  formOf(target: string, roster: Topology): string;
+  formOf(target: string, topology: Topology): string;
 }
 
 export function targetsOf<S extends BaseStage, C extends BaseCast>(
@@ -33,19 +33,18 @@ export function targetsOf<S extends BaseStage, C extends BaseCast>(
       const { kind, name } = readings(target)[0]!;
       return kind.resolve(name, stage);
     },
-    candidatesOf: (target, roster) =>
-      readings(target).flatMap(({ kind, name }) => kind.candidates(name, roster)),
+    candidatesOf: (target, topology) =>
+      readings(target).flatMap(({ kind, name }) => kind.candidates(name, topology)),
     meansMany: (target) => readings(target).some(({ kind }) => kind.many),
     targetProblem(target, cast) {
       if (readings(target).some(({ kind, name }) => kind.names(cast).includes(name))) return null;
-      const machines = listMachines([...cast.roster.nodes, ...cast.roster.clients]);
+      const machines = listMachines([...cast.topology.nodes, ...cast.topology.clients]);
       const roles = kinds.map(({ form }) => form).filter((form) => !form.startsWith('<'));
       return `"${target}" matches nothing in this cluster. Use a machine (${machines}) or a role (${roles.join(', ')})`;
     },
     formOf(target, { clients }) {
       if (clients.includes(target)) return client.form;
-      const { alias, form } = readings(target)[0]!.kind;
-      return alias ?? form;
+      return readings(target)[0]!.kind.form;
     },
   };
 }

@@ -75,14 +75,13 @@ export class BaseCoverage {
     );
   }
 
-  /** Which kinds struck whom, and whether they did anything there. */
-  faults(reports: readonly BaseFaultReport[], rules: Pick<FaultRules, 'names' | 'formOf'>): void {
-    for (const { kind: written, target, tookEffect, withheld } of reports) {
-      const kind = rules.names?.stored(written) ?? written;
+  /** Which kinds hit whom, and whether they did anything there. */
+  faults(reports: readonly BaseFaultReport[], rules: Pick<FaultRules, 'formOf'>): void {
+    for (const { kind, target, tookEffect, skipped } of reports) {
       const form = rules.formOf(target);
-      const outcome = withheld !== null ? 'withheld' : tookEffect ? 'struck' : 'missed';
+      const outcome = skipped !== null ? 'skipped' : tookEffect ? 'affected' : 'missed';
       this.add('fault', `${kind} on ${form}: ${outcome}`);
-      if (outcome !== 'struck') continue;
+      if (outcome !== 'affected') continue;
       this.add('kind', kind);
       this.add('target', form);
     }

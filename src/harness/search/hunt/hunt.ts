@@ -4,7 +4,7 @@
  * run at once: candidates are given out in rounds, and a round learns in the order of its numbers.
  */
 import { assert } from '../../../base/assert.ts';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { SimRandom } from '../../../sim/random.ts';
 import type { BasePlan } from '../../scenario/plan.ts';
@@ -56,7 +56,7 @@ export class Hunt {
   #given = 0;
 
   /**
-   * `scenarios` are their names; each is drawn from in turn. `seed` is at most `mostHuntSeed`.
+   * `scenarios` are their names; each is generated from in turn. `seed` is at most `mostHuntSeed`.
    * `corpus`: plans that earlier hunts have kept.
    */
   constructor(
@@ -83,7 +83,7 @@ export class Hunt {
     return Array.from({ length: roundSize }, () => this.#next());
   }
 
-  /** So many seeds with plans of their own, for plain drawing. */
+  /** So many seeds with plans of their own, for plain generating. */
   seeds(count: number): Candidate[] {
     return Array.from({ length: count }, () => this.#fresh(++this.#given));
   }
@@ -125,11 +125,11 @@ export class Hunt {
   }
 
   #varied(number: number): Candidate {
-    const one = this.#draw(this.#kept);
+    const one = this.#generate(this.#kept);
     const shapeOf = (plan: BasePlan): string => this.#rulesOf(plan).shapeOf(plan);
     const shape = shapeOf(one.plan);
     const alike = this.#kept.filter((other) => shapeOf(other.plan) === shape);
-    const other = drawOne(alike, this.#random);
+    const other = pickOne(alike, this.#random);
     const plan = this.#rulesOf(one.plan).vary(one.plan, other.plan, this.#random);
     // Another seed under the plan: other latencies, other interleavings.
     const seed = this.#random.int(2) === 0 ? plan.seed : this.#seedOf(number);
@@ -137,11 +137,11 @@ export class Hunt {
   }
 
   /**
-   * Of a few drawn, the one that has most of what is rare by now, for its cost. Its variations make
-   * that less rare, so that the hunt moves on.
+   * Of a few generated, the one that has most of what is rare by now, for its cost. Its variations
+   * make that less rare, so that the hunt moves on.
    */
-  #draw(kept: readonly Kept[]): Kept {
-    const some = Array.from({ length: contenders }, () => drawOne(kept, this.#random));
+  #generate(kept: readonly Kept[]): Kept {
+    const some = Array.from({ length: contenders }, () => pickOne(kept, this.#random));
     const worths = some.map((one) => this.#rarityOf(one.features) / costOf(one));
     return some[worths.indexOf(Math.max(...worths))]!;
   }

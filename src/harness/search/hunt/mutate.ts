@@ -1,5 +1,5 @@
 /** Variations of a plan: each makes one that is like it, and within the same budget. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import type { BaseFault } from '../../faults/fields.ts';
 import { isOfTrigger } from '../../faults/targets/single.ts';
@@ -36,19 +36,19 @@ const variations: readonly Variation[] = [
       const durationMs = Math.floor((fault.durationMs * (1 + random.int(200))) / 100);
       return { ...fault, durationMs };
     }),
-  /** Has one strike upon a sight, soon after it. */
+  /** Has one inject upon a sight, soon after it. */
   ({ faults }, _, random, eventsNear) =>
     changeOne(faults, random, (fault) => {
-      const afterMs = random.int(drawOne([2, 20, 500], random));
+      const afterMs = random.int(pickOne([2, 20, 500], random));
       const near = eventsNear(fault.when);
       if (near.length === 0) return fault;
-      const when = { seen: drawOne(near, random), nth: 1 + random.int(mostNth), afterMs };
+      const when = { event: pickOne(near, random), nth: 1 + random.int(mostNth), afterMs };
       return { ...fault, when };
     }),
   /** Repeats one a little later. */
   ({ faults }, _, random) => {
     if (faults.length === 0) return faults;
-    const again = drawOne(faults, random);
+    const again = pickOne(faults, random);
     return [...faults, { ...again, atMs: again.atMs + random.int(5_000) }];
   },
   /** Gives one the target of another of the same kind, and what that needs. */
@@ -60,7 +60,7 @@ const variations: readonly Variation[] = [
         ({ kind, target }) => kind === fault.kind && (sees || !isOfTrigger(target)),
       );
       if (same.length === 0) return fault;
-      const { target, needs } = drawOne(same, random);
+      const { target, needs } = pickOne(same, random);
       return { ...fault, target, needs };
     }),
   /** Takes some of another plan's too. */
@@ -77,7 +77,7 @@ const variations: readonly Variation[] = [
 /** No plan grows beyond this; one that has more keeps as many. */
 const mostFaults = 60;
 
-/** `other` has the same configuration: what it draws within its budget is within this one's. */
+/** `other` has the same configuration: what it generates within its budget is within this one's. */
 export function varyFaults(
   plan: BasePlan,
   other: BasePlan,
@@ -88,7 +88,7 @@ export function varyFaults(
   const times = 1 + random.int(3);
   for (let i = 0; i < times; i++)
     faults = [
-      ...drawOne(variations, random)({ ...plan, faults: [...faults] }, other, random, eventsNear),
+      ...pickOne(variations, random)({ ...plan, faults: [...faults] }, other, random, eventsNear),
     ];
   const most = Math.max(mostFaults, plan.faults.length);
   return thinned(faults, most, random).sort((a, b) => a.atMs - b.atMs);

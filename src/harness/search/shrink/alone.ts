@@ -45,7 +45,7 @@ export const neighboursAlone: Pass = async (failing, attempts) => {
   return failing;
 };
 
-/** A fault that struck, said in two ways that need no fault before it. */
+/** A fault that hit, said in two ways that need no fault before it. */
 interface Blow {
   /** At the time and on the machine that came of its trigger. */
   readonly timed: BaseFault;
@@ -57,8 +57,8 @@ function blowsOf({ plan, result, chaosAtMs, brokeAtMs }: Failing): Blow[] {
   // A fault that takes turns has a report for each, but is one fault of the plan.
   return result.faults
     .filter(({ id }, at, all) => all.findIndex((one) => one.id === id) === at)
-    .filter(({ at, struck }) => struck.length > 0 && at - chaosAtMs <= brokeAtMs)
-    .map(({ id, at, struck: [first] }) => {
+    .filter(({ at, affected }) => affected.length > 0 && at - chaosAtMs <= brokeAtMs)
+    .map(({ id, at, affected: [first] }) => {
       const { when, ...fault } = plan.faults[id]!;
       if (when === undefined) return { timed: fault, waiting: fault } as Blow;
       const atMs = Math.round(at - chaosAtMs);

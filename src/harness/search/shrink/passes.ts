@@ -38,7 +38,7 @@ const onlyEffective: Pass = async (failing, attempts) => {
   return (await attempts.first([{ ...plan, faults }])) ?? failing;
 };
 
-/** Beside faults: what else a seed draws, at once where none of it matters. */
+/** Beside faults: what else a seed generates, at once where none of it matters. */
 const onlyFaults: Pass = async (failing, attempts) => {
   const { activities, limp, points, ...plan } = failing.plan;
   if (activities === undefined && limp === undefined && points === undefined) return failing;

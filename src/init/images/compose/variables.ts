@@ -96,7 +96,7 @@ export class Variables {
     Object.fromEntries(Object.entries(env).map(([name, value]) => [name, this.hide(name, value)]));
 }
 
-/** The name under which a word of a command is judged. */
+/** The name under which a word of a command is checked. */
 export const nameOfWord = (words: readonly string[], at: number): string =>
   /^--[\w-]*pass\w*$/.test(words[at - 1] ?? '') ? 'PASSWORD' : '';
 

@@ -1,4 +1,4 @@
-/** The programs of a package, judged without a compose file. */
+/** The programs of a package, checked without a compose file. */
 
 import { basename, dirname, join } from '../../../base/paths.ts';
 import { anyOf } from '../../../base/patterns.ts';

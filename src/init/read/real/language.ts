@@ -23,7 +23,7 @@ export interface RealLaunch {
 }
 
 export interface Language {
-  /** The programs of the repository, judged without containers. */
+  /** The programs of the repository, checked without containers. */
   programs(repository: Repository): RealLaunch[];
   /** Those that a container starts. `commands` are its simple commands, with scripts expanded. */
   startedBy(

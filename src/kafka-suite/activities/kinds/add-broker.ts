@@ -14,7 +14,7 @@ export const addBroker = activityKind({
   by: 'administrator',
   changesBrokers: true,
   fields: brokerChangeFields,
-  draw: () => null,
+  generate: () => null,
   async run(activity, actor) {
     const { broker } = activity;
     const steps = new BrokerChangeSteps(activity, actor);

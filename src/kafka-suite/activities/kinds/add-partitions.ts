@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { mostPartitions } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
@@ -12,8 +12,8 @@ export const addPartitions = activityKind({
   does: 'the admin client increases the partition count of `topic` to `partitions`',
   by: 'administrator',
   fields: { topic: topicName, partitions: z.int().min(2).max(mostPartitions) },
-  draw(random, { topics }) {
-    const { name, partitions } = drawOne(topics, random);
+  generate(random, { topics }) {
+    const { name, partitions } = pickOne(topics, random);
     const limit = partitions > most ? Math.min(mostPartitions, partitions + 1) : most;
     return { topic: name, partitions: Math.min(limit, partitions + 1 + random.int(4)) };
   },

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind } from '../activity.ts';
 
 /** What topics without a value of their own follow, at once. */
@@ -22,10 +22,10 @@ export const alterBroker = activityKind({
       .default(''),
     configs: z.record(z.string(), z.string().nullable()),
   },
-  draw(random, { brokers }) {
-    const config = drawOne(Object.keys(choices), random);
+  generate(random, { brokers }) {
+    const config = pickOne(Object.keys(choices), random);
     const broker = random.int(2) === 0 ? '' : String(1 + random.int(brokers));
-    return { broker, configs: { [config]: drawOne(choices[config]!, random) } };
+    return { broker, configs: { [config]: pickOne(choices[config]!, random) } };
   },
   consequences: ({ configs }) => ({ configures: { topic: null, configs } }),
   async run({ broker, configs }, { admin, brokers, perform }) {

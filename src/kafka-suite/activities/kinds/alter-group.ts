@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind, groupName } from '../activity.ts';
 
 /** Those that do their work in a consumer group. */
@@ -14,11 +14,11 @@ export const alterGroup = activityKind({
   by: 'administrator',
   ofGroups: true,
   fields: { group: groupName, configs: z.record(z.string(), z.string().nullable()) },
-  draw(random, { groups }) {
+  generate(random, { groups }) {
     if (groups.length === 0) return null;
-    const config = drawOne(Object.keys(choices), random);
-    const value = drawOne(choices[config]!, random);
-    return { group: drawOne(groups, random).name, configs: { [config]: value } };
+    const config = pickOne(Object.keys(choices), random);
+    const value = pickOne(choices[config]!, random);
+    return { group: pickOne(groups, random).name, configs: { [config]: value } };
   },
   consequences: ({ group, configs }) => ({ configuresGroup: { group, configs } }),
   async run({ group, configs }, { admin, perform }) {

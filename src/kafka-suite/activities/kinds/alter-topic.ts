@@ -1,16 +1,19 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind, topicName } from '../activity.ts';
-import { drawnChange } from '../drawn-configs.ts';
+import { generatedChange } from '../generated-configs.ts';
 
 export const alterTopic = activityKind({
   name: 'alter-topic',
   does: 'the admin client sets `configs` on `topic` (IncrementalAlterConfigs). A null value deletes the setting',
   by: 'administrator',
   fields: { topic: topicName, configs: z.record(z.string(), z.string().nullable()) },
-  draw(random, stage) {
-    const topic = drawOne(stage.topics, random);
-    return { topic: topic.name, configs: drawnChange(random, topic, stage.copiesOf(topic.name)) };
+  generate(random, stage) {
+    const topic = pickOne(stage.topics, random);
+    return {
+      topic: topic.name,
+      configs: generatedChange(random, topic, stage.copiesOf(topic.name)),
+    };
   },
   consequences: ({ topic, configs }) => ({ configures: { topic, configs }, needs: topic }),
   async run({ topic, configs }, { admin, perform }) {

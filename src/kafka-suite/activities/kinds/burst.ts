@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind } from '../activity.ts';
 import { onClient } from '../on-client.ts';
 
@@ -8,9 +8,9 @@ export const burst = activityKind({
   does: 'a producer sends `records` records at once, in addition to its steady rate',
   by: 'producer',
   fields: { records: z.int().min(1).max(10_000) },
-  draw(random, { producers, recordBytes, batchRecords }) {
+  generate(random, { producers, recordBytes, batchRecords }) {
     const most = recordBytes > 1_000 ? [5, 20] : [20, 200, 600];
-    const records = Math.min(batchRecords, drawOne(most, random));
+    const records = Math.min(batchRecords, pickOne(most, random));
     return { ...onClient('p', producers, random), records };
   },
   consequences: ({ records }) => ({ records }),

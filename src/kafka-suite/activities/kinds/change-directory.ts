@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { brokerId, partitionIndex } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 
@@ -15,9 +15,9 @@ export const changeDirectory = activityKind({
     broker: brokerId,
     pick: z.int().min(0).max(7).default(0),
   },
-  draw(random, { brokers, coordinators, logDirectories, topics }) {
+  generate(random, { brokers, coordinators, logDirectories, topics }) {
     if (logDirectories < 2) return null;
-    const { name, partitions } = drawOne([...topics, ...coordinators], random);
+    const { name, partitions } = pickOne([...topics, ...coordinators], random);
     return {
       topic: name,
       partition: random.int(partitions),

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
 import { type NodeId, zeroUuid } from '../../../base/ids.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { QuorumDescription, QuorumReplica } from '../../../kafka/client/admin/quorum.ts';
 import { ClientError } from '../../../kafka/client/errors.ts';
 import { activityKind } from '../activity.ts';
@@ -18,7 +18,7 @@ export const changeVoters = activityKind({
   by: 'administrator',
   fields: { change: z.enum(changes), node: z.int().min(0).optional() },
   needsSpareControllers: true,
-  draw: (random) => ({ change: drawOne(changes, random) }),
+  generate: (random) => ({ change: pickOne(changes, random) }),
   async run({ change, node: wanted }, actor) {
     const about = { change, node: wanted ?? null };
     await actor.perform({ kind: 'change-voters', about }, async () => {

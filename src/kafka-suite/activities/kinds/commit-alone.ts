@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { ClientError } from '../../../kafka/client/errors.ts';
 import { nobody } from '../../../kafka/client/group/member/membership.ts';
 import type { OffsetToCommit } from '../../../kafka/client/group/offset-requests.ts';
@@ -26,17 +26,17 @@ export const commitAlone = activityKind({
   ofGroups: true,
   weight: 3,
   fields: { topic: topicName, offset: z.int().min(0), transaction: transactionSchema.optional() },
-  draw(random, { consumers, coordinators, topics }) {
+  generate(random, { consumers, coordinators, topics }) {
     if (consumers === 0) return null;
     const plain = {
       ...onClient('c', consumers, random),
-      topic: drawOne(topics, random).name,
+      topic: pickOne(topics, random).name,
       offset: random.int(1_000_000),
     };
     const mayTransact = coordinators.some(({ name }) => name === transactionsTopic);
     if (!mayTransact || random.int(3) === 0) return plain;
-    const openMs = drawOne([0, 300, 3_000], random);
-    const ends = drawOne(['commit', 'commit', 'abort', 'never'] as const, random);
+    const openMs = pickOne([0, 300, 3_000], random);
+    const ends = pickOne(['commit', 'commit', 'abort', 'never'] as const, random);
     return { ...plain, transaction: { openMs, ends, fetches: true } };
   },
   consequences: ({ topic, transaction }) => ({

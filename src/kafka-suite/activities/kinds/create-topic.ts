@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { partitionCount } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 import { create } from '../create.ts';
-import { drawnConfigs } from '../drawn-configs.ts';
+import { generatedConfigs } from '../generated-configs.ts';
 
 const names = ['returns', 'stock', 'metrics'];
 
@@ -18,15 +18,15 @@ export const createTopic = activityKind({
     replicationFactor: z.int().min(1).max(9).default(3),
     configs: z.record(z.string(), z.string()).default({}),
   },
-  draw(random, { brokers, topics }) {
-    const like = drawOne(topics, random);
+  generate(random, { brokers, topics }) {
+    const like = pickOne(topics, random);
     const most = Math.min(brokers, like.replicationFactor);
     const minInsync = like.configs['min.insync.replicas'] ?? '1';
     return {
-      topic: drawOne(names, random),
-      partitions: drawOne([1, 2, 5], random),
+      topic: pickOne(names, random),
+      partitions: pickOne([1, 2, 5], random),
       replicationFactor: most,
-      configs: { 'min.insync.replicas': minInsync, ...drawnConfigs(random, 2) },
+      configs: { 'min.insync.replicas': minInsync, ...generatedConfigs(random, 2) },
     };
   },
   consequences: ({ topic, partitions, replicationFactor, configs }) => ({

@@ -1,7 +1,7 @@
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { activityKind, duration, groupName } from '../activity.ts';
-import { drawWithinMs, insist } from '../insist.ts';
+import { generateWithinMs, insist } from '../insist.ts';
 
 export const deleteGroup = activityKind({
   name: 'delete-group',
@@ -9,10 +9,10 @@ export const deleteGroup = activityKind({
   by: 'administrator',
   ofGroups: true,
   fields: { group: groupName, withinMs: duration.default(0) },
-  draw: (random, { groups }) =>
+  generate: (random, { groups }) =>
     groups.length === 0
       ? null
-      : { group: drawOne(groups, random).name, withinMs: drawWithinMs(random) },
+      : { group: pickOne(groups, random).name, withinMs: generateWithinMs(random) },
   consequences: ({ group }) => ({ movesOffsetsOf: group }),
   async run({ group, withinMs }, { groupAdmin, now, perform, wait }) {
     const what = {

@@ -1,6 +1,6 @@
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind, duration, groupName, topicName } from '../activity.ts';
-import { drawWithinMs, insist } from '../insist.ts';
+import { generateWithinMs, insist } from '../insist.ts';
 import { partitionsKnown } from '../partitions-known.ts';
 
 export const deleteOffsets = activityKind({
@@ -9,12 +9,12 @@ export const deleteOffsets = activityKind({
   by: 'administrator',
   ofGroups: true,
   fields: { group: groupName, topic: topicName, withinMs: duration.default(0) },
-  draw(random, { groups, topics }) {
+  generate(random, { groups, topics }) {
     if (groups.length === 0) return null;
     return {
-      group: drawOne(groups, random).name,
-      topic: drawOne(topics, random).name,
-      withinMs: drawWithinMs(random),
+      group: pickOne(groups, random).name,
+      topic: pickOne(topics, random).name,
+      withinMs: generateWithinMs(random),
     };
   },
   consequences: ({ group, topic }) => ({ movesOffsetsOf: group, needs: topic }),

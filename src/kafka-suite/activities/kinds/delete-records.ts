@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { partitionIndex } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 
@@ -15,12 +15,12 @@ export const deleteRecords = activityKind({
     partition: partitionIndex,
     perMille: z.int().min(0).max(all),
   },
-  draw(random, { topics }) {
-    const { name, partitions } = drawOne(topics, random);
+  generate(random, { topics }) {
+    const { name, partitions } = pickOne(topics, random);
     return {
       topic: name,
       partition: random.int(partitions),
-      perMille: drawOne([100, 500, 900, all], random),
+      perMille: pickOne([100, 500, 900, all], random),
     };
   },
   consequences: ({ topic }) => ({ empties: topic, needs: topic }),

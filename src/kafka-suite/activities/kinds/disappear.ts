@@ -7,7 +7,7 @@ export const disappear = activityKind({
   by: 'member',
   ofGroups: true,
   fields: {},
-  draw(random, { groups }) {
+  generate(random, { groups }) {
     const member = onMember(groups, random);
     // The first member of each group stays, so that the group is still checked.
     return member === null || member.index === 1 ? null : { by: member.by };

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
 import type { NodeId } from '../../../base/ids.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { partitionIndex } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 
@@ -22,15 +22,15 @@ export const handOver = activityKind({
     gapMs: z.int().min(0).max(1_000).default(0),
     back: z.boolean().default(false),
   },
-  draw(random, { coordinators, topics }) {
+  generate(random, { coordinators, topics }) {
     const all = [...topics, ...coordinators];
-    const { name, partitions, replicationFactor } = drawOne(all, random);
+    const { name, partitions, replicationFactor } = pickOne(all, random);
     if (replicationFactor < 2) return null;
     return {
       topic: name,
       partition: random.int(partitions),
       times: 1 + random.int(6),
-      gapMs: random.int(drawOne([1, 20, 200, 1_001], random)),
+      gapMs: random.int(pickOne([1, 20, 200, 1_001], random)),
       back: random.int(2) === 0,
     };
   },

@@ -7,7 +7,7 @@ export const joinLate = activityKind({
   by: 'member',
   ofGroups: true,
   fields: {},
-  draw(random, { groups }) {
+  generate(random, { groups }) {
     const member = onMember(groups, random);
     return member === null ? null : { by: member.by };
   },

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind } from '../activity.ts';
 import { onClient } from '../on-client.ts';
 
@@ -14,8 +14,8 @@ export const largeRecords = activityKind({
     records: z.int().min(1).max(100).default(1),
     recordBytes: z.int().min(16).max(mostBytes),
   },
-  draw(random, { producers, spareBytes }) {
-    const recordBytes = drawOne([20_000, 200_000, mostBytes], random);
+  generate(random, { producers, spareBytes }) {
+    const recordBytes = pickOne([20_000, 200_000, mostBytes], random);
     const records = Math.min(1 + random.int(3), Math.floor(spareBytes / recordBytes));
     return records < 1 ? null : { ...onClient('p', producers, random), records, recordBytes };
   },

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { msToMicros } from '../../../base/time.ts';
 import { protocols, rebalancePhases } from '../../config/group.ts';
 import { activityKind, duration } from '../activity.ts';
@@ -16,12 +16,12 @@ export const leaveGroup = activityKind({
     protocol: z.enum(protocols).optional(),
     during: z.enum([...rebalancePhases.classic, ...rebalancePhases.consumer]).optional(),
   },
-  draw(random, { groups }) {
+  generate(random, { groups }) {
     const member = onMember(groups, random);
     if (member === null) return null;
-    const durationMs = drawOne([0, 500, 3_000, 10_000], random);
+    const durationMs = pickOne([0, 500, 3_000, 10_000], random);
     const switches = random.int(4) === 0;
-    const protocol = drawOne(protocols, random);
+    const protocol = pickOne(protocols, random);
     return { by: member.by, durationMs, ...(switches ? { protocol } : {}) };
   },
   async run({ durationMs, during, protocol }, actor) {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { partitionIndex } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 import { onClient } from '../on-client.ts';
@@ -13,14 +13,14 @@ export const lookUp = activityKind({
     partition: partitionIndex,
     agoMs: z.int().min(0).max(43_200_000),
   },
-  draw(random, stage) {
+  generate(random, stage) {
     if (stage.consumers === 0) return null;
-    const { name, partitions } = drawOne(stage.topics, random);
+    const { name, partitions } = pickOne(stage.topics, random);
     return {
       ...onClient('c', stage.consumers, random),
       topic: name,
       partition: random.int(partitions),
-      agoMs: random.int(drawOne([500, 5_000, 30_000], random)),
+      agoMs: random.int(pickOne([500, 5_000, 30_000], random)),
     };
   },
   consequences: ({ topic }) => ({ needs: topic }),

@@ -1,4 +1,4 @@
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind, topicName } from '../activity.ts';
 
 /** A preferred replica that is away may be so for long: others wait for their turn. */
@@ -10,7 +10,7 @@ export const moveLeaders = activityKind({
   does: 'the admin client runs a preferred leader election for `topic` (ElectLeaders)',
   by: 'administrator',
   fields: { topic: topicName },
-  draw: (random, { topics }) => ({ topic: drawOne(topics, random).name }),
+  generate: (random, { topics }) => ({ topic: pickOne(topics, random).name }),
   consequences: ({ topic }) => ({ needs: topic }),
   async run({ topic }, { admin, directory, perform }) {
     const known = directory.all.find(({ name }) => name === topic);

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
 import type { NodeId } from '../../../base/ids.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { partitionIndex } from '../../config/size.ts';
@@ -32,9 +32,9 @@ export const movePartition = activityKind({
     atLeast: z.int().min(1).max(9).default(2),
     cancelAfterMs: duration.nullable().default(null),
   },
-  draw(random, stage) {
-    const topic = drawOne([...stage.topics, ...stage.coordinators], random);
-    const change = drawChange(topic, stage, random);
+  generate(random, stage) {
+    const topic = pickOne([...stage.topics, ...stage.coordinators], random);
+    const change = generateChange(topic, stage, random);
     if (change === null) return null;
     const isLong = change === 'replace' || change === 'add';
     return {
@@ -43,7 +43,7 @@ export const movePartition = activityKind({
       change,
       pick: random.int(1_000),
       atLeast: stage.copiesOf(topic.name),
-      cancelAfterMs: isLong ? drawOne([null, null, null, 0, 100, 1_000], random) : null,
+      cancelAfterMs: isLong ? pickOne([null, null, null, 0, 100, 1_000], random) : null,
     };
   },
   consequences: ({ topic, change, atLeast }) => ({
@@ -71,7 +71,7 @@ export const movePartition = activityKind({
  * Orders of preference in most cases; null where the topic can have no other replicas. Where every
  * broker has one, another can be added once one was removed.
  */
-function drawChange(
+function generateChange(
   { replicationFactor }: StageTopic,
   { brokers }: Stage,
   random: RandomStream,
@@ -81,7 +81,7 @@ function drawChange(
     ...(replicationFactor > 1 ? (['reorder', 'reorder', 'reorder', 'remove', 'add'] as const) : []),
     ...(isSpare ? (['replace', 'replace', 'replace', 'cancel'] as const) : []),
   ];
-  return possible.length === 0 ? null : drawOne(possible, random);
+  return possible.length === 0 ? null : pickOne(possible, random);
 }
 
 /** The replicas that are wanted from now on; null where there is nothing to be changed. */

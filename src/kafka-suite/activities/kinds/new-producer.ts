@@ -6,7 +6,7 @@ export const newProducer = activityKind({
   does: 'a producer flushes and closes. A new producer with a new producer id replaces it immediately',
   by: 'producer',
   fields: {},
-  draw: (random, { producers }) => onClient('p', producers, random),
+  generate: (random, { producers }) => onClient('p', producers, random),
   async run(_, actor) {
     await actor.perform({ kind: 'new-producer', about: {} }, async () => actor.renew());
   },

@@ -1,4 +1,4 @@
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { msToMicros } from '../../../base/time.ts';
 import { partitionIndex } from '../../config/size.ts';
 import { activityKind, duration, topicName } from '../activity.ts';
@@ -9,9 +9,9 @@ export const pauseReading = activityKind({
   does: 'a consumer pauses `partition` of `topic` and resumes at the same position after `durationMs`',
   by: 'consumer',
   fields: { topic: topicName, partition: partitionIndex, durationMs: duration },
-  draw(random, stage) {
+  generate(random, stage) {
     if (stage.consumers === 0) return null;
-    const { name, partitions } = drawOne(stage.topics, random);
+    const { name, partitions } = pickOne(stage.topics, random);
     return {
       ...onClient('c', stage.consumers, random),
       topic: name,

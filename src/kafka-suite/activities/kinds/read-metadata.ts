@@ -7,7 +7,7 @@ export const readMetadata = activityKind({
   does: 'the admin client reads the cluster, topics, partitions and configs from broker number `broker`',
   by: 'administrator',
   fields: { broker: brokerId },
-  draw: (random, { brokers }) => ({ broker: 1 + random.int(brokers) }),
+  generate: (random, { brokers }) => ({ broker: 1 + random.int(brokers) }),
   async run({ broker }, { admin, brokers, history, now, perform }) {
     const asked = brokers.find(({ id }) => id === broker);
     if (asked === undefined) return;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { partitionCount } from '../../config/size.ts';
 import { activityKind, duration, topicName } from '../activity.ts';
@@ -17,14 +17,14 @@ export const recreateTopic = activityKind({
     replicationFactor: z.int().min(1).max(9).default(3),
     configs: z.record(z.string(), z.string()).default({}),
   },
-  draw(random, { topics }) {
-    const topic = drawOne(topics, random);
+  generate(random, { topics }) {
+    const topic = pickOne(topics, random);
     const { name, partitions, replicationFactor, configs } = topic;
     const fewer = Math.max(1, partitions - 1);
     return {
       topic: name,
-      pauseMs: drawOne([0, 0, 100, 3_000], random),
-      partitions: drawOne([partitions, partitions, fewer], random),
+      pauseMs: pickOne([0, 0, 100, 3_000], random),
+      partitions: pickOne([partitions, partitions, fewer], random),
       replicationFactor,
       configs,
     };

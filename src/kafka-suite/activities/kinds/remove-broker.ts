@@ -12,7 +12,7 @@ export const removeBroker = activityKind({
   by: 'administrator',
   changesBrokers: true,
   fields: brokerChangeFields,
-  draw: () => null,
+  generate: () => null,
   async run(activity, actor) {
     const { broker } = activity;
     const { admin, controls, perform } = actor;

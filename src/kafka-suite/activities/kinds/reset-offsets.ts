@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind, duration, groupName, topicName } from '../activity.ts';
-import { drawWithinMs, insist } from '../insist.ts';
+import { generateWithinMs, insist } from '../insist.ts';
 import { partitionsKnown } from '../partitions-known.ts';
 
 export const resetOffsets = activityKind({
@@ -15,13 +15,13 @@ export const resetOffsets = activityKind({
     to: z.enum(['earliest', 'latest']),
     withinMs: duration.default(0),
   },
-  draw(random, { groups, topics }) {
+  generate(random, { groups, topics }) {
     if (groups.length === 0) return null;
     return {
-      group: drawOne(groups, random).name,
-      topic: drawOne(topics, random).name,
-      to: drawOne(['earliest', 'latest'] as const, random),
-      withinMs: drawWithinMs(random),
+      group: pickOne(groups, random).name,
+      topic: pickOne(topics, random).name,
+      to: pickOne(['earliest', 'latest'] as const, random),
+      withinMs: generateWithinMs(random),
     };
   },
   consequences: ({ group, topic }) => ({ movesOffsetsOf: group, needs: topic }),

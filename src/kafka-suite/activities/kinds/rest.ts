@@ -7,7 +7,7 @@ export const rest = activityKind({
   does: 'a consumer closes. After `durationMs` a new one replaces it and reads from the beginning',
   by: 'consumer',
   fields: { durationMs: duration },
-  draw(random, { consumers }) {
+  generate(random, { consumers }) {
     if (consumers === 0) return null;
     return { ...onClient('c', consumers, random), durationMs: random.int(8_000) };
   },

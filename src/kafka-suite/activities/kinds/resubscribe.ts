@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { rebalancePhases } from '../../config/group.ts';
 import { activityKind, topicName } from '../activity.ts';
 import { onMember } from '../on-client.ts';
@@ -14,13 +14,13 @@ export const resubscribe = activityKind({
     pattern: z.string().min(1).max(200).nullable().default(null),
     during: z.enum([...rebalancePhases.classic, ...rebalancePhases.consumer]).optional(),
   },
-  draw(random, { groups, topics }) {
+  generate(random, { groups, topics }) {
     const member = onMember(groups, random);
     if (member === null) return null;
     const names = topics.map(({ name }) => name);
     const some = names.filter(() => random.int(2) === 0);
-    const first = drawOne(names, random);
-    const pattern = drawOne(['[a-z].*', `${first.slice(0, 1)}.*`], random);
+    const first = pickOne(names, random);
+    const pattern = pickOne(['[a-z].*', `${first.slice(0, 1)}.*`], random);
     const isList = random.int(2) === 0;
     const list = some.length === 0 ? [first] : some;
     return { by: member.by, ...(isList ? { topics: list } : { pattern }) };

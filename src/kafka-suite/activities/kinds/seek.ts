@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { activityKind, topicName } from '../activity.ts';
 import { onClient } from '../on-client.ts';
 
@@ -19,9 +19,9 @@ export const seek = activityKind({
       z.strictObject({ agoMs: z.int().min(0).max(43_200_000) }),
     ]),
   },
-  draw(random, stage) {
+  generate(random, stage) {
     if (stage.consumers === 0) return null;
-    const to = drawOne(
+    const to = pickOne(
       [
         'beginning' as const,
         'end' as const,
@@ -32,7 +32,7 @@ export const seek = activityKind({
     );
     return {
       ...onClient('c', stage.consumers, random),
-      topic: drawOne(stage.topics, random).name,
+      topic: pickOne(stage.topics, random).name,
       to,
     };
   },

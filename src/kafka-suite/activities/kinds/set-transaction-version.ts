@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { transactionFeature } from '../../../kafka/metadata/features.ts';
 import { activityKind } from '../activity.ts';
 
@@ -10,9 +10,9 @@ export const setTransactionVersion = activityKind({
   does: 'the admin client sets `transaction.version` to `version`. Clients that connect later use that version, and connected clients keep theirs. `change` is `upgrade` or `safeDowngrade`; a change in the other direction is rejected',
   by: 'administrator',
   fields: { version: z.int().min(0).max(2), change: z.enum(changes).default('upgrade') },
-  draw(random, { coordinators }) {
+  generate(random, { coordinators }) {
     if (coordinators.length === 0) return null;
-    return { version: random.int(3), change: drawOne(changes, random) };
+    return { version: random.int(3), change: pickOne(changes, random) };
   },
   consequences: ({ change, version }) =>
     change === 'upgrade' ? {} : { transactionVersion: version },

@@ -7,7 +7,7 @@ export const silence = activityKind({
   does: 'a producer sends nothing for `durationMs`, then continues with the same producer id',
   by: 'producer',
   fields: { durationMs: duration },
-  draw: (random, { producers }) => ({
+  generate: (random, { producers }) => ({
     ...onClient('p', producers, random),
     durationMs: 500 + random.int(10_000),
   }),

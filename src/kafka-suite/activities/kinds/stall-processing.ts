@@ -7,7 +7,7 @@ export const stallProcessing = activityKind({
   by: 'member',
   ofGroups: true,
   fields: { durationMs: duration },
-  draw(random, { groups }) {
+  generate(random, { groups }) {
     const member = onMember(groups, random);
     if (member === null) return null;
     const { maxPollIntervalMs } = member.group;

@@ -6,7 +6,7 @@ export const startLate = activityKind({
   does: 'a consumer starts at this time instead of at the start, and reads from the beginning',
   by: 'consumer',
   fields: {},
-  draw: (random, { consumers }) => (consumers < 2 ? null : onClient('c', consumers, random)),
+  generate: (random, { consumers }) => (consumers < 2 ? null : onClient('c', consumers, random)),
   async run(_, actor) {
     await actor.perform({ kind: 'start-late', about: {} }, async () => actor.begin());
   },

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { offsetsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { activityKind, duration, topicName } from '../activity.ts';
 import { onClient } from '../on-client.ts';
@@ -15,12 +15,12 @@ export const vanish = activityKind({
     sessionTimeoutMs: z.int().min(100).max(45_000).default(10_000),
     durationMs: duration,
   },
-  draw(random, { consumers, groups, topics }) {
+  generate(random, { consumers, groups, topics }) {
     if (consumers === 0 || groups.length === 0) return null;
-    const { protocol, sessionTimeoutMs } = drawOne(groups, random);
+    const { protocol, sessionTimeoutMs } = pickOne(groups, random);
     return {
       ...onClient('c', consumers, random),
-      topic: drawOne(topics, random).name,
+      topic: pickOne(topics, random).name,
       protocol,
       sessionTimeoutMs: Math.min(sessionTimeoutMs, 45_000),
       durationMs: random.int(5_000),

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { ClientError } from '../../../kafka/client/errors.ts';
 import { offsetsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { activityKind, groupName, topicName } from '../activity.ts';
@@ -21,14 +21,14 @@ export const watchLag = activityKind({
     everyMs: z.int().min(1).max(60_000).default(100),
     isolation: z.literal('read_committed').optional(),
   },
-  draw(random, { consumers, groups, topics }) {
+  generate(random, { consumers, groups, topics }) {
     if (consumers === 0) return null;
     return {
       ...onClient('c', consumers, random),
-      topic: drawOne(topics, random).name,
-      ...(groups.length === 0 ? {} : { group: drawOne(groups, random).name }),
+      topic: pickOne(topics, random).name,
+      ...(groups.length === 0 ? {} : { group: pickOne(groups, random).name }),
       times: 30,
-      everyMs: drawOne([10, 100], random),
+      everyMs: pickOne([10, 100], random),
     };
   },
   consequences: ({ topic, group }) => ({
@@ -52,7 +52,7 @@ export const watchLag = activityKind({
   },
 });
 
-/** What leaders answer is judged where they say it; a round that fails is no more than that. */
+/** What leaders answer is checked where they say it; a round that fails is no more than that. */
 function askForEnds(
   { admin, partitions }: ConsumerActor,
   topic: string,

@@ -11,7 +11,7 @@ import { operationEvidence, toldEvidence } from '../evidence.ts';
 import { Asked, Expected } from './admin-state.ts';
 import { replicasUndetermined } from './excuses.ts';
 import { expectedReplicas, replicasInWords } from './expected-replicas.ts';
-import { adminDurable, metadataMadeUp } from './properties.ts';
+import { adminDurable, uncommittedMetadataReturned } from './properties.ts';
 
 /** A final view differs from what was acknowledged. */
 interface Difference {
@@ -32,7 +32,7 @@ export const checkAdministration: Checker = ({ history, guarantees }, report) =>
   const changes = operations.filter(({ change }) => change !== null);
   const isDone = changes.some(({ outcome }) => outcome === 'ok');
   for (const view of views) {
-    if (changes.some(({ invokedUs }) => invokedUs < view.atUs)) atRisk(metadataMadeUp);
+    if (changes.some(({ invokedUs }) => invokedUs < view.atUs)) atRisk(uncommittedMetadataReturned);
     checkMadeUp(view, asked, report);
     if (view.phase !== 'final') continue; // no case
     if (isDone) atRisk(adminDurable);
@@ -124,7 +124,7 @@ function* replicaDifferences(
 
 function checkMadeUp(view: BrokerView, asked: Asked, report: Report): void {
   const say = (what: string, told: string): void =>
-    report(metadataMadeUp, {
+    report(uncommittedMetadataReturned, {
       about: { broker: view.broker, what, told },
       atUs: view.atUs,
       partition: null,

@@ -8,7 +8,7 @@ import * as p from './properties.ts';
 
 export const changes = checker(
   'admin/admin',
-  [p.adminDurable, p.metadataMadeUp],
+  [p.adminDurable, p.uncommittedMetadataReturned],
   checkAdministration,
 );
 export const lookUps = checker('admin/look-ups', [p.timeLookUp], checkLookUps);

@@ -12,7 +12,7 @@ import type { Proof } from '../contract.ts';
 import { toldEvidence } from '../evidence.ts';
 import { groupConverges } from '../groups/properties.ts';
 import { reportNotConverged } from '../liveness/recovery.ts';
-import { tellsWhatIs } from './properties.ts';
+import { adminApiConsistent } from './properties.ts';
 import { operatorsLook, settleWithinUs } from './questions/operator.ts';
 import type { Difference, Question } from './questions/question.ts';
 
@@ -28,7 +28,7 @@ export async function lookAround(
   const { cluster, history, membership, model, view, world } = experiment;
   const { copies, groups, logs } = model;
   let done: string | null | undefined;
-  atRisk(tellsWhatIs);
+  atRisk(adminApiConsistent);
   const program = operatorsLook({
     questions,
     brokers: brokersOf(experiment),
@@ -56,7 +56,7 @@ function reportDifference({ report, world }: ClusterSetting, difference: Differe
   const evidence: Proof = [toldEvidence({ atUs: world.now, broker }, { what, told: saying })];
   const found = { atUs: world.now, partition: null, evidence };
   if (group === undefined) {
-    report(tellsWhatIs, { ...found, about: { broker, what, told: saying, is: being } });
+    report(adminApiConsistent, { ...found, about: { broker, what, told: saying, is: being } });
     return reported;
   }
   const withinMs = microsToMs(settleWithinUs);

@@ -6,30 +6,30 @@ export const adminDurable = guarantee({
   headline: 'An administrative change is lost',
   sentence: 'at the end of the trial, a broker did not report an acknowledged admin change',
   risk: 'a broker is queried at the end, after an acknowledged admin change',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { broker: number; what: string; told: string; owed: string }) =>
     `broker ${c.broker} reports ${c.what} as ${c.told}, but the acknowledged state is ${c.owed}`,
 });
 
-export const metadataMadeUp = guarantee({
-  name: 'metadata-made-up',
+export const uncommittedMetadataReturned = guarantee({
+  name: 'uncommitted-metadata-returned',
   headline: 'A broker reports metadata that nobody created',
   sentence: 'a broker reported a topic, partitions or a setting that no client requested',
   risk: 'a broker is queried after an admin change was requested',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { broker: number; what: string; told: string }) =>
     `broker ${c.broker} reported ${c.what} as ${c.told}, which no client requested`,
 });
 
-export const tellsWhatIs = diagnostic({
-  name: 'tells-what-is',
+export const adminApiConsistent = diagnostic({
+  name: 'admin-api-consistent',
   dependsOn: 'time',
   headline: 'A broker reports the wrong cluster state',
   sentence:
     "on an idle cluster, a broker's admin responses kept differing from the real state " +
     '(brokers, quorum, partitions, logs, groups, producers, transactions)',
   risk: 'the final audit queries an idle cluster',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { broker: number; what: string; told: string; is: string }) =>
     `broker ${c.broker} reports ${c.what} as ${c.told}, but the real state is ${c.is}`,
 });
@@ -39,7 +39,7 @@ export const timeLookUp = guarantee({
   headline: 'A timestamp lookup returns the wrong offset',
   sentence: 'a timestamp lookup returned a record that is too old, or skipped an earlier match',
   risk: 'a timestamp lookup succeeds in a partition with acknowledged records',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: {
     partition: string;

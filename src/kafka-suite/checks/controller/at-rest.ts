@@ -17,7 +17,7 @@ import {
   type PartitionLogs,
 } from '../../model/partition-logs.ts';
 import type { Report } from '../contract.ts';
-import { batchEvidence, seenEvidence } from '../evidence.ts';
+import { batchEvidence, eventEvidence } from '../evidence.ts';
 import { checkCheckpoint } from '../storage/checkpoints.ts';
 import { filesUnreadable, ifDamaged } from '../storage/excuses.ts';
 import { compactionSafe, recoveredAsWritten } from '../storage/properties.ts';
@@ -149,7 +149,7 @@ function checkImage(
     about: { node, offset, ...difference },
     atUs,
     partition: null,
-    evidence: [seenEvidence(shown)],
+    evidence: [eventEvidence(shown)],
   });
 }
 
@@ -177,7 +177,7 @@ function checkSettings(
         about: { partition, node, by, ...wrong },
         atUs,
         partition,
-        evidence: [seenEvidence(inUse.shown)],
+        evidence: [eventEvidence(inUse.shown)],
       });
     }
   }

@@ -25,9 +25,9 @@ interface Known {
 }
 
 /**
- * `heeds-a-former-life`: who knows of a broker's new process hears no fetch of the one before, and
- * nobody comes into an ISR for what a former process had (KIP-903): the leader says whose fetches
- * it saw, and the controller lets only that one in which is registered.
+ * `stale-broker-epoch-accepted`: who knows of a broker's new process hears no fetch of the one
+ * before, and nobody comes into an ISR for what a former process had (KIP-903): the leader says
+ * whose fetches it saw, and the controller lets only that one in which is registered.
  */
 export function livesStatements(logs: ClusterLogs, lives: Lives, report: Report): Invariant {
   const isrs = new Map<string, { before: readonly NodeId[]; now: Members }>();
@@ -44,7 +44,7 @@ export function livesStatements(logs: ClusterLogs, lives: Lives, report: Report)
       },
       'partition-committed': (seen) => noteIsr(logs, lives, isrs, seen),
     },
-    statements: {
+    onResponse: {
       Fetch: (statement) => {
         const { node, atUs, request } = statement;
         const { replicaId, replicaEpoch } = request.replicaState;

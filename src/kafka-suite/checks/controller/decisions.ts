@@ -21,7 +21,7 @@ import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.
 import type { SeenOf } from '../../model/seen.ts';
 import type { Finding, Invariant, Report } from '../contract.ts';
 import type { CheckContext } from '../definition.ts';
-import { type Evidence, seenEvidence } from '../evidence.ts';
+import { type Evidence, eventEvidence } from '../evidence.ts';
 import { graceUs, whyLate } from '../liveness/deadline.ts';
 import { type Receipt, type Statement, statementEvidence } from '../requests.ts';
 import { decidesOnCommitted, fencedBySession } from './properties.ts';
@@ -60,12 +60,12 @@ export function controllerStatements(context: CheckContext): Invariant {
         applies(seen);
       },
     },
-    receipts: {
+    onReceive: {
       BrokerHeartbeat: (receipt) => tenures.get(receipt.node)?.hears(receipt),
       BrokerRegistration: ({ node, request, atUs }) =>
         tenures.get(node)?.touches(request.brokerId, momentOf(node, atUs)),
     },
-    statements: { BrokerHeartbeat: (statement) => tenures.get(statement.node)?.answers(statement) },
+    onResponse: { BrokerHeartbeat: (statement) => tenures.get(statement.node)?.answers(statement) },
   };
 }
 
@@ -102,7 +102,9 @@ class Tenure {
   readonly #sessions = new Map<NodeId, Session>();
   /** Sessions begin anew with each controller: by then they had. */
   #active: Moment | null = null;
-  /** An answer that did not wait for these offsets. They may be the quorum's own, and say nothing. */
+  /**
+   * An answer that did not wait for these offsets. They may be the quorum's own, and say nothing.
+   */
   #early: { readonly from: Offset; readonly to: Offset; readonly by: Evidence } | null = null;
 
   constructor(epoch: LeaderEpoch, given: Given) {
@@ -145,7 +147,7 @@ class Tenure {
     const early = this.#early;
     if (early !== null && offset >= early.from && offset < early.to) {
       this.#early = null;
-      const evidence = [early.by, seenEvidence(seen)] as const;
+      const evidence = [early.by, eventEvidence(seen)] as const;
       const found = { atUs: seen.atUs, partition: null, evidence };
       this.#given.report(decidesOnCommitted, { about: { node, offset }, ...found });
     }
@@ -168,7 +170,7 @@ class Tenure {
     atRisk(fencedBySession);
     const silentUs = now.clockUs - kept.heard.clockUs;
     if (silentUs >= this.#given.sessionUs) return holds;
-    const evidence = [evidenceOf(kept.answer), seenEvidence(seen)] as const;
+    const evidence = [evidenceOf(kept.answer), eventEvidence(seen)] as const;
     this.#wrong({ node, broker, fenced }, silentUs, { atUs: seen.atUs, evidence });
   }
 
@@ -186,7 +188,7 @@ class Tenure {
     if (registered.observation.offset > (this.#given.applied.get(node) ?? -1)) return noCase;
     const excusedBy = whyLate(since, taken, limitUs);
     session.isReported = excusedBy === null;
-    const evidence = [seenEvidence(registered), evidenceOf(heartbeat)] as const;
+    const evidence = [eventEvidence(registered), evidenceOf(heartbeat)] as const;
     this.#wrong({ node, broker, fenced: false }, silentUs, { atUs, evidence, excusedBy });
   }
 

@@ -11,7 +11,7 @@ import type { AppliedPartition } from '../../model/applied-metadata.ts';
 import type { KafkaEvents } from '../../model/events.ts';
 import { topicOf } from '../../model/incarnations.ts';
 import type { SeenOf } from '../../model/seen.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import type { RulesContext } from './decided.ts';
 import { legalPartitionChange } from './properties.ts';
 
@@ -58,7 +58,7 @@ function checkChange(
     if (problem === null) continue; // holds
     const { partition } = logs.partition(after.partition, after.topicId);
     const about = { partition, record: observation.offset, problem };
-    report(legalPartitionChange, { about, atUs, partition, evidence: [seenEvidence(seen)] });
+    report(legalPartitionChange, { about, atUs, partition, evidence: [eventEvidence(seen)] });
   }
 }
 

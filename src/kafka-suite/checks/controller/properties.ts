@@ -47,7 +47,7 @@ export const metadataAsLogged = diagnostic({
     "at the end, a node's metadata (brokers, topics, partitions, settings, features, " +
     'producer ids) differed from the metadata log',
   risk: 'a node with comparable metadata is up at the end',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; offset: number; has: string; lacks: string }) =>
     `node ${c.node} has applied the metadata log up to ${c.offset}, and ` +
     (c.has === '' ? `lacks "${c.lacks}"` : `says "${c.has}"`) +
@@ -61,7 +61,7 @@ export const settingsAsCommitted = diagnostic({
     'at the end, a replica used a setting that differs from the metadata log and its ' +
     "node's configuration",
   risk: 'a replica is up at the end and settings were committed',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: {
     partition: string;
     node: number;
@@ -75,12 +75,12 @@ export const settingsAsCommitted = diagnostic({
 });
 
 export const heedsFormerLife = diagnostic({
-  name: 'heeds-a-former-life',
+  name: 'stale-broker-epoch-accepted',
   sentence:
     'a leader served a fetch with a stale broker epoch, or added a replica to the ISR ' +
     'based on one',
   risk: 'a replica joins an ISR',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; of: number; epoch: number; registered: number; partition: string }) =>
     `node ${c.node} ` +
     `${c.partition === '' ? 'served a fetch from' : `added to the ISR of ${c.partition}`} ` +
@@ -92,7 +92,7 @@ export const controllerResponseMatchesLog = diagnostic({
   headline: 'A controller decides a request wrongly',
   sentence:
     "a controller's response to an ISR proposal, registration, heartbeat or election did not " +
-    'follow from its metadata log, or it misjudged a broker epoch',
+    'follow from its metadata log, or it misread a broker epoch',
   risk: 'a controller decides such a request',
   say: (c: { node: number; api: string; broker: number; problem: string }) =>
     `controller ${c.node} decided ${c.api}${c.broker < 0 ? '' : ` from broker ${c.broker}`} ` +

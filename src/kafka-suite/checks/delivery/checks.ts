@@ -15,7 +15,7 @@ import { checkSurvival, putAtRisk } from './survival.ts';
 
 export const producers = invariant(
   'delivery/producers',
-  [producerIdsDiffer, p.numbersInOrder],
+  [producerIdsDiffer, p.sequenceNumbersInOrder],
   (c) => [producerDemands(c.report), producerIdStatements(c.report)],
 );
 export const sequences = watcher(
@@ -36,7 +36,7 @@ export const losses = checker(
 );
 export const offsets = checker(
   'delivery/offsets',
-  [p.deletedReturns, p.consistentRead, p.duplicate, p.inconsistentOffsets],
+  [p.deletedDataReturned, p.consistentRead, p.duplicate, p.inconsistentOffsets],
   checkOffsets,
 );
 export const order = checker('delivery/order', [p.nonmonotonicSend, p.recordOrder], checkOrder);
@@ -44,8 +44,8 @@ export const polls = checker('delivery/polls', [p.nonmonotonicPoll, p.pollSkip],
 export const survival = checker(
   'delivery/survival',
   [p.ackedNotLost, p.lostWrite, p.unseen],
-  ({ history, endUs }, report, { atRest: { logs }, isLive, struckUntil }) => {
+  ({ history, endUs }, report, { atRest: { logs }, isLive, affectedUntil }) => {
     checkSurvival(history, logs, isLive, endUs, report);
-    putAtRisk(history, logs, struckUntil);
+    putAtRisk(history, logs, affectedUntil);
   },
 );

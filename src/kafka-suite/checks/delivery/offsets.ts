@@ -10,20 +10,25 @@ import type { Place } from '../../model/version-order.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { placeEvidence, readEvidence, sendEvidence } from '../evidence.ts';
 import { producerStateDeleted, retriedInNewTopic } from './excuses.ts';
-import { consistentRead, deletedReturns, duplicate, inconsistentOffsets } from './properties.ts';
+import {
+  consistentRead,
+  deletedDataReturned,
+  duplicate,
+  inconsistentOffsets,
+} from './properties.ts';
 
 /**
  * `consistent-read`: two readers saw two values at one offset. `inconsistent-offsets`: an
  * acknowledgement names an offset at which another value stands, though the acknowledged value
  * itself was read elsewhere (a value that nobody ever read is lost, see losses.ts), or two
  * acknowledgements of values that were read name one offset. `duplicate`: one value was read at two
- * offsets. `deleted-returns`: in a topic and in another one of its name.
+ * offsets. `deleted-data-returned`: in a topic and in another one of its name.
  */
 export const checkOffsets: Checker = (given, report) => {
   checkConflictingReads(given, report);
   checkAcknowledgedOffsets(given, report);
   checkDuplicates(given, report);
-  if (mayReturn(given)) atRisk(deletedReturns);
+  if (mayReturn(given)) atRisk(deletedDataReturned);
 };
 
 function checkConflictingReads({ order }: Case, report: Report): void {
@@ -116,7 +121,7 @@ function reportReturn(
   const acknowledged = send.partition;
   const later = places.filter(({ partition }) => isSuccessor(partition, acknowledged));
   for (const place of later) {
-    report(deletedReturns, {
+    report(deletedDataReturned, {
       about: { value, acknowledged, found: place.partition, offset: place.offset },
       atUs: place.atUs,
       partition: place.partition,

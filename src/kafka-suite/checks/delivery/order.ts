@@ -57,7 +57,7 @@ function checkRecords({ history, order }: Case, report: Report): void {
       if (seen === undefined || send === undefined) continue; // no case
       const line = `${writerOf(history, send)}/${send.key}`;
       const before = latest.get(line);
-      // A repeated value is a duplicate, which is judged elsewhere; its first place counts here.
+      // A repeated value is a duplicate, which is checked elsewhere; its first place counts here.
       const isElsewhere = order.placeOf[send.value]!.partition !== partition;
       if (met.has(send.value) || (before !== undefined && isElsewhere)) continue; // no case
       met.add(send.value);

@@ -11,7 +11,7 @@ import { holds } from '../../../harness/check/exit.ts';
 import type { KafkaEvents } from '../../model/events.ts';
 import type { Moment } from '../../model/node-time.ts';
 import type { CheckContext } from '../definition.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { graceUs, whyLate } from '../liveness/deadline.ts';
 import { producerExpiresOnTime } from './properties.ts';
 
@@ -53,7 +53,7 @@ export function producerExpiry({
         about,
         atUs,
         partition: null,
-        evidence: [seenEvidence(seen)],
+        evidence: [eventEvidence(seen)],
       });
     },
     'high-watermark': (seen) => {
@@ -66,7 +66,7 @@ export function producerExpiry({
         about: { node, expirationMs: nodes.settings(node).producerIdExpirationMs, did },
         atUs,
         partition: null,
-        evidence: [seenEvidence(seen)],
+        evidence: [eventEvidence(seen)],
         excusedBy: whyLate(wait.since, momentOf(node, atUs), wait.limitUs),
       });
       restart(node, atUs);

@@ -13,7 +13,7 @@ import { isText, probeKey } from '../../workload/values.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { producerIdsDiffer } from '../controller/properties.ts';
 import { type Demand, demandEvidence, type Statement, statementEvidence } from '../requests.ts';
-import { numbersInOrder } from './properties.ts';
+import { sequenceNumbersInOrder } from './properties.ts';
 
 /** How far a producer has numbered its records of a partition. */
 interface Numbered {
@@ -23,13 +23,14 @@ interface Numbered {
 }
 
 /**
- * `numbers-in-order`: under each epoch an idempotent producer numbers the records of a partition
- * from 0 on, without a gap (KIP-98, KAFKA-12152). What it sends again has numbers that it has sent.
+ * `sequence-numbers-in-order`: under each epoch an idempotent producer numbers the records of a
+ * partition from 0 on, without a gap (KIP-98, KAFKA-12152). What it sends again has numbers that it
+ * has sent.
  */
 export function producerDemands(report: Report): Invariant {
   const producers = new Map<ProducerId, Map<string, Numbered>>();
   return {
-    demands: {
+    onRequest: {
       Produce: (demand) => {
         for (const { topicId, name, partitionData } of demand.request.topicData) {
           for (const { index, records } of partitionData) {
@@ -65,13 +66,13 @@ function checkNumbers(
   const after = batch.lastSequence(records, 0) + 1;
   const known = partitions.get(partition);
   if (known !== undefined && known.epoch > epoch) return noCase;
-  if (known !== undefined && known.epoch < epoch) atRisk(numbersInOrder);
+  if (known !== undefined && known.epoch < epoch) atRisk(sequenceNumbersInOrder);
   const expected = known?.epoch === epoch ? known.next : 0;
   partitions.set(partition, { epoch, next: Math.max(expected, after) });
   // Numbers begin again behind the highest.
   if (sequence <= expected || after < sequence) return holds;
   const { machine, atUs } = demand;
-  report(numbersInOrder, {
+  report(sequenceNumbersInOrder, {
     about: { machine, partition, epoch, sequence, expected },
     atUs,
     partition: null,
@@ -90,7 +91,7 @@ export function producerIdStatements(report: Report): Invariant {
   const evidenceOf = (said: Given) =>
     statementEvidence('InitProducerId', said, { producerId: said.answer.producerId ?? -1 });
   return {
-    statements: {
+    onResponse: {
       InitProducerId: (said) => {
         const { answer, atUs, node, request } = said;
         const { errorCode, producerId = -1 } = answer;

@@ -6,7 +6,7 @@ export const inconsistentOffsets = guarantee({
   headline: 'An acknowledgement has the wrong offset',
   sentence: 'a send was acknowledged with an offset that holds a different value',
   risk: 'an acknowledged value is read from a partition that had several leaders',
-  pledge: 'acknowledged-stays',
+  appliesWhen: 'acknowledged-stays',
   follows: [...fromLoss, 'duplicate'],
   say: (c: { value: number; partition: string; offset: number; standing: number }) =>
     `value ${c.value} was acknowledged at offset ${c.offset} of ${c.partition}, but that ` +
@@ -19,7 +19,7 @@ export const duplicate = guarantee({
   sentence: 'one value was stored at two offsets',
   risk: 'a producer retries a batch that the leader may already have',
   riskMark: 'batch-sent-again',
-  pledge: 'idempotence',
+  appliesWhen: 'idempotence',
   follows: fromLoss,
   say: (c: { value: number; first: string; firstOffset: number; second: string; offset: number }) =>
     `value ${c.value} is at offset ${c.firstOffset} of ${c.first} and at offset ` +
@@ -37,7 +37,7 @@ export const lostWrite = guarantee({
   headline: 'An acknowledged write is lost',
   sentence: 'an acknowledged value was never read, although later offsets were',
   risk: 'a fault affects a replica of a partition with acknowledged records',
-  pledge: 'acknowledged-stays',
+  appliesWhen: 'acknowledged-stays',
   follows: ['acked-not-lost'],
   say: unread,
 });
@@ -48,7 +48,7 @@ export const unseen = guarantee({
   headline: 'An acknowledged write is never read',
   sentence: 'an acknowledged value was still unread at the end, after all faults had healed',
   risk: 'a fault affects a replica of a partition with acknowledged records',
-  pledge: 'acknowledged-stays',
+  appliesWhen: 'acknowledged-stays',
   follows: fromLoss,
   say: unread,
 });
@@ -58,7 +58,7 @@ export const failedRead = guarantee({
   headline: 'A failed write is read',
   sentence: 'a consumer read a value whose send had definitely failed, or that was never sent',
   risk: 'a send definitely fails',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { value: number; partition: string; offset: number; sent: boolean }) =>
     `value ${c.value} was read at offset ${c.offset} of ${c.partition}, although ` +
     `${c.sent ? 'its send failed' : 'it was never sent'}`,
@@ -69,7 +69,7 @@ export const pollSkip = guarantee({
   headline: 'A consumer skips a record',
   sentence: 'consecutive polls of one consumer skipped a record that exists',
   risk: 'a consumer keeps reading a partition after a leader change',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: [...fromLoss, 'aborted-read', 'precommitted-read'],
   say: (c: {
     consumer: number;
@@ -87,7 +87,7 @@ export const nonmonotonicPoll = guarantee({
   headline: "A consumer's position moves backward",
   sentence: 'consecutive polls of one consumer returned decreasing offsets',
   risk: 'a consumer keeps reading a partition after a leader change',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { consumer: number; partition: string; before: number; next: number }) =>
     `consumer ${c.consumer} read offset ${c.before} of ${c.partition}, then offset ${c.next}`,
@@ -98,7 +98,7 @@ export const nonmonotonicSend = guarantee({
   headline: "A producer's offsets move backward",
   sentence: "one producer's sends to a partition were acknowledged at decreasing offsets",
   risk: 'a producer has two sends to one partition in flight',
-  pledge: 'send-order',
+  appliesWhen: 'send-order',
   follows: [...fromLoss, 'record-order'],
   say: (c: {
     producer: number;
@@ -117,7 +117,7 @@ export const recordOrder = guarantee({
   headline: 'Records are out of order',
   sentence: 'records with the same producer and key were not stored in the order they were sent',
   risk: 'a producer has two sends with the same key in flight',
-  pledge: 'idempotence',
+  appliesWhen: 'idempotence',
   follows: fromLoss,
   say: (c: {
     producer: number;
@@ -136,7 +136,7 @@ export const consistentRead = guarantee({
   headline: 'A record changed after it was read',
   sentence: 'two reads of the same offset returned different records',
   risk: 'an offset is read a second time',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; offset: number; first: number; later: number }) =>
     `offset ${c.offset} of ${c.partition} held value ${c.first}, later value ${c.later}`,
@@ -147,18 +147,18 @@ export const readAsSent = guarantee({
   headline: 'A record differs from what was sent',
   sentence: 'a record was read with a different key, value or headers than it was sent with',
   risk: 'a record is read',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { value: number; partition: string; offset: number; part: string }) =>
     `value ${c.value} was read at offset ${c.offset} of ${c.partition}, and its ${c.part} ` +
     'differs from what was sent',
 });
 
-export const numbersInOrder = diagnostic({
-  name: 'numbers-in-order',
+export const sequenceNumbersInOrder = diagnostic({
+  name: 'sequence-numbers-in-order',
   sentence:
     'an idempotent producer skipped sequence numbers, or did not restart at 0 in a new epoch',
   risk: 'a producer sends to a partition with a new epoch',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: {
     machine: string;
     partition: string;
@@ -170,12 +170,12 @@ export const numbersInOrder = diagnostic({
     `the next sequence is ${c.expected}`,
 });
 
-export const deletedReturns = guarantee({
-  name: 'deleted-returns',
+export const deletedDataReturned = guarantee({
+  name: 'deleted-data-returned',
   headline: 'A deleted record reappears',
   sentence: 'a record acknowledged in a deleted topic appeared in a new topic of the same name',
   risk: 'a topic with acknowledged records is deleted, recreated and read',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { value: number; acknowledged: string; found: string; offset: number }) =>
     `value ${c.value} was acknowledged in ${c.acknowledged} and read at offset ${c.offset} of ` +
     `${c.found}, a later topic of that name`,
@@ -186,14 +186,14 @@ export const ackedNotLost = diagnostic({
   headline: 'An acknowledged write is lost',
   sentence: 'at the end, no live replica had an acknowledged record',
   risk: 'a fault affects a replica of a partition with acknowledged records',
-  pledge: 'acknowledged-stays',
+  appliesWhen: 'acknowledged-stays',
   say: (c: { partition: string; offset: number; acks: string }) =>
     `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) but is on no live replica`,
 });
 
 export const batchJudgedBySequence = diagnostic({
   name: 'batch-judged-by-sequence',
-  headline: "A leader misjudges a producer's batch",
+  headline: "A leader misreads a producer's batch",
   sentence:
     "a leader appended, acknowledged or rejected a batch against its producer's epoch, sequence or transaction",
   risk: 'a leader responds to a batch of an idempotent producer',

@@ -144,12 +144,12 @@ export class SequenceCheck {
           ({ index }) => index === outcome.index,
         )?.records;
         if (replica && records && records.length >= batchHeaderSize)
-          this.#judge(replica, records, outcome, said, sinceUs);
+          this.#checks(replica, records, outcome, said, sinceUs);
       }
     }
   }
 
-  #judge(
+  #checks(
     replica: Replica,
     records: Uint8Array,
     outcome: Outcome,

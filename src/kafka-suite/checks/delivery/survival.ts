@@ -51,22 +51,22 @@ export function checkSurvival(
   }
 }
 
-/** Whoever held an acknowledged record when a fault struck may have lost it. */
+/** Whoever held an acknowledged record when a fault hit may have lost it. */
 export function putAtRisk(
   { sends }: History,
   logs: ClusterLogs,
-  struckUntil: ReadonlyMap<NodeId, Micros>,
+  affectedUntil: ReadonlyMap<NodeId, Micros>,
 ): void {
   const lastOf = new Map<string, Micros>();
-  const lastStruck = (partition: string): Micros => {
+  const previousTarget = (partition: string): Micros => {
     const nodes = [...(logs.find(partition)?.replicas.keys() ?? [])];
-    return Math.max(-1, ...nodes.map((node) => struckUntil.get(node) ?? -1));
+    return Math.max(-1, ...nodes.map((node) => affectedUntil.get(node) ?? -1));
   };
   for (const { outcome, offset, partition, producer, completedUs } of sends) {
     if (outcome !== 'ok' || offset < 0 || logs.incarnations.isDeleted(partition!)) {
       continue; // no case
     }
-    const last = lastOf.get(partition!) ?? lastStruck(partition!);
+    const last = lastOf.get(partition!) ?? previousTarget(partition!);
     lastOf.set(partition!, last);
     if (last <= completedUs) continue; // no case
     for (const property of [ackedNotLost, lostWrite, unseen])

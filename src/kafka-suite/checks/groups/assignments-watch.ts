@@ -14,7 +14,7 @@ import type { GroupWatch } from '../../model/groups/group-logs.ts';
 import { topicOf } from '../../model/incarnations.ts';
 import { isOf, type SeenOf } from '../../model/seen.ts';
 import type { Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { subscriptionsDiffer, topicReplaced } from './excuses.ts';
 import {
   balanced,
@@ -33,7 +33,7 @@ import {
   takenAtOnce,
 } from './shares.ts';
 
-/** An assignment that is judged. */
+/** An assignment that is checked. */
 interface Sharing {
   readonly group: string;
   readonly epoch: number;
@@ -54,7 +54,7 @@ export function assignmentsWatch(report: Report): GroupWatch {
         if (seen.observation.generation < 0) targets.converts(log.group);
         // What a broker shared out is handed down as if a leader had.
         const sharing = log.handsDown() || isKept(before, seen) ? null : sharingOf(seen);
-        if (sharing !== null) judge(sharing, deletedTopics, report);
+        if (sharing !== null) decide(sharing, deletedTopics, report);
       } else if (isOf(seen, 'member-subscribed')) {
         const { group, isMember, memberId } = seen.observation;
         if (!isMember) targets.leaves(group, memberId);
@@ -62,7 +62,7 @@ export function assignmentsWatch(report: Report): GroupWatch {
         targets.comesBack(log, seen);
       } else if (isOf(seen, 'targets-set')) {
         const sharing = targets.sharing(log, seen);
-        if (sharing !== null) judge(sharing, deletedTopics, report);
+        if (sharing !== null) decide(sharing, deletedTopics, report);
       } else if (isOf(seen, 'member-assigned') && !seen.observation.found) {
         checkHolders(log, seen, deletedTopics, report);
       }
@@ -150,13 +150,13 @@ class Targets {
   }
 }
 
-function judge(sharing: Sharing, deleted: ReadonlySet<string>, report: Report): void {
+function decide(sharing: Sharing, deleted: ReadonlySet<string>, report: Report): void {
   const { assignor, epoch, group, seen, shares } = sharing;
   atRisk(legalAssignment);
   // Cooperative members read on while their group rebalances (KIP-429).
   const wrong =
     illegal(shares, deleted) ?? (assignor === 'cooperative-sticky' ? takenAtOnce(shares) : null);
-  const place = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] as const };
+  const place = { atUs: seen.atUs, partition: null, evidence: [eventEvidence(seen)] as const };
   const isMistake =
     assignor === 'RoundRobinAssigner' && wrong?.second === '' && !haveOneSubscription(shares);
   const excuse = isMistake && { excusedBy: subscriptionsDiffer };
@@ -211,7 +211,7 @@ function checkBalance(sharing: Sharing, report: Report): void {
     about: { group, epoch, assignor, most, least },
     atUs: seen.atUs,
     partition: null,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -226,7 +226,7 @@ function checkEpochs(before: SeenKept | null, seen: SeenKept, report: Report): v
     about: { group, whose: now.whose, before: was.epoch, now: now.epoch },
     atUs: seen.atUs,
     partition: coordinator,
-    evidence: [seenEvidence(before!), seenEvidence(seen)],
+    evidence: [eventEvidence(before!), eventEvidence(seen)],
   });
 }
 
@@ -259,7 +259,7 @@ function checkHolders(
       atUs: seen.atUs,
       partition: coordinator,
       excusedBy: deleted.has(topicOf(partition)) ? topicReplaced : null,
-      evidence: [seenEvidence(known), seenEvidence(seen)],
+      evidence: [eventEvidence(known), eventEvidence(seen)],
     });
   }
 }

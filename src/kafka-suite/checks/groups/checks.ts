@@ -36,7 +36,7 @@ import { groupStatements } from './responses.ts';
 
 export const records = groupInvariant(
   'groups/records-watch',
-  [p.answersWhatIsKept, p.loadedAsWritten],
+  [p.respondsAfterReplication, p.loadedAsWritten],
   (c) => recordsWatch(c.logs, c.report),
 );
 export const offsets = groupInvariant(
@@ -51,7 +51,12 @@ export const assignments = groupInvariant(
 );
 export const responses = invariant(
   'groups/responses',
-  [p.answersWhatIsKept, p.assignedAsJoined, p.claimsWhatItGot, p.fencesTheStale],
+  [
+    p.respondsAfterReplication,
+    p.assignedAsJoined,
+    p.ownedPartitionsMatchGeneration,
+    p.staleRequestsFenced,
+  ],
   (c) => groupStatements(c.report),
 );
 export const closes = checker('groups/closes', [p.closeReturns], checkCloses);
@@ -71,7 +76,7 @@ export const loneCommits = checker(
   [p.committedOffsetDurable],
   checkLoneCommits,
 );
-export const givenUp = checker('groups/given-up', [p.givesUpCommitted], checkGivenUp);
+export const givenUp = checker('groups/given-up', [p.commitsBeforeRevoking], checkGivenUp);
 export const deletions = checker('groups/deletions', [p.deletedGroupGone], checkDeletions);
 export const ownership = checker('groups/ownership', [p.exclusiveOwnership], checkOwnership);
 export const zombies = checker('groups/zombies', [p.noSilentZombie], checkZombies);

@@ -10,7 +10,7 @@ import type { Commit, OwnershipChange, Stay } from '../../history/groups.ts';
 import type { Case, Checker } from '../contract.ts';
 import { memberEvidence } from '../evidence.ts';
 import { commitFailed, resetByPolicy } from './excuses.ts';
-import { givesUpCommitted } from './properties.ts';
+import { commitsBeforeRevoking } from './properties.ts';
 import { whyAmbiguous } from './unclear.ts';
 
 /** What one member did with one partition since it was told that it owns it. */
@@ -32,7 +32,7 @@ export const checkGivenUp: Checker = (given, report) => {
       if (change.does !== 'revoked' || behind < 0) continue; // no case
       const { by, group } = stay;
       const { atUs } = change;
-      atRisk(givesUpCommitted, { group, partition });
+      atRisk(commitsBeforeRevoking, { group, partition });
       const hasTried = commit !== null && commit.offset >= behind;
       if (hasTried && commit.by.outcome === 'ok' && commit.by.completedUs <= atUs) {
         continue; // holds
@@ -44,7 +44,7 @@ export const checkGivenUp: Checker = (given, report) => {
         : isOutOfRange
           ? resetByPolicy
           : whyAmbiguous(given, partition, atUs);
-      report(givesUpCommitted, {
+      report(commitsBeforeRevoking, {
         about: { group, partition, by, committed: hasTried ? -1 : (commit?.offset ?? -1), behind },
         ...{ atUs, partition, group, excusedBy },
         evidence: [memberEvidence(stay, 'read', { atUs, partition, offset: behind - 1 })],

@@ -15,7 +15,7 @@ import type { GroupLog } from '../../model/groups/group-log.ts';
 import type { GroupLogs, GroupWatch } from '../../model/groups/group-logs.ts';
 import { isOf, type SeenOf } from '../../model/seen.ts';
 import type { Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { deposedCoordinator } from './excuses.ts';
 import { committedOffsetDurable, noStaleCommit, offsetExpiresDue } from './properties.ts';
 
@@ -74,7 +74,7 @@ function reportLost(
     about: { group, partition, owed, told, how },
     atUs: seen.atUs,
     ...{ partition: coordinator, group, excusedBy },
-    evidence: [seenEvidence(known), seenEvidence(seen)],
+    evidence: [eventEvidence(known), eventEvidence(seen)],
   });
 }
 
@@ -83,7 +83,7 @@ function checkOvertaken(log: GroupLog, seen: Committed, report: Report): void {
   const { at, partition, stagedAt } = seen.observation;
   const known = log.offsets.get(partition);
   if (stagedAt === undefined || known === undefined || known.observation.found) return noCase;
-  if (known.observation.at < at && judgedAt(known.observation) > stagedAt)
+  if (known.observation.at < at && checkedAt(known.observation) > stagedAt)
     reportLost(known, seen, report, 'an earlier transaction sets');
 }
 
@@ -101,7 +101,7 @@ function checkExpiry(log: GroupLog, seen: Committed, report: Report): void {
     about: { group, partition, why, ageMs, retentionMs: age.retentionMs },
     atUs: seen.atUs,
     partition: coordinator,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -126,7 +126,7 @@ function checkSignature(log: GroupLog, seen: Committed, holdings: Holdings, repo
     about: { group, partition, memberId, signed, current, why },
     atUs: seen.atUs,
     partition: coordinator,
-    evidence: [seenEvidence(seen), ...(by === null ? [] : [seenEvidence(by)])],
+    evidence: [eventEvidence(seen), ...(by === null ? [] : [eventEvidence(by)])],
   });
 }
 
@@ -140,11 +140,11 @@ interface Stale {
   readonly by: SeenOf<'group-generation'> | SeenOf<'member-assigned'> | null;
 }
 
-/** A transaction's commit is judged when it comes, though it counts only when that has ended. */
-const judgedAt = ({ at, stagedAt = at }: Committed['observation']): number => stagedAt;
+/** A transaction's commit is checked when it comes, though it counts only when that has ended. */
+const checkedAt = ({ at, stagedAt = at }: Committed['observation']): number => stagedAt;
 
 function staleGeneration(log: GroupLog, { observation }: Committed): Stale | null {
-  const at = judgedAt(observation);
+  const at = checkedAt(observation);
   const by = log.generation;
   if (by === null || by.observation.at > at) return null;
   const { generation: current } = by.observation;
@@ -156,7 +156,7 @@ function staleGeneration(log: GroupLog, { observation }: Committed): Stale | nul
 function staleEpoch(log: GroupLog, seen: Committed, holdings: Holdings): Stale | null {
   const { generation: signed, group, memberId, partition } = seen.observation;
   const by = log.assigned.get(memberId) ?? null;
-  if (by !== null && by.observation.at > judgedAt(seen.observation)) return null;
+  if (by !== null && by.observation.at > checkedAt(seen.observation)) return null;
   const current = by?.observation.epoch ?? -1;
   if (current > 1) atRisk(noStaleCommit, { partition: log.coordinator });
   if (by !== null && current === -1) return { why: 'it had been evicted', current, by };

@@ -1,6 +1,7 @@
 /**
  * Verifies that no two members believe that they own a partition, unless the group has rightly gone
- * on without one of them. It does not verify how long such a member goes on, which `zombies.ts` does.
+ * on without one of them. It does not verify how long such a member goes on, which `zombies.ts`
+ * does.
  */
 
 import type { Micros } from '../../../base/ids.ts';
@@ -12,7 +13,7 @@ import type { History } from '../../history/history.ts';
 import type { MemberStep } from '../../history/member-steps.ts';
 import { type Belief, Beliefs } from '../../model/groups/beliefs.ts';
 import type { Case, Checker } from '../contract.ts';
-import { memberEvidence, seenEvidence } from '../evidence.ts';
+import { eventEvidence, memberEvidence } from '../evidence.ts';
 import { deposedCoordinator, memberRemoved, staticMemberOverdue } from './excuses.ts';
 import { exclusiveOwnership } from './properties.ts';
 import { codeIn } from './protocol/steps.ts';
@@ -41,7 +42,7 @@ export const checkOwnership: Checker = (given, report) => {
         evidence: [
           memberEvidence(first.stay, 'owns', { atUs: first.since.atUs, partition }),
           memberEvidence(second.stay, 'owns', { atUs, partition }),
-          ...(generation === null ? [] : [seenEvidence(generation)]),
+          ...(generation === null ? [] : [eventEvidence(generation)]),
         ],
       });
     }

@@ -25,7 +25,7 @@ export const committedOffsetDurable = guarantee({
   sentence:
     'a committed offset was lost or moved backward without a later commit, expiry or deletion',
   risk: 'a coordinator loads a committed offset, or a member fetches one',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLostLog,
   say: (c: OffsetCase & { owed: number; told: number; how: string }) =>
     `group ${c.group} committed offset ${c.owed} of ${c.partition}, but ` +
@@ -39,7 +39,7 @@ export const offsetExpiresDue = diagnostic({
   sentence:
     'a committed offset expired before its retention time, or while the group could still need it',
   risk: 'an offset expires',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: OffsetCase & { why: string; ageMs: number; retentionMs: number }) =>
     `offset of ${c.partition} in group ${c.group} expired after ${c.ageMs} of ` +
     `${c.retentionMs} ms: ${c.why}`,
@@ -50,7 +50,7 @@ export const deletedGroupGone = guarantee({
   headline: 'A deleted group still has offsets',
   sentence: "a group's offset survived the acknowledged deletion of the group",
   risk: 'a group with committed offsets is deleted',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLostLog,
   say: (c: OffsetCase & { offset: number }) =>
     `group ${c.group} was deleted, but its coordinator still has offset ${c.offset} of ` +
@@ -62,7 +62,7 @@ export const noStaleCommit = diagnostic({
   headline: 'A stale commit is accepted',
   sentence: 'a commit from a fenced member or an old generation was accepted',
   risk: "a member commits after the group's first generation",
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLostLog,
   say: (c: OffsetCase & { memberId: string; signed: number; current: number; why: string }) =>
     `group ${c.group} accepted a commit for ${c.partition} from ${c.memberId} with epoch ` +
@@ -74,22 +74,22 @@ export const noCommitPastRead = guarantee({
   headline: 'A member commits past records that it never received',
   sentence: 'a member committed past a record that it never received',
   risk: 'a member commits',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: OffsetCase & { by: string; offset: number; missed: number }) =>
     `${c.by} of group ${c.group} committed offset ${c.offset} of ${c.partition} but never ` +
     `received offset ${c.missed}`,
 });
 
-export const givesUpCommitted = guarantee({
-  name: 'gives-up-committed',
+export const commitsBeforeRevoking = guarantee({
+  name: 'commits-before-revoking',
   headline: 'A member gives up a partition without committing',
   sentence:
     'an auto-committing member gave up a partition in a normal revocation without ' +
     'committing all records it had received',
   risk: 'an auto-committing member gives up a partition from which it received records',
   // Behind an unclean election a reader goes back to where the log was cut, and commits that.
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   say: (c: OffsetCase & { by: string; committed: number; behind: number }) =>
     `${c.by} of group ${c.group} gave up ${c.partition} after offset ${c.behind - 1}, and ` +
     (c.committed < 0 ? 'had committed nothing' : `had committed offset ${c.committed}`),
@@ -100,7 +100,7 @@ export const noReprocessingPastCommit = guarantee({
   headline: 'A member does not start at the committed offset',
   sentence: "the new owner of a partition did not start at the group's committed offset",
   risk: 'a member starts to read a partition with a committed offset',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLoss,
   say: (c: OffsetCase & { by: string; committed: number; began: number }) =>
     `${c.by} of group ${c.group} started ${c.partition} at offset ${c.began}, but the ` +
@@ -112,7 +112,7 @@ export const exclusiveOwnership = guarantee({
   headline: 'Two members own one partition',
   sentence: 'two members of a group owned the same partition at the same time',
   risk: 'a partition moves between members of a group',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLostLog,
   say: (c: OffsetCase & { first: string; second: string }) =>
     `${c.first} and ${c.second}, both members of group ${c.group}, own ${c.partition}`,
@@ -124,7 +124,7 @@ export const legalAssignment = diagnostic({
   sentence:
     'an assignment gave a partition to two members, or to a member that is not subscribed to it',
   risk: "a group's partitions are assigned",
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: OffsetCase & { epoch: number; first: string; second: string }) =>
     `in epoch ${c.epoch} of group ${c.group}, ${c.partition} is assigned to ${c.first}` +
     (c.second === '' ? ', which is not subscribed to it' : ` and to ${c.second}`),
@@ -135,7 +135,7 @@ export const memberEpochMonotonic = diagnostic({
   headline: "A group's epoch decreases",
   sentence: "a group's generation, a group epoch or a member epoch decreased",
   risk: "a group's second or later generation or epoch is replicated",
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLostLog,
   say: (c: { group: string; whose: string; before: number; now: number }) =>
     `${c.whose} of group ${c.group} was ${c.before}, then ${c.now}`,
@@ -148,7 +148,7 @@ export const balanced = diagnostic({
     "members' partition counts differed by more than one, although the assignor guarantees " +
     'balance',
   risk: 'partitions are assigned to several members with the same subscription',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { group: string; epoch: number; assignor: string; most: number; least: number }) =>
     `in epoch ${c.epoch} of group ${c.group}, ${c.assignor} assigns ${c.most} partitions ` +
     `to one member and ${c.least} to another`,
@@ -159,7 +159,7 @@ export const sticky = diagnostic({
   headline: 'Partitions move unnecessarily',
   sentence: 'a sticky assignor moved more partitions than necessary',
   risk: 'a sticky assignor reassigns partitions among members that already own some',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { group: string; epoch: number; assignor: string; kept: number; mightKeep: number }) =>
     `in epoch ${c.epoch} of group ${c.group}, ${c.assignor} leaves ${c.kept} partitions in ` +
     `place, although ${c.mightKeep} could stay`,
@@ -171,7 +171,7 @@ export const groupConverges = guarantee({
   headline: 'A group does not stabilize',
   sentence: 'after healing, a group did not stabilize within the time limit',
   risk: 'a group has live members and unowned partitions when the cluster becomes healthy',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { group: string; obstacle: string; withinMs: number }) =>
     `${c.withinMs} ms after the cluster became healthy, in group ${c.group}: ${c.obstacle}`,
 });
@@ -182,7 +182,7 @@ export const closeReturns = diagnostic({
   headline: 'A consumer does not close',
   sentence: "a consumer's close() did not return within its timeout",
   risk: 'a consumer is closed',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { by: string; group: string; withinMs: number; tookMs: number }) =>
     `${c.by} closed its consumer of group ${c.group} with a timeout of ${c.withinMs} ms` +
     (c.tookMs < 0 ? ', and the call never returned' : `, and the call took ${c.tookMs} ms`),
@@ -194,19 +194,19 @@ export const noSilentZombie = diagnostic({
   headline: 'An evicted member keeps consuming',
   sentence: 'a member kept consuming long after its group had evicted it',
   risk: 'a member is evicted while it owns partitions',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: OffsetCase & { by: string; sinceMs: number; withinMs: number }) =>
     `${c.by} was evicted from group ${c.group} and read ${c.partition} ${c.sinceMs} ms ` +
     `later; it should have noticed within ${c.withinMs} ms`,
 });
 
-export const answersWhatIsKept = diagnostic({
-  name: 'answers-what-is-kept',
+export const respondsAfterReplication = diagnostic({
+  name: 'responds-after-replication',
   sentence:
     'a broker sent an assignment, acknowledged a transaction marker or acted on a ' +
     'coordinator record before it was replicated',
   risk: 'a member receives its assignment, or a marker is acknowledged',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLostLog,
   say: (c: { node: number; api: string; what: string }) =>
     `node ${c.node} responded to ${c.api} with success before ${c.what} was replicated`,
@@ -221,8 +221,8 @@ export const assignedAsJoined = diagnostic({
     'group leader did not know about',
 });
 
-export const claimsWhatItGot = diagnostic({
-  name: 'claims-what-it-got',
+export const ownedPartitionsMatchGeneration = diagnostic({
+  name: 'owned-partitions-match-generation',
   sentence: 'a member claimed partitions from a generation in which it received no assignment',
   risk: 'a member rejoins while it owns partitions',
   say: (c: { group: string; memberId: string; generation: number }) =>
@@ -230,8 +230,8 @@ export const claimsWhatItGot = diagnostic({
     'whose assignment it never received',
 });
 
-export const fencesTheStale = diagnostic({
-  name: 'fences-the-stale',
+export const staleRequestsFenced = diagnostic({
+  name: 'stale-requests-fenced',
   sentence: 'a member was fenced for a stale epoch although it rejoined with epoch 0',
   risk: 'a known member rejoins with epoch 0',
   say: (c: { node: number; group: string; memberId: string }) =>
@@ -244,7 +244,7 @@ export const loadedAsWritten = diagnostic({
   sentence:
     'a coordinator loaded a group record with different contents than its predecessor wrote',
   risk: 'a coordinator loads a record that another coordinator wrote',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: (c: { partition: string; node: number; offset: number; written: string; loaded: string }) =>
     `node ${c.node} loads ${c.loaded} from offset ${c.offset} of ${c.partition}, where ` +
@@ -258,7 +258,7 @@ export const processedAtLeastOnce = guarantee({
   headline: 'A group skips a record',
   sentence: 'a group committed past a record that none of its members processed',
   risk: 'a partition changes owner within a group',
-  pledge: 'processes-all',
+  appliesWhen: 'processes-all',
   follows: fromLoss,
   say: (c: Processed & { committed: number }) =>
     `${c.by} of group ${c.group} committed offset ${c.committed} of ${c.partition}, but no ` +
@@ -270,7 +270,7 @@ export const processedOnce = guarantee({
   headline: 'A group processes a record twice',
   sentence: 'members of a group processed the same record twice',
   risk: 'a partition changes owner within a group',
-  pledge: 'processes-once',
+  appliesWhen: 'processes-once',
   follows: fromLoss,
   say: (c: Processed & { before: string }) =>
     `${c.before} of group ${c.group} processed offset ${c.offset} of ${c.partition}, and ` +

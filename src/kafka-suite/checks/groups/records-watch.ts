@@ -10,19 +10,19 @@ import type { GroupWatch } from '../../model/groups/group-logs.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
-import { answersWhatIsKept, loadedAsWritten } from './properties.ts';
+import { eventEvidence } from '../evidence.ts';
+import { loadedAsWritten, respondsAfterReplication } from './properties.ts';
 
 export function recordsWatch(logs: ClusterLogs, report: Report): GroupWatch {
   const checkCommitted = (seen: SeenKept | SeenOf<'groups-loaded'>, at: Offset): void => {
     const { coordinator: partition, node } = seen.observation;
     const committed = logs.find(partition)?.committed.end;
     if (committed === undefined || at < committed) return holds;
-    report(answersWhatIsKept, {
+    report(respondsAfterReplication, {
       about: { node, api: 'for its groups', what: `offset ${at} of ${partition}` },
       atUs: seen.atUs,
       partition,
-      evidence: [seenEvidence(seen)],
+      evidence: [eventEvidence(seen)],
     });
   };
   return {
@@ -45,7 +45,7 @@ function checkLoaded(before: SeenKept, seen: SeenKept, report: Report): void {
     about: { partition, node, offset, written, loaded },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(before), seenEvidence(seen)],
+    evidence: [eventEvidence(before), eventEvidence(seen)],
   });
 }
 

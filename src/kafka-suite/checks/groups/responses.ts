@@ -8,13 +8,13 @@ import { decodeSubscription } from '../../../kafka/client/group/consumer-protoco
 import type { joinGroupApi } from '../../../kafka/protocol/apis/11-join-group.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { demandEvidence, type StatedApi, type Statement, statementEvidence } from '../requests.ts';
 import {
-  answersWhatIsKept,
   assignedAsJoined,
-  claimsWhatItGot,
-  fencesTheStale,
+  ownedPartitionsMatchGeneration,
+  respondsAfterReplication,
+  staleRequestsFenced,
 } from './properties.ts';
 
 export const groupStatements = (report: Report): Invariant[] => [
@@ -26,8 +26,8 @@ export const groupStatements = (report: Report): Invariant[] => [
 type Membership = { readonly group: string; readonly memberId: string; readonly epoch: number };
 
 /**
- * `answers-what-is-kept`: who is told its assignment stands in a replicated record, of that
- * generation or epoch at least. `fences-the-stale`: epoch 0 is how a fenced member comes back
+ * `responds-after-replication`: who is told its assignment stands in a replicated record, of that
+ * generation or epoch at least. `stale-requests-fenced`: epoch 0 is how a fenced member comes back
  * (KIP-848).
  */
 function memberships(report: Report): Invariant {
@@ -41,10 +41,10 @@ function memberships(report: Report): Invariant {
     said: Pick<Statement, 'atUs' | 'node'>,
     told: Membership,
   ): void => {
-    atRisk(answersWhatIsKept);
+    atRisk(respondsAfterReplication);
     if (keptOf(told) >= told.epoch) return holds;
     const what = `${told.memberId} in epoch ${told.epoch} of group ${told.group}`;
-    report(answersWhatIsKept, {
+    report(respondsAfterReplication, {
       about: { node: said.node, api, what },
       atUs: said.atUs,
       partition: null,
@@ -58,7 +58,7 @@ function memberships(report: Report): Invariant {
         for (const memberId of members) keep({ group, memberId, epoch });
       },
     },
-    statements: {
+    onResponse: {
       SyncGroup(said) {
         const { groupId: group, memberId, generationId: epoch } = said.request;
         if (said.answer.errorCode === errorCode.none)
@@ -71,11 +71,11 @@ function memberships(report: Report): Invariant {
         const told = { group, memberId, epoch: answer.memberEpoch };
         if (answer.errorCode === errorCode.none) check('ConsumerGroupHeartbeat', said, told);
         if (request.memberEpoch !== 0) return noCase;
-        if (keptOf(told) > 0) atRisk(fencesTheStale);
+        if (keptOf(told) > 0) atRisk(staleRequestsFenced);
         if (answer.errorCode !== errorCode.fencedMemberEpoch) return holds;
         const says = { group, memberId, error: 'FENCED_MEMBER_EPOCH' };
         const evidence = [statementEvidence('ConsumerGroupHeartbeat', said, says)] as const;
-        report(fencesTheStale, {
+        report(staleRequestsFenced, {
           about: { node, group, memberId },
           atUs,
           partition: null,
@@ -94,7 +94,7 @@ function generations(report: Report): Invariant {
   /** Generations and members. A group that is made anew counts anew, while its records may lag. */
   const told = new Set<string>();
   return {
-    statements: {
+    onResponse: {
       JoinGroup(said) {
         const { generationId, members } = said.answer;
         if (members.length > 0) joins.set(`${said.node} ${said.request.groupId}`, said);
@@ -120,24 +120,27 @@ function generations(report: Report): Invariant {
           about: { group, generation, memberId },
           atUs: seen.atUs,
           partition: null,
-          evidence: [statementEvidence('JoinGroup', join, says), seenEvidence(seen)],
+          evidence: [statementEvidence('JoinGroup', join, says), eventEvidence(seen)],
         });
       },
     },
   };
 }
 
-/** `claims-what-it-got`: of two claims a leader believes that of the later generation (KIP-792). */
+/**
+ * `owned-partitions-match-generation`: of two claims a leader believes that of the later generation
+ * (KIP-792).
+ */
 function claims(report: Report): Invariant {
   const given = new Set<string>();
   return {
-    statements: {
+    onResponse: {
       SyncGroup({ answer, request: { generationId, groupId, memberId } }) {
         if (answer.errorCode === errorCode.none)
           given.add(`${generationId} ${memberId} ${groupId}`);
       },
     },
-    demands: {
+    onRequest: {
       JoinGroup(demand) {
         const {
           groupId: group,
@@ -148,11 +151,16 @@ function claims(report: Report): Invariant {
           return noCase;
         const { generation, ownedPartitions } = decodeSubscription(first.metadata);
         if (generation < 0 || ownedPartitions.length === 0) return noCase;
-        atRisk(claimsWhatItGot);
+        atRisk(ownedPartitionsMatchGeneration);
         if (given.has(`${generation} ${memberId} ${group}`)) return holds;
         const about = { group, memberId, generation };
         const evidence = [demandEvidence('JoinGroup', demand, about)] as const;
-        report(claimsWhatItGot, { about, atUs: demand.atUs, partition: null, evidence });
+        report(ownedPartitionsMatchGeneration, {
+          about,
+          atUs: demand.atUs,
+          partition: null,
+          evidence,
+        });
       },
     },
   };

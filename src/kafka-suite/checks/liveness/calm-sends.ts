@@ -18,7 +18,7 @@ import {
   transactionOutlastedTimeout,
   transactionWithoutRecords,
 } from './excuses.ts';
-import { servesWhenCalm } from './properties.ts';
+import { availableAfterRecovery } from './properties.ts';
 
 /** What a record or its application brings about: no cluster can help it. */
 const ownFaults: ReadonlySet<string> = new Set([
@@ -77,10 +77,10 @@ export function calmSendsChecker(calm: Calm): Checker {
         if (hasFailed) oldBatches.add(batchOf(send));
         continue; // no case
       }
-      atRisk(servesWhenCalm);
+      atRisk(availableAfterRecovery);
       if (!hasFailed || ownFaults.has(cause ?? '')) continue; // holds
       const joined = oldBatches.has(batchOf(send)) ? joinedEarlierBatch : null;
-      report(servesWhenCalm, {
+      report(availableAfterRecovery, {
         excusedBy: calm.whyDisrupted(topic, send.completedUs) ?? joined,
         allowedBy: calm.allowedBy,
         about: { by: `p${producer}`, value, topic, cause: cause ?? 'unknown' },
@@ -110,13 +110,13 @@ function checkTransactions(
     const sends = values.map((value) => history.sends[value]!);
     const [first] = sends;
     if (first === undefined) {
-      skipped(servesWhenCalm, transactionWithoutRecords);
+      skipped(availableAfterRecovery, transactionWithoutRecords);
       continue;
     }
     const { topic, value } = first;
     const topics = [...new Set(sends.map((send) => send.topic))];
     const [disrupted = null] = topics.flatMap((name) => calm.whyDisrupted(name, endedUs) ?? []);
-    report(servesWhenCalm, {
+    report(availableAfterRecovery, {
       about: { by, value, topic, cause: cause ?? 'unknown' },
       atUs: endedUs,
       partition: null,

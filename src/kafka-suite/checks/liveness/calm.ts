@@ -19,9 +19,9 @@ import { promptWithinMs } from './prompt-within.ts';
 import { promptnessChecker } from './promptness.ts';
 import {
   availabilityPromised,
+  availableAfterRecovery,
   latencyPromised,
-  promptWhenCalm,
-  servesWhenCalm,
+  lowLatencyAfterRecovery,
 } from './properties.ts';
 
 export class Calm {
@@ -83,10 +83,10 @@ export class Calm {
       this.promises,
       checker(
         'liveness/promptness',
-        [promptWhenCalm],
+        [lowLatencyAfterRecovery],
         promptnessChecker(promptWithinMs(scenario), calmUs),
       ),
-      checker('liveness/calm-sends', [servesWhenCalm], served),
+      checker('liveness/calm-sends', [availableAfterRecovery], served),
     ];
   }
 

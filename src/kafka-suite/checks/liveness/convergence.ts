@@ -2,7 +2,7 @@ import type { NodeId, Uuid } from '../../../base/ids.ts';
 import type { World } from '../../../sim/world.ts';
 import type { ClusterPlan } from '../../config/cluster.ts';
 import type { ClusterView } from '../../model/cluster-view.ts';
-import type { Wholeness } from '../../model/wholeness.ts';
+import type { ClusterHealth } from '../../model/health.ts';
 
 /**
  * What keeps the cluster from having converged, in words: it must be whole and agree on metadata.
@@ -10,12 +10,12 @@ import type { Wholeness } from '../../model/wholeness.ts';
 export function obstacleToConvergence(
   cluster: ClusterPlan,
   view: ClusterView,
-  wholeness: Wholeness,
+  health: ClusterHealth,
 ): string | null {
   const newest = view.newestApplied();
   for (const { machine, config } of cluster.nodes) {
     const applied = view.applied.get(config.nodeId) ?? -1;
-    if (applied < newest && wholeness.isInUse(machine))
+    if (applied < newest && health.isInUse(machine))
       return `${machine} has applied metadata up to ${applied} of ${newest}`;
   }
   // Other obstacles, such as a replica that is not repaired, follow from this one.
@@ -25,7 +25,7 @@ export function obstacleToConvergence(
         `${partition} has no replica that is known to be complete, and needs its last leader ` +
         'or an unclean election'
       );
-  return wholeness.obstacle();
+  return health.obstacle();
 }
 
 /**
@@ -50,12 +50,12 @@ export function takeOverBoundMs({ nodes }: ClusterPlan): number {
 
 /** A partition that no living process leads; null when there is none. */
 export function headlessPartition(
-  { roster }: ClusterPlan,
+  { topology }: ClusterPlan,
   view: ClusterView,
   world: World,
 ): { readonly partition: string; readonly topicId: Uuid; readonly leader: NodeId } | null {
   for (const { partition, topicId, leader } of view.partitions.values()) {
-    const isUp = leader >= 0 && world.machine(roster.machineOf(leader)).state === 'running';
+    const isUp = leader >= 0 && world.machine(topology.machineOf(leader)).state === 'running';
     if (!isUp) return { partition, topicId, leader };
   }
   return null;

@@ -8,7 +8,7 @@ import { microsToMs, msToMicros, secondsToMicros } from '../../../base/time.ts';
 import { holds } from '../../../harness/check/exit.ts';
 import type { ClusterSetting } from '../../run/setting.ts';
 import { type Chore, choresLeft, stillLeft } from './chores.ts';
-import { choresDone } from './properties.ts';
+import { backgroundTasksComplete } from './properties.ts';
 
 const stepUs = secondsToMicros(1);
 /** For a disk that is slow, and an election. */
@@ -26,7 +26,7 @@ export async function keepsHouse(experiment: ClusterSetting): Promise<void> {
   };
   let chores = left();
   if (chores.length === 0) return holds;
-  atRisk(choresDone);
+  atRisk(backgroundTasksComplete);
   const overdue = ({ withinMs }: Chore): boolean =>
     world.now - restedUs > msToMicros(withinMs + spareMs);
   while (chores.length > 0 && !chores.some(overdue)) {
@@ -36,6 +36,6 @@ export async function keepsHouse(experiment: ClusterSetting): Promise<void> {
   for (const { node, partition, what } of chores.filter(overdue)) {
     const about = { node, partition, what, ms: microsToMs(world.now - restedUs) };
     const evidence = model.standing.proof(partition);
-    report(choresDone, { about, atUs: world.now, partition, evidence });
+    report(backgroundTasksComplete, { about, atUs: world.now, partition, evidence });
   }
 }

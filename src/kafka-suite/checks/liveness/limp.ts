@@ -18,28 +18,28 @@ import { sendEvidence } from '../evidence.ts';
 import { takeOverBoundMs } from './convergence.ts';
 import { whyDisrupted } from './disrupted-topics.ts';
 import { backlogBeforeOutage } from './excuses.ts';
-import { servesWithout } from './properties.ts';
+import { availableWhenDegraded } from './properties.ts';
 
 /** What a client takes to learn of a new leader, and a send on its way to it and back. */
 const answerMs = 5_000;
 
 /** Runs until the machines are released; they are not back yet then. */
 export async function limp(experiment: ClusterSetting, wanted: readonly string[]): Promise<void> {
-  const { world, cluster, arena } = experiment;
+  const { world, cluster, faultContext } = experiment;
   const down = wanted.filter(
-    (machine) => arena.health.isInUse(machine) && isSpared(experiment, machine, wanted),
+    (machine) => faultContext.health.isInUse(machine) && isSpared(experiment, machine, wanted),
   );
   if (down.length === 0) return noCase;
-  atRisk(servesWithout);
+  atRisk(availableWhenDegraded);
   const beganUs = world.now;
   for (const name of down) {
-    arena.supervisor.hold(world.machine(name));
+    faultContext.supervisor.hold(world.machine(name));
     world.machine(name).crash();
   }
   const takenOverUs = beganUs + msToMicros(takeOverBoundMs(cluster));
   await experiment.runUntil(takenOverUs + msToMicros(answerMs));
   reportOverdue(experiment, down, beganUs, takenOverUs);
-  for (const name of down) arena.supervisor.release(world.machine(name));
+  for (const name of down) faultContext.supervisor.release(world.machine(name));
 }
 
 /** Reports the sends that are still pending, although they were due by `takenOverUs`. */
@@ -75,7 +75,7 @@ export function reportOverdue(
   };
   for (const send of pending.filter((one) => isDue(one) && isOwed(one))) {
     const { producer, value, topic } = send;
-    experiment.report(servesWithout, {
+    experiment.report(availableWhenDegraded, {
       excusedBy: stuck.has(producer) ? backlogBeforeOutage : disrupted(send),
       about: { producer, value, topic, down, ms: microsToMs(world.now - beganUs) },
       atUs: world.now,
@@ -91,12 +91,12 @@ function isSpared(
   machine: string,
   wanted: readonly string[],
 ): boolean {
-  const voters = view.voters?.map(cluster.roster.machineOf) ?? cluster.roster.voters;
+  const voters = view.voters?.map(cluster.topology.machineOf) ?? cluster.topology.voters;
   if (!voters.includes(machine)) return true;
   const gone = new Set(wanted.filter((name) => voters.includes(name)));
-  for (const { id, struck } of faultReports()) {
+  for (const { id, affected } of faultReports()) {
     if (kindOf(plan.faults[id]!).harm !== 'replaces-disk') continue; // no case
-    for (const { machine: name } of struck) if (voters.includes(name)) gone.add(name);
+    for (const { machine: name } of affected) if (voters.includes(name)) gone.add(name);
   }
   return sparesVoter(voters.length, gone.size);
 }
@@ -146,14 +146,15 @@ function owedSends(
   { view, model, cluster, guarantees, history }: ClusterSetting,
   down: readonly string[],
 ): (send: Send) => boolean {
-  const brokersDown = down.filter((name) => cluster.roster.brokers.includes(name)).length;
+  const brokersDown = down.filter((name) => cluster.topology.brokers.includes(name)).length;
   const spares = new Map<string, number>();
   for (const { partition, replicas } of view.partitions.values()) {
     const topic = topicOf(partition);
     const spare = Math.max(0, replicas.length - model.settings.minInsyncReplicas(topic));
     spares.set(topic, Math.min(spare, spares.get(topic) ?? spare));
   }
-  // A reassignment can leave a coordinator's partition with fewer replicas than it was created with.
+  // A reassignment can leave a coordinator's partition with fewer replicas than it was created
+  // with.
   const isServed = (topic: string): boolean =>
     Math.min(guarantees.topics.get(topic)?.spares ?? 0, spares.get(topic) ?? Infinity) >=
     brokersDown;

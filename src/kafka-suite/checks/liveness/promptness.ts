@@ -10,27 +10,27 @@ import type { Send } from '../../history/history.ts';
 import type { Checker } from '../contract.ts';
 import { sendEvidence } from '../evidence.ts';
 import { tooFewSends } from './excuses.ts';
-import { promptWhenCalm } from './properties.ts';
+import { lowLatencyAfterRecovery } from './properties.ts';
 
 /** Fewer say nothing: one may wait for what its client has yet to learn. */
 const fewest = 10;
 
 /**
- * `prompt-when-calm`: what is done only once a time-out is over is done in the end, and breaks
- * nothing else. `calmUs`: from when on all was well; Infinity where that never came.
+ * `low-latency-after-recovery`: what is done only once a time-out is over is done in the end, and
+ * breaks nothing else. `calmUs`: from when on all was well; Infinity where that never came.
  */
 export function promptnessChecker(withinMs: number | null, calmUs: () => Micros): Checker {
   return ({ history }, report) => {
     if (withinMs === null) return noCase;
     const calm = undisturbed(history.sends, calmUs());
     if (calm.length === 0) return noCase;
-    if (calm.length < fewest) return skipped(promptWhenCalm, tooFewSends);
-    atRisk(promptWhenCalm);
+    if (calm.length < fewest) return skipped(lowLatencyAfterRecovery, tooFewSends);
+    atRisk(lowLatencyAfterRecovery);
     const tookUs = ({ invokedUs, completedUs }: Send): Micros => completedUs - invokedUs;
     const sorted = calm.toSorted((a, b) => tookUs(a) - tookUs(b));
     const middle = sorted[Math.floor(sorted.length / 2)]!;
     if (tookUs(middle) <= msToMicros(withinMs)) return holds;
-    report(promptWhenCalm, {
+    report(lowLatencyAfterRecovery, {
       about: { count: calm.length, tookMs: microsToMs(tookUs(middle)), withinMs },
       atUs: middle.completedUs,
       partition: null,

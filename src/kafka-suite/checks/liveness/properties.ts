@@ -7,21 +7,21 @@ export const failsOverInTime = diagnostic({
   headline: 'A partition stays without a leader',
   sentence: 'after healing, a partition had no live leader within the time that its timeouts allow',
   risk: 'a partition has no live leader when the faults end',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { partition: string; leader: number; boundMs: number }) =>
     `${c.boundMs} ms after healing ${c.partition} is ` +
     (c.leader < 0 ? 'without a leader' : `led by node ${c.leader}, which is down`),
 });
 
-export const servesWithout = diagnostic({
-  name: 'serves-without',
+export const availableWhenDegraded = diagnostic({
+  name: 'available-when-degraded',
   dependsOn: 'time',
   headline: 'The cluster is unavailable during an outage that it should tolerate',
   sentence:
     'with no more machines down than the configuration tolerates and no other fault, a ' +
     'send was not acknowledged in time',
   risk: 'as many machines as the configuration tolerates are kept down',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: {
     producer: number;
     value: number;
@@ -33,13 +33,13 @@ export const servesWithout = diagnostic({
     `after ${c.down.join(', ')} went down`,
 });
 
-export const quietAtRest = diagnostic({
-  name: 'quiet-at-rest',
+export const stableWhenIdle = diagnostic({
+  name: 'stable-when-idle',
   dependsOn: 'time',
   headline: 'A process floods an idle cluster with requests',
   sentence: 'on an idle cluster, a process sent far more requests than its timeouts explain',
   risk: 'the cluster is idle',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: {
     machine: string;
     peer: string;
@@ -52,15 +52,15 @@ export const quietAtRest = diagnostic({
     `is ${c.most}`,
 });
 
-export const choresDone = diagnostic({
-  name: 'chores-done',
+export const backgroundTasksComplete = diagnostic({
+  name: 'background-tasks-complete',
   dependsOn: 'time',
   headline: "A broker's background task is overdue",
   sentence:
     'on an idle cluster, preferred leader election, retention or a flush.ms flush was long ' +
     'overdue',
   risk: 'at the end, a preferred leader election, a retention deletion or a flush is due',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; partition: string; what: string; ms: number }) =>
     `node ${c.node} had to ${c.what} (${c.partition}) and did not within ${c.ms} ms`,
 });
@@ -71,31 +71,31 @@ export const sendsComplete = guarantee({
   headline: 'A send never completes',
   sentence: 'after healing, a send did not complete within its delivery timeout',
   risk: 'a send is not acknowledged within a second',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { producer: number; value: number }) =>
     `value ${c.value} was sent by p${c.producer} and the send never completed`,
 });
 
-export const servesWhenCalm = diagnostic({
-  name: 'serves-when-calm',
+export const availableAfterRecovery = diagnostic({
+  name: 'available-after-recovery',
   dependsOn: 'time',
   headline: 'Sends fail on a healthy cluster',
   sentence: 'a valid send or transaction failed while the cluster was healthy',
   risk: 'records are sent after the cluster has healed',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { by: string; value: number; topic: string; cause: string }) =>
     `value ${c.value}, sent by ${c.by} to ${c.topic} on a healthy cluster, failed: ${c.cause}`,
 });
 
-export const promptWhenCalm = diagnostic({
-  name: 'prompt-when-calm',
+export const lowLatencyAfterRecovery = diagnostic({
+  name: 'low-latency-after-recovery',
   dependsOn: 'time',
   headline: 'Sends are slow on a healthy cluster',
   sentence:
     'on a healthy cluster, half of the acks=all sends took longer than linger and ' +
     'replication require, which points to a wait for a timeout',
   risk: 'records are sent on a healthy cluster whose followers use long fetch waits',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { count: number; tookMs: number; withinMs: number }) =>
     `half of ${c.count} sends took ${c.tookMs} ms or more; the limit is ${c.withinMs} ms`,
 });
@@ -105,7 +105,7 @@ export const latencyPromised = guarantee({
   dependsOn: 'time',
   sentence: "on a healthy cluster, operations exceeded the scenario's latency bound",
   risk: 'the scenario sets a latency bound',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { of: string; percentile: number; withinMs: number; tookMs: number; count: number }) =>
     `${c.percentile} % of ${c.count} operations (${c.of}) took up to ${c.tookMs} ms; the ` +
     `bound is ${c.withinMs} ms`,
@@ -116,7 +116,7 @@ export const availabilityPromised = guarantee({
   dependsOn: 'time',
   sentence: "no operation completed for longer than the scenario's availability bound",
   risk: 'the scenario sets an availability bound',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { of: string; withinMs: number; silentMs: number }) =>
     `no operation (${c.of}) completed for ${c.silentMs} ms although some were pending; the ` +
     `bound is ${c.withinMs} ms`,
@@ -156,7 +156,7 @@ export const brokerChangeCompletes = diagnostic({
     'after healing, an added broker did not get its replicas in time, or a removed broker was ' +
     'not drained, stopped and unregistered',
   risk: 'the plan adds or removes a broker',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { kind: string; broker: number; step: string; withinMs: number }) =>
     `${c.kind} of broker ${c.broker} was still ${c.step} after a further ${c.withinMs} ms`,
 });

@@ -1,4 +1,4 @@
-/** When a waiting request could have been answered, judged by its response. */
+/** When a waiting request could have been answered, checked by its response. */
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
@@ -46,8 +46,8 @@ export function fetchReady(
       preferredReadReplica = -1,
     } of partitions) {
       // Only the first batch may exceed the limits. An error or a redirect changes which one it is.
-      const isWithheld = code !== errorCode.none || preferredReadReplica >= 0;
-      if (minBytes > 1 && isWithheld) isSizeKnown = false;
+      const isSkipped = code !== errorCode.none || preferredReadReplica >= 0;
+      if (minBytes > 1 && isSkipped) isSizeKnown = false;
       if (records == null || records.length < batch.batchHeaderSize) continue; // no case
       const replica = times.find(node, topicId, topic, partitionIndex);
       if (replica === undefined) return null;

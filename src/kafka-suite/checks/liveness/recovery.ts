@@ -13,10 +13,15 @@ import { property } from '../property.ts';
 import { failOverBoundMs, headlessPartition, obstacleToConvergence } from './convergence.ts';
 import { failsOverInTime } from './properties.ts';
 
-export const whyUnhealthy = ({ cluster, view, arena, history }: ClusterSetting): string | null =>
+export const whyUnhealthy = ({
+  cluster,
+  view,
+  faultContext,
+  history,
+}: ClusterSetting): string | null =>
   cluster.nodes.length === 0
     ? null
-    : (obstacleToConvergence(cluster, view, arena.health) ?? pendingVoterChange(history));
+    : (obstacleToConvergence(cluster, view, faultContext.health) ?? pendingVoterChange(history));
 
 function pendingVoterChange({ operations }: ClusterSetting['history']): string | null {
   const pending = operations.all.find(

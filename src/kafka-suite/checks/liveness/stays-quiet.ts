@@ -9,7 +9,7 @@ import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { RpcEvent } from '../../../kafka/rpc/tap.ts';
 import type { ClusterSetting } from '../../run/setting.ts';
 import { topicGone } from './excuses.ts';
-import { quietAtRest } from './properties.ts';
+import { stableWhenIdle } from './properties.ts';
 
 const quietMs = 3_000;
 /** A consumer waits so long for records, and so does a node for metadata. */
@@ -21,9 +21,9 @@ const mostTries = 3;
 export async function staysQuiet(experiment: ClusterSetting): Promise<void> {
   const { cluster, history, model, report, world } = experiment;
   const isTopicGone = model.groups.deletedTopics.size > 0;
-  const excuseOf = (asked: Asked) => whyLoud(asked, cluster.roster.nodes, isTopicGone);
+  const excuseOf = (asked: Asked) => whyLoud(asked, cluster.topology.nodes, isTopicGone);
   const isLoud = (): boolean => loud.some((one) => excuseOf(one) === null);
-  atRisk(quietAtRest);
+  atRisk(stableWhenIdle);
   let loud: readonly Asked[] = [];
   for (let tries = 0; tries === 0 || (isLoud() && tries < mostTries); tries++) {
     const polled = history.polls.length;
@@ -39,7 +39,7 @@ export async function staysQuiet(experiment: ClusterSetting): Promise<void> {
     const { api, count, machine, most, peer } = asked;
     const about = { machine, peer, api, count, most, ms: quietMs };
     const evidence = { is: 'request', atUs: world.now, machine, api, says: { count } } as const;
-    report(quietAtRest, {
+    report(stableWhenIdle, {
       about,
       atUs: world.now,
       partition: null,
@@ -75,7 +75,7 @@ function loudest(
       settings.brokerHeartbeatIntervalMs,
       settings.controllerQuorumFetchTimeoutMs / 2,
     ]);
-  const { clients, nodes } = cluster.roster;
+  const { clients, nodes } = cluster.topology;
   const isOwn = plan.workload.client === undefined;
   const own = isOwn ? clients.filter((name) => /^[pc]\d/.test(name)) : [];
   const { maxWaitMs = usualWaitMs } = plan.workload.fetch ?? {};

@@ -10,7 +10,7 @@ import { voteStatements } from './votes.ts';
 
 export const leadership = invariant(
   'quorum/leadership',
-  [p.askedBeforeElected, p.healthyControllerStays, p.leadsWithMajority],
+  [p.preVoteBeforeElection, p.healthyControllerStays, p.leadsWithMajority],
   ({ logs, voters, timeouts, momentOf, report }) => {
     const votersOf = (node: number): readonly number[] => logs.voters.of(node, voters);
     return quorumStatements({ votersOf, momentOf, fetchTimeoutMs: timeouts.quorumFetchMs }, report);

@@ -12,7 +12,7 @@ import { metadataTopicId } from '../../../kafka/raft/wire.ts';
 import type { Moment, MomentOf } from '../../model/node-time.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { type Evidence, seenEvidence } from '../evidence.ts';
+import { type Evidence, eventEvidence } from '../evidence.ts';
 import { graceUs } from '../liveness/deadline.ts';
 import { processHeldUp } from '../liveness/excuses.ts';
 import {
@@ -22,7 +22,7 @@ import {
   type Statement,
   statementEvidence,
 } from '../requests.ts';
-import { askedBeforeElected, healthyControllerStays, leadsWithMajority } from './properties.ts';
+import { healthyControllerStays, leadsWithMajority, preVoteBeforeElection } from './properties.ts';
 
 export interface QuorumTiming {
   /** The voters by that node's log. */
@@ -59,9 +59,9 @@ interface Tenure {
 }
 
 /**
- * When a controller comes and goes. `asked-before-elected`: nobody raises the quorum's epoch whom a
- * majority has not told that it would elect it, and `healthy-controller-stays`: nor while the
- * leader is in touch with so many that no majority can have said so (KIP-996).
+ * When a controller comes and goes. `pre-vote-before-election`: nobody raises the quorum's epoch
+ * whom a majority has not told that it would elect it, and `healthy-controller-stays`: nor while
+ * the leader is in touch with so many that no majority can have said so (KIP-996).
  * `leads-with-majority`: who has not heard a majority of voters for longer than its time-outs does
  * not answer or ask as the controller any more (KAFKA-15489).
  */
@@ -103,8 +103,8 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
       'voters-appended': ({ atUs, observation }) => restart(tenures.get(observation.node), atUs),
       'batch-appended': (seen) => checkAppend(tenures, seen, timing, report),
     },
-    demands: { BeginQuorumEpoch: (demand) => checkClaim(tenures, demand, timing, report) },
-    statements: {
+    onRequest: { BeginQuorumEpoch: (demand) => checkClaim(tenures, demand, timing, report) },
+    onResponse: {
       Vote: ({ node, request, answer, atUs }) => {
         const asked = request.topics[0]?.partitions[0];
         const isGranted = answer.topics[0]?.partitions[0]?.voteGranted === true;
@@ -160,13 +160,13 @@ function checkCandidate(
   const { node, epoch } = seen.observation;
   const { others, needed } = othersOf(node, timing);
   const would = [...(supporters ?? [])].filter((voter) => others.includes(voter));
-  if (needed > 0) atRisk(askedBeforeElected);
+  if (needed > 0) atRisk(preVoteBeforeElection);
   if (would.length >= needed) return holds;
-  report(askedBeforeElected, {
+  report(preVoteBeforeElection, {
     about: { node, epoch, would, needed: needed + 1 },
     atUs: seen.atUs,
     partition: null,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -198,7 +198,7 @@ function checkHealthy(
     about: { node, epoch, leader, refusing },
     atUs: seen.atUs,
     partition: null,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -257,7 +257,7 @@ function checkAppend(
 ): void {
   const { node, topicId } = seen.observation;
   if (topicId === zeroUuid)
-    checkTenure(tenures.get(node), seen.atUs, timing, report, () => seenEvidence(seen));
+    checkTenure(tenures.get(node), seen.atUs, timing, report, () => eventEvidence(seen));
 }
 
 /** Who is cut off from everybody answers nobody, and goes on telling the voters that it leads. */

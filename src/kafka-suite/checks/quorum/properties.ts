@@ -5,16 +5,16 @@ export const voteIsKept = diagnostic({
   name: 'vote-is-kept',
   sentence: 'a voter sent its vote before the vote was durable on disk',
   risk: 'a voter votes for another node',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; candidate: number; epoch: number; onDisk: string }) =>
     `node ${c.node} voted for node ${c.candidate} in epoch ${c.epoch}; its disk has ${c.onDisk}`,
 });
 
-export const askedBeforeElected = diagnostic({
-  name: 'asked-before-elected',
+export const preVoteBeforeElection = diagnostic({
+  name: 'pre-vote-before-election',
   sentence: 'a voter raised the quorum epoch without winning a pre-vote',
   risk: 'a voter starts an election in a quorum of several nodes',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; epoch: number; would: readonly number[]; needed: number }) =>
     `node ${c.node} started an election in epoch ${c.epoch} with ${c.would.length + 1} of ` +
     `the required ${c.needed} pre-votes`,
@@ -26,7 +26,7 @@ export const leadsWithMajority = diagnostic({
   sentence:
     'a controller stayed leader although it had not heard from a majority within its timeouts',
   risk: 'a controller responds after a long time without contact with a majority',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; epoch: number; seconds: number }) =>
     `node ${c.node} is still the controller in epoch ${c.epoch}, ${c.seconds} s after its ` +
     'last contact with a majority',
@@ -36,7 +36,7 @@ export const onlyVotersVote = diagnostic({
   name: 'only-voters-vote',
   sentence: 'a voter whose disk was replaced voted or started an election under its old identity',
   risk: 'the disk of a voter is replaced',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; epoch: number; does: string }) =>
     `node ${c.node} ${c.does} in epoch ${c.epoch}, although its disk was replaced`,
 });
@@ -46,7 +46,7 @@ export const votesForCompleteLogs = diagnostic({
   sentence:
     'a voter granted a vote or pre-vote to a candidate whose metadata log is behind its own',
   risk: 'a voter grants a vote or a pre-vote',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: {
     node: number;
     candidate: number;
@@ -64,7 +64,7 @@ export const healthyControllerStays = diagnostic({
   dependsOn: 'time',
   sentence: 'a voter started an election while the controller was in contact with a majority',
   risk: 'a voter starts an election while another voter hears from the leader',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; epoch: number; leader: number; refusing: readonly number[] }) =>
     `node ${c.node} started an election in epoch ${c.epoch}, although node ${c.leader} was ` +
     `leader and node ${c.refusing.join(', ')} heard from it`,
@@ -76,7 +76,7 @@ export const singleVote = diagnostic({
   sentence: 'a voter voted for two candidates in one epoch',
   risk: 'a voter gets a second vote request in the same epoch',
   riskMark: 'vote-asked-again',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; epoch: number; first: number; second: number }) =>
     `node ${c.node} voted for node ${c.first} and for node ${c.second} in epoch ${c.epoch}`,
 });
@@ -86,7 +86,7 @@ export const snapshotAsLogged = diagnostic({
   headline: 'A snapshot differs from the metadata log',
   sentence: "a node's metadata after loading a snapshot differed from the log up to that offset",
   risk: 'a node loads a snapshot',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; offset: number; has: string; lacks: string }) =>
     `node ${c.node} has loaded a snapshot of the metadata log up to ${c.offset}, and ` +
     (c.has === '' ? `lacks "${c.lacks}"` : `says "${c.has}"`) +
@@ -97,7 +97,7 @@ export const trimsBelowSnapshot = diagnostic({
   name: 'trims-below-snapshot',
   sentence: 'a node deleted metadata records that none of its durable snapshots contains',
   risk: 'a node deletes the start of its metadata log',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; start: number; covered: number }) =>
     `node ${c.node} deleted its metadata log below offset ${c.start}, but its newest snapshot ` +
     `ends at ${c.covered}`,
@@ -108,7 +108,7 @@ export const metadataLogBounded = diagnostic({
   dependsOn: 'time',
   sentence: "at the end, a node's metadata log was overdue for a snapshot or for deletion",
   risk: 'a node that has a snapshot is up at the end',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; setting: string; bytes: number; limit: number }) =>
     `node ${c.node} keeps ${c.bytes} bytes of metadata, although ${c.setting} is ${c.limit}`,
 });
@@ -119,7 +119,7 @@ export const oneVoterAtATime = diagnostic({
     'a leader changed several voters at once, or changed one before its epoch and the previous ' +
     'change were committed',
   risk: 'a leader changes the voters',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { node: number; voters: readonly number[]; problem: string }) =>
     `node ${c.node} changed the voters to ${c.voters.join(', ')}, although ${c.problem}`,
 });
@@ -128,7 +128,7 @@ export const voterChangeCommitted = diagnostic({
   name: 'voter-change-committed',
   sentence: 'a voter change was acknowledged before it was committed',
   risk: 'a voter change is acknowledged',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { change: string; voter: number }) =>
     `the request to ${c.change} voter ${c.voter} succeeded, but no such change is committed`,
 });

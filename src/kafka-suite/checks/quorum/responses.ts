@@ -18,7 +18,7 @@ import type { KafkaEvents, RpcMessage } from '../../model/events.ts';
 import { metadataPartition } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { CheckContext } from '../definition.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import type { Statement } from '../requests.ts';
 import { quorumResponseMatchesState } from './properties.ts';
 
@@ -50,7 +50,7 @@ export function quorumResponsesCheck({ logs, report }: CheckContext): EventHandl
       about: { node, role, epoch, api, requested, response },
       atUs,
       partition: null,
-      evidence: [seenEvidence(state), { is: 'answer', atUs, node, api, says: { response } }],
+      evidence: [eventEvidence(state), { is: 'answer', atUs, node, api, says: { response } }],
     });
   }
 

@@ -11,7 +11,7 @@ import type { Invariant, Report } from '../contract.ts';
 import type { AtRest, LiveNode } from '../controller/at-rest.ts';
 import { metadataHistoryUnknown } from '../controller/excuses.ts';
 import { imageDifference, replay } from '../controller/replay.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { snapshotMayBePending } from './excuses.ts';
 import { metadataLogBounded, snapshotAsLogged, trimsBelowSnapshot } from './properties.ts';
 
@@ -33,7 +33,7 @@ export function snapshotsInvariant({ metadata }: ClusterLogs, report: Report): I
           about: { node, offset, ...difference },
           atUs: seen.atUs,
           partition: null,
-          evidence: [seenEvidence(metadata.newestSnapshots.get(node) ?? seen)],
+          evidence: [eventEvidence(metadata.newestSnapshots.get(node) ?? seen)],
         });
       },
       'log-start-moved': (seen) => {
@@ -42,7 +42,11 @@ export function snapshotsInvariant({ metadata }: ClusterLogs, report: Report): I
         atRisk(trimsBelowSnapshot);
         const covered = metadata.newestSnapshots.get(node)?.observation.endOffset ?? 0;
         if (start <= covered) return holds;
-        const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
+        const found = {
+          atUs: seen.atUs,
+          partition: null,
+          evidence: [eventEvidence(seen)],
+        } as const;
         report(trimsBelowSnapshot, { about: { node, start, covered }, ...found });
       },
     },
@@ -75,7 +79,7 @@ function checkNode({ logs, copies, endUs }: AtRest, { config }: LiveNode, report
       about: { node, setting, bytes, limit },
       atUs: endUs,
       partition: null,
-      evidence: [seenEvidence(copy.shown)],
+      evidence: [eventEvidence(copy.shown)],
     });
   if (snapshot !== undefined) atRisk(metadataLogBounded);
   const between = settings.metadataLogMaxRecordBytesBetweenSnapshots;

@@ -11,7 +11,7 @@ import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import type { AppendedChange } from '../../model/voter-history.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { type Evidence, seenEvidence } from '../evidence.ts';
+import { type Evidence, eventEvidence } from '../evidence.ts';
 import { statementEvidence } from '../requests.ts';
 import { oneVoterAtATime, voterChangeCommitted, votersAsLogged } from './properties.ts';
 
@@ -45,7 +45,11 @@ export function voterChangesInvariant(
         atRisk(oneVoterAtATime);
         const problem = problemOf(logs, configured, seen.observation);
         if (problem === null) return holds;
-        const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
+        const found = {
+          atUs: seen.atUs,
+          partition: null,
+          evidence: [eventEvidence(seen)],
+        } as const;
         report(oneVoterAtATime, { about: { node, voters, problem }, ...found });
       },
       'voters-committed': (seen) => {
@@ -55,11 +59,15 @@ export function voterChangesInvariant(
         atRisk(votersAsLogged);
         if (voters.length === logged.length && voters.every((id) => logged.includes(id)))
           return holds;
-        const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
+        const found = {
+          atUs: seen.atUs,
+          partition: null,
+          evidence: [eventEvidence(seen)],
+        } as const;
         report(votersAsLogged, { about: { node, offset, voters, logged }, ...found });
       },
     },
-    statements: {
+    onResponse: {
       AddRaftVoter: (statement) => {
         const { voterId, ackWhenCommitted } = statement.request;
         const { errorCode: code } = statement.answer;

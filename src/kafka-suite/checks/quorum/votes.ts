@@ -8,7 +8,7 @@ import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { voteApi } from '../../../kafka/protocol/apis/52-vote.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { type Evidence, seenEvidence } from '../evidence.ts';
+import { type Evidence, eventEvidence } from '../evidence.ts';
 import { type Statement, statementEvidence } from '../requests.ts';
 import { electionUnreadable } from './excuses.ts';
 import { onlyVotersVote, voteIsKept, votesForCompleteLogs } from './properties.ts';
@@ -16,10 +16,10 @@ import { onlyVotersVote, voteIsKept, votesForCompleteLogs } from './properties.t
 type Asked = Statement<typeof voteApi>['request']['topics'][number]['partitions'][number];
 
 /**
- * What a voter says when it is asked for its vote. `vote-is-kept`: a vote is on its disk before it is
- * told. `votes-for-complete-logs`: nobody has it, or is told that he would, whose log ends before its
- * own. `only-voters-vote`: a disk that replaces a voter's is no voter, and none stands for election
- * (KIP-853).
+ * What a voter says when it is asked for its vote. `vote-is-kept`: a vote is on its disk before it
+ * is told. `votes-for-complete-logs`: nobody has it, or is told that he would, whose log ends
+ * before its own. `only-voters-vote`: a disk that replaces a voter's is no voter, and none stands
+ * for election (KIP-853).
  */
 export function voteStatements(
   logs: ClusterLogs,
@@ -41,7 +41,7 @@ export function voteStatements(
       'quorum-state': (seen) => {
         const { node, role, epoch } = seen.observation;
         if (role === 'candidate' || role === 'leader')
-          stranger(seen.atUs, node, epoch, `is ${role}`, seenEvidence(seen));
+          stranger(seen.atUs, node, epoch, `is ${role}`, eventEvidence(seen));
       },
       'voters-appended': ({ observation: { change, voter } }) => {
         if (change === 'add') replaced.delete(voter);
@@ -52,7 +52,7 @@ export function voteStatements(
       atRisk(onlyVotersVote);
       replaced.add(node);
     },
-    statements: {
+    onResponse: {
       Vote: (statement) => {
         const asked = statement.request.topics[0]?.partitions[0];
         const isGranted = statement.answer.topics[0]?.partitions[0]?.voteGranted === true;

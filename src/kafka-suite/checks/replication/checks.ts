@@ -33,12 +33,12 @@ export const logs = invariant(
 );
 export const copying = invariant(
   'replication/copying',
-  [p.copiesItsLeader, p.cutsWhatDiffers],
+  [p.followerMatchesLeader, p.truncatesOnlyDivergent],
   (c) => copyingInvariant(c.logs, c.report),
 );
 export const eligible = invariant(
   'replication/eligible',
-  [p.inSyncLives, p.uncleanReturnNoticed],
+  [p.noFencedBrokerInIsr, p.uncleanRestartDetected],
   (c) => eligibleInvariant(c.logs, c.lives, c.report),
 );
 export const isr = invariant(
@@ -50,13 +50,13 @@ export const responses = invariant(
   'replication/responses',
   [
     p.ackedWhenCommitted,
-    p.answersInEpoch,
+    p.respondsInCurrentEpoch,
     p.fencedByLeaderEpoch,
     p.fetchWithinLimits,
     p.highWatermarkMoves,
-    p.listsWhatIsCommitted,
+    p.listOffsetsWithinCommitted,
     p.showsCommitted,
-    p.showsWhatIsDecided,
+    p.readsStopAtLso,
   ],
   (c) => partitionStatements(c.logs, c.timeouts.replicaLagMs, c.report),
 );

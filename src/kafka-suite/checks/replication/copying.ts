@@ -12,16 +12,17 @@ import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.
 import { type BatchFact, type ReplicaLog, sameBatch } from '../../model/replica-log.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { batchEvidence, seenEvidence } from '../evidence.ts';
+import { batchEvidence, eventEvidence } from '../evidence.ts';
 import { ifDamaged } from '../storage/excuses.ts';
 import { leaderBatchRemoved, leaderLogChanged, leaderMovedOn } from './excuses.ts';
-import { copiesItsLeader, cutsWhatDiffers } from './properties.ts';
+import { followerMatchesLeader, truncatesOnlyDivergent } from './properties.ts';
 
 /**
- * What a follower does with its log, compared with its leader's in that moment. `copies-its-leader`:
- * what it appends stands there in its leader's log, behind the same batch as here; by induction
- * two logs that have one batch in common agree in all before it (Raft's log matching), whatever is
- * committed. `cuts-what-differs`: it cuts off nothing that its leader has in the same place.
+ * What a follower does with its log, compared with its leader's in that moment.
+ * `follower-matches-leader`: what it appends stands there in its leader's log, behind the same
+ * batch as here; by induction two logs that have one batch in common agree in all before it (Raft's
+ * log matching), whatever is committed. `truncates-only-divergent`: it cuts off nothing that its
+ * leader has in the same place.
  */
 export function copyingInvariant(logs: ClusterLogs, report: Report): Invariant {
   return {
@@ -77,17 +78,17 @@ function checkCopy(logs: ClusterLogs, seen: SeenOf<'batch-appended'>, report: Re
   const replica = replicaOf(logs, seen);
   const followed = leaderOf(logs, seen, replica);
   if (replica.leader < 0) return noCase;
-  if (followed === null) return skipped(copiesItsLeader, leaderLogChanged);
+  if (followed === null) return skipped(followerMatchesLeader, leaderLogChanged);
   const { leader, from, excusedBy } = followed;
   const { batches } = replica;
   const own = batches[batches.length - 1]!;
   if (opensEpochAlone(logs, replica, own)) return noCase;
-  if (own.baseOffset < from) return skipped(copiesItsLeader, leaderBatchRemoved);
+  if (own.baseOffset < from) return skipped(followerMatchesLeader, leaderBatchRemoved);
   const at = leader.indexOf(own.baseOffset);
   const theirs = leader.batch(at);
   const before = batches[batches.length - 2];
   const theirsBefore = leader.batch(at - 1);
-  if (before !== undefined && before.leaderEpoch !== own.leaderEpoch) atRisk(copiesItsLeader);
+  if (before !== undefined && before.leaderEpoch !== own.leaderEpoch) atRisk(followerMatchesLeader);
   if (theirs === undefined || !sameBatch(own, theirs)) tell(own, theirs);
   else if (differ(before, theirsBefore, Math.max(replica.start, from))) tell(before!, theirsBefore);
 
@@ -95,8 +96,8 @@ function checkCopy(logs: ClusterLogs, seen: SeenOf<'batch-appended'>, report: Re
     const { partition, node } = replica;
     const about = { partition, node, leader: leader.node, offset: mine.baseOffset };
     const stands = [batchEvidence(node, mine), batchEvidence(leader.node, leaders ?? null)];
-    const evidence = [seenEvidence(seen), ...stands] as const;
-    report(copiesItsLeader, { about, atUs: seen.atUs, partition, evidence, excusedBy });
+    const evidence = [eventEvidence(seen), ...stands] as const;
+    report(followerMatchesLeader, { about, atUs: seen.atUs, partition, evidence, excusedBy });
   }
 }
 
@@ -124,19 +125,19 @@ function checkCut(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, report: Repo
     return noCase;
   const followed = leaderOf(logs, seen, replica);
   if (replica.leader < 0 || cut === null) return noCase;
-  if (followed === null) return skipped(cutsWhatDiffers, leaderLogChanged);
+  if (followed === null) return skipped(truncatesOnlyDivergent, leaderLogChanged);
   const { leader, from } = followed;
   const movedOn = leader.leadsIn === replica.copiesIn ? null : leaderMovedOn;
   const excusedBy = ifDamaged(replica) ?? followed.excusedBy ?? movedOn;
-  if (cut.baseOffset < from) return skipped(cutsWhatDiffers, leaderBatchRemoved);
-  if (excusedBy === null) atRisk(cutsWhatDiffers);
+  if (cut.baseOffset < from) return skipped(truncatesOnlyDivergent, leaderBatchRemoved);
+  if (excusedBy === null) atRisk(truncatesOnlyDivergent);
   if (!leader.holds(cut)) return holds;
   const { partition, node } = replica;
-  report(cutsWhatDiffers, {
+  report(truncatesOnlyDivergent, {
     about: { partition, node, leader: leader.node, to: seen.observation.to },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen), batchEvidence(leader.node, cut)],
+    evidence: [eventEvidence(seen), batchEvidence(leader.node, cut)],
     excusedBy,
   });
 }

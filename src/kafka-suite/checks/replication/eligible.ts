@@ -9,18 +9,19 @@ import type { Lives } from '../../model/lives.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { registrationUnseen } from './excuses.ts';
-import { inSyncLives, uncleanReturnNoticed } from './properties.ts';
+import { noFencedBrokerInIsr, uncleanRestartDetected } from './properties.ts';
 
 type Committed = SeenOf<'partition-committed'>;
 type Registered = SeenOf<'broker-committed'>;
 
 /**
- * Who may be in an ISR, as the metadata log itself tells it, record by record. `in-sync-lives`: a
- * broker that is fenced is in none and leads nothing, and one that shuts down comes into none and
- * is not elected (KIP-841). `unclean-return-noticed`: whoever registers after an unclean stop is in
- * no ISR and no ELR (KIP-966), since nobody knows what it has.
+ * Who may be in an ISR, as the metadata log itself tells it, record by record.
+ * `no-fenced-broker-in-isr`: a broker that is fenced is in none and leads nothing, and one that
+ * shuts down comes into none and is not elected (KIP-841). `unclean-restart-detected`: whoever
+ * registers after an unclean stop is in no ISR and no ELR (KIP-966), since nobody knows what it
+ * has.
  */
 export function eligibleInvariant(logs: ClusterLogs, lives: Lives, report: Report): Invariant {
   const partitions = new Map<string, Committed>();
@@ -70,17 +71,17 @@ function checkJoined(
     if (!comes(node)) continue; // no case
     const registered = lives.registered(node);
     if (registered === undefined) {
-      skipped(inSyncLives, registrationUnseen);
+      skipped(noFencedBrokerInIsr, registrationUnseen);
       continue;
     }
-    atRisk(inSyncLives);
+    atRisk(noFencedBrokerInIsr);
     const { fenced, inControlledShutdown } = registered.observation;
     if (!fenced && !inControlledShutdown) continue; // holds
-    report(inSyncLives, {
+    report(noFencedBrokerInIsr, {
       about: { partition, node, is: fenced ? 'fenced' : 'shutting down', leads: node === leader },
       atUs: seen.atUs,
       partition,
-      evidence: [seenEvidence(seen), seenEvidence(registered)],
+      evidence: [eventEvidence(seen), eventEvidence(registered)],
     });
   }
 }
@@ -96,15 +97,15 @@ function checkGone(
 ): void {
   const { isr, elr, leader } = seen.observation;
   const { broker: node, incarnationId } = fenced.observation;
-  const evidence = [seenEvidence(seen), seenEvidence(fenced)] as const;
+  const evidence = [eventEvidence(seen), eventEvidence(fenced)] as const;
   const found = { atUs: fenced.atUs, partition, evidence };
   const last = isr.length === 1 && isr[0] === node && leader !== node && { isLast: true };
   if (isr.includes(node) || leader === node) {
     const about = { partition, node, is: 'fenced', leads: leader === node, ...last };
-    report(inSyncLives, { about, ...found });
+    report(noFencedBrokerInIsr, { about, ...found });
   }
   if (!isNew || !lives.isAfterUncleanStop(incarnationId)) return noCase;
-  atRisk(uncleanReturnNoticed);
+  atRisk(uncleanRestartDetected);
   if (isr.includes(node) || elr.includes(node))
-    report(uncleanReturnNoticed, { about: { partition, node, ...last }, ...found });
+    report(uncleanRestartDetected, { about: { partition, node, ...last }, ...found });
 }

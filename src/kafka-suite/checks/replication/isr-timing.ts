@@ -68,7 +68,7 @@ export function isrTimingInvariant(context: CheckContext): Invariant {
       'snapshot-loaded': ({ observation }) =>
         brokers.set(observation.node, new Map(observation.brokers.map((one) => [one.broker, one]))),
     },
-    receipts: {
+    onReceive: {
       Fetch: ({ node, request, atUs }) => {
         const follower = replicaOf(request);
         if (follower < 0 || isOfMetadata(request)) return noCase;
@@ -83,8 +83,8 @@ export function isrTimingInvariant(context: CheckContext): Invariant {
         leader.received.set(request, { at: context.momentOf(node, atUs), atEnd, mayJoin });
       },
     },
-    statements: { Fetch: (statement) => fetched(leaders.get(statement.node), sessions, statement) },
-    demands: {
+    onResponse: { Fetch: (statement) => fetched(leaders.get(statement.node), sessions, statement) },
+    onRequest: {
       // A broker sends heartbeats whatever its followers do, so they serve as a timer.
       BrokerHeartbeat: ({ request, atUs }) => {
         if (request.wantShutDown) return noCase;

@@ -11,7 +11,7 @@ import type { Lives } from '../../model/lives.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { lossNotYetRegistered } from './excuses.ts';
 import { candidateCompleteness, isrSuperset, moveKeepsCopies } from './properties.ts';
 
@@ -78,7 +78,7 @@ function checkSuperset(
     about: { partition, leader: leader.node, counted: leader.maximalIsr, isr, missing },
     atUs,
     partition,
-    evidence: [seenEvidence(leaderSeen), seenEvidence(stateSeen)],
+    evidence: [eventEvidence(leaderSeen), eventEvidence(stateSeen)],
   });
 }
 
@@ -110,7 +110,7 @@ function checkCandidates(
       about: { partition: name, node, end, committed: partition.committed.end },
       atUs: seen.atUs,
       partition: name,
-      evidence: [seenEvidence(state), ...(seen === state ? [] : [seenEvidence(seen)])],
+      evidence: [eventEvidence(state), ...(seen === state ? [] : [eventEvidence(seen)])],
     });
   }
 }
@@ -128,6 +128,6 @@ function checkMove(partition: string, before: Committed, seen: Committed, report
     about: { partition, gone, behind },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(before), seenEvidence(seen)],
+    evidence: [eventEvidence(before), eventEvidence(seen)],
   });
 }

@@ -21,7 +21,7 @@ import { epochEndAsWritten, fencedByLeaderEpoch } from './properties.ts';
 
 const { none, fencedLeaderEpoch, unknownLeaderEpoch } = errorCode;
 
-/** `asked` is −1 if the request has no epoch. Other errors are not judged. */
+/** `asked` is −1 if the request has no epoch. Other errors are not checked. */
 export function checkFencing(
   { node, partition, leadsIn: epoch, metadataEpoch }: ReplicaLog,
   { api, atUs }: { readonly api: string; readonly atUs: number },

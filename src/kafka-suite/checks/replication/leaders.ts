@@ -6,9 +6,9 @@ import { getOrCreate } from '../../../base/collections.ts';
 import type { LeaderEpoch, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { holds, noCase } from '../../../harness/check/exit.ts';
-import type { Seen, SeenOf } from '../../model/seen.ts';
+import type { ClusterEvent, SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { singleVote } from '../quorum/properties.ts';
 import { monotonicEpoch, singleLeader } from './properties.ts';
 
@@ -100,7 +100,7 @@ class Quorum {
       about: { node, epoch, first: first.observation.candidate, second: candidate },
       atUs: seen.atUs,
       partition: null,
-      evidence: [seenEvidence(first), seenEvidence(seen)],
+      evidence: [eventEvidence(first), eventEvidence(seen)],
     });
   }
 
@@ -141,14 +141,14 @@ function reportSecond(
     about: { what, epoch, first: first.observation.node, second: second.observation.node },
     atUs: second.atUs,
     partition,
-    evidence: [seenEvidence(first), seenEvidence(second)],
+    evidence: [eventEvidence(first), eventEvidence(second)],
   });
 }
 
 function reportFall(
   what: string,
   partition: string | null,
-  [first, second]: readonly [Seen, Seen],
+  [first, second]: readonly [ClusterEvent, ClusterEvent],
   [before, now]: readonly [number, number],
   report: Report,
 ): void {
@@ -156,6 +156,6 @@ function reportFall(
     about: { what, before, now },
     atUs: second.atUs,
     partition,
-    evidence: [seenEvidence(first), seenEvidence(second)],
+    evidence: [eventEvidence(first), eventEvidence(second)],
   });
 }

@@ -9,9 +9,9 @@ import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { Moment } from '../../model/node-time.ts';
 import type { PartitionLogs } from '../../model/partition-logs.ts';
 import type { ReplicaLog } from '../../model/replica-log.ts';
-import type { Seen, SeenOf } from '../../model/seen.ts';
+import type { ClusterEvent, SeenOf } from '../../model/seen.ts';
 import type { CheckContext } from '../definition.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { graceUs, whyLate } from '../liveness/deadline.ts';
 import { ifDamaged } from '../storage/excuses.ts';
 import { caughtUpRejoins, isrShrinksInTime } from './properties.ts';
@@ -25,7 +25,7 @@ export class Leadership {
   readonly #log: ReplicaLog;
   readonly #lagUs: Micros;
   /** The last change of the ISR or of the proposal. */
-  #changed: Seen;
+  #changed: ClusterEvent;
   #isr: readonly NodeId[];
   #isProposing = false;
   /** When each follower was certainly caught up. */
@@ -85,7 +85,7 @@ export class Leadership {
       about: { partition, node, follower, ms: microsToMs(at.atUs - sinceUs) },
       atUs: at.atUs,
       partition,
-      evidence: [seenEvidence(this.#changed)],
+      evidence: [eventEvidence(this.#changed)],
     });
   }
 
@@ -117,7 +117,7 @@ export class Leadership {
   #finding(follower: NodeId, removed: boolean, lagUs: Micros, { atUs }: Moment) {
     const { partition, node } = this.#log;
     const times = { ms: microsToMs(lagUs), lagMs: microsToMs(this.#lagUs) };
-    const evidence = [seenEvidence(this.#changed)] as const;
+    const evidence = [eventEvidence(this.#changed)] as const;
     return { about: { partition, node, follower, removed, ...times }, atUs, partition, evidence };
   }
 }

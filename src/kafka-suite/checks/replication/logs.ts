@@ -15,10 +15,10 @@ import {
   type PartitionLogs,
 } from '../../model/partition-logs.ts';
 import type { ReplicaLog } from '../../model/replica-log.ts';
-import type { Seen, SeenOf } from '../../model/seen.ts';
+import type { ClusterEvent, SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import type { CheckContext } from '../definition.ts';
-import { batchEvidence, seenEvidence } from '../evidence.ts';
+import { batchEvidence, eventEvidence } from '../evidence.ts';
 import { ifDamaged } from '../storage/excuses.ts';
 import { recordsAlreadyDeleted } from './excuses.ts';
 import {
@@ -125,7 +125,7 @@ function checkNoFall(
   { partition }: PartitionLogs,
   { node, highWatermark: before }: ReplicaLog,
   now: Offset,
-  seen: Seen,
+  seen: ClusterEvent,
   report: Report,
 ): void {
   if (now >= before) return holds;
@@ -133,7 +133,7 @@ function checkNoFall(
     about: { partition, node, before, now },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -142,7 +142,7 @@ function checkReplicated(
   partition: PartitionLogs,
   { nodes, needed, epoch }: { nodes: readonly NodeId[]; needed: number; epoch: LeaderEpoch },
   highWatermark: Offset,
-  seen: Seen,
+  seen: ClusterEvent,
   report: Report,
 ): void {
   if (endsBelow(partition, highWatermark)) atRisk(highWatermarkReplicated, partition);
@@ -160,7 +160,7 @@ function checkReplicated(
     about: { partition: name, highWatermark, lacking, ends, counted: nodes },
     atUs: seen.atUs,
     partition: name,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
     excusedBy,
   });
 }
@@ -201,7 +201,7 @@ function checkMinimum(
     about: { partition: name, node, highWatermark: offset, holding, minimum },
     atUs: seen.atUs,
     partition: name,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
     excusedBy: short.excusedBy,
   });
 }
@@ -210,7 +210,7 @@ function checkMatching(
   partition: PartitionLogs,
   replica: ReplicaLog,
   upTo: Offset,
-  seen: Seen,
+  seen: ClusterEvent,
   report: Report,
 ): void {
   const difference = partition.firstDifference(replica, Math.min(upTo, replica.end));
@@ -224,7 +224,7 @@ function checkMatching(
     about: { partition: name, node, offset: committed.baseOffset },
     atUs: seen.atUs,
     partition: name,
-    evidence: [batchEvidence(null, committed), batchEvidence(node, own), seenEvidence(seen)],
+    evidence: [batchEvidence(null, committed), batchEvidence(node, own), eventEvidence(seen)],
   });
 }
 
@@ -232,7 +232,7 @@ function leaderStarted(
   partition: PartitionLogs,
   node: NodeId,
   epoch: LeaderEpoch,
-  seen: Seen,
+  seen: ClusterEvent,
   report: Report,
 ): void {
   if (partition.isDeleted) return noCase;
@@ -248,7 +248,7 @@ function leaderStarted(
     atUs: seen.atUs,
     partition: name,
     evidence: [
-      seenEvidence(seen),
+      eventEvidence(seen),
       ...(missing === undefined ? [] : [batchEvidence(null, missing)]),
     ],
   });
@@ -267,7 +267,7 @@ function checkTruncation(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, repor
     about: { partition, node, to, highWatermark },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 

@@ -6,7 +6,7 @@ export const monotonicHighWatermark = diagnostic({
   headline: 'A high watermark decreases',
   sentence: 'a high watermark decreased under one leader, or on one node of the quorum',
   risk: 'a high watermark advances after the first epoch',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; before: number; now: number }) =>
     `the high watermark of ${c.partition} on node ${c.node} fell from ${c.before} to ${c.now}`,
@@ -19,7 +19,7 @@ export const highWatermarkReplicated = diagnostic({
     'a record below the high watermark was missing on an ISR member (for the quorum: on a ' +
     'majority)',
   risk: 'a high watermark advances while a replica lags behind it',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: {
     partition: string;
@@ -41,29 +41,29 @@ export const logMatching = diagnostic({
   headline: 'A replica diverges from the committed log',
   sentence: 'a replica differed from the committed log below its own high watermark',
   risk: 'a replica truncates its log',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: differs,
 });
 
-export const copiesItsLeader = diagnostic({
-  name: 'copies-its-leader',
+export const followerMatchesLeader = diagnostic({
+  name: 'follower-matches-leader',
   sentence:
     'a follower appended records that its leader does not have at that offset, or has ' +
     'after a different record',
   risk: 'a follower starts to copy records of a new leader epoch',
-  pledge: 'always',
+  appliesWhen: 'always',
   follows: fromLoss,
   say: (c: { partition: string; node: number; leader: number; offset: number }) =>
     `node ${c.node} replicates ${c.partition} from node ${c.leader} but differs from it at ` +
     `offset ${c.offset}`,
 });
 
-export const cutsWhatDiffers = diagnostic({
-  name: 'cuts-what-differs',
+export const truncatesOnlyDivergent = diagnostic({
+  name: 'truncates-only-divergent',
   sentence: 'a follower truncated records that its leader has at the same offsets',
   risk: 'a replica truncates records',
-  pledge: 'always',
+  appliesWhen: 'always',
   follows: fromLoss,
   say: (c: { partition: string; node: number; leader: number; to: number }) =>
     `node ${c.node} truncated ${c.partition} to ${c.to}, although its leader, node ` +
@@ -76,7 +76,7 @@ export const metadataLogMatching = diagnostic({
   headline: 'A node diverges from the committed metadata log',
   sentence: 'a node differed from the committed metadata log below its own high watermark',
   risk: 'a node truncates its metadata log',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: differs,
 });
 
@@ -86,7 +86,7 @@ export const ackedByMinIsr = diagnostic({
   sentence:
     'the high watermark advanced past records held by fewer than min.insync.replicas replicas',
   risk: 'records are committed while the ISR is at its minimum size',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: {
     partition: string;
@@ -108,7 +108,7 @@ export const leaderCompleteness = diagnostic({
   headline: 'A new leader lacks a committed record',
   sentence: 'a new leader lacked a committed record',
   risk: 'a leader starts while another replica lacks committed records',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: Lacking & { epoch: number }) =>
     `node ${c.node} became leader of ${c.partition} in epoch ${c.epoch} with log end ` +
@@ -120,7 +120,7 @@ export const candidateCompleteness = diagnostic({
   headline: 'An electable replica lacks a committed record',
   sentence: 'a live member of the ISR or ELR lacked a committed record',
   risk: 'an ISR is committed while a replica outside it lacks committed records',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: Lacking) =>
     `node ${c.node} can be elected leader of ${c.partition} with log end offset ${c.end}, ` +
@@ -132,7 +132,7 @@ export const noTruncationBelowHighWatermark = diagnostic({
   headline: 'A replica truncates committed records',
   sentence: 'a replica truncated below its own high watermark',
   risk: 'a replica with a high watermark truncates its log',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; to: number; highWatermark: number }) =>
     `node ${c.node} truncated ${c.partition} to ${c.to}, below its high watermark ` +
@@ -145,7 +145,7 @@ export const isrSuperset = diagnostic({
   headline: 'A leader waits for too few replicas',
   sentence: "the leader waited for fewer replicas than the controller's ISR contains",
   risk: "a leader's ISR differs from the one that the controller confirmed",
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: {
     partition: string;
     leader: number;
@@ -172,7 +172,7 @@ export const singleLeader = diagnostic({
   headline: 'Two nodes lead at once',
   sentence: 'a partition or the quorum had two leaders in one epoch',
   risk: 'leadership moves to another node',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { what: string; epoch: number; first: number; second: number }) =>
     `nodes ${c.first} and ${c.second} both lead ${c.what} in epoch ${c.epoch}`,
 });
@@ -182,52 +182,52 @@ export const monotonicEpoch = diagnostic({
   headline: 'An epoch decreases',
   sentence: 'a leader epoch, partition epoch or quorum epoch decreased',
   risk: 'an epoch increases',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { what: string; before: number; now: number }) =>
     `the ${c.what} went from ${c.before} to ${c.now}`,
 });
 
-export const inSyncLives = diagnostic({
-  name: 'in-sync-lives',
+export const noFencedBrokerInIsr = diagnostic({
+  name: 'no-fenced-broker-in-isr',
   sentence:
     'a fenced broker was leader or in an ISR, or a broker in controlled shutdown joined an ' +
     'ISR or was elected',
   risk: 'a broker joins an ISR or is elected',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { partition: string; node: number; is: string; leads: boolean }) =>
     `node ${c.node} ${c.leads ? 'leads' : 'is in the ISR of'} ${c.partition}, and is ${c.is}`,
 });
 
-export const uncleanReturnNoticed = diagnostic({
-  name: 'unclean-return-noticed',
+export const uncleanRestartDetected = diagnostic({
+  name: 'unclean-restart-detected',
   sentence:
     'a broker that registered after an unclean shutdown still counted as in sync or as an ' +
     'eligible leader',
   risk: 'a broker restarts after an unclean shutdown',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { partition: string; node: number }) =>
     `node ${c.node} restarted after an unclean shutdown but can still be elected leader of ` +
     `${c.partition}`,
 });
 
-export const answersInEpoch = diagnostic({
-  name: 'answers-in-epoch',
+export const respondsInCurrentEpoch = diagnostic({
+  name: 'responds-in-current-epoch',
   sentence: 'a broker served a fetch whose leader epoch differed from its own',
   risk: 'a fetch carries an old leader epoch',
   riskMark: 'fetch-fenced',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { partition: string; node: number; asked: number; epoch: number }) =>
     `node ${c.node} served a fetch of ${c.partition} for epoch ${c.asked} while in epoch ` +
     `${c.epoch}`,
 });
 
 export const showsCommitted = diagnostic({
-  name: 'shows-what-is-committed',
+  name: 'reads-stop-at-high-watermark',
   sentence:
     'a broker reported a high watermark, or returned records to a consumer, beyond the ' +
     'committed offset',
   risk: 'a consumer receives records',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: {
     partition: string;
@@ -241,26 +241,26 @@ export const showsCommitted = diagnostic({
     `but only offsets below ${c.committed} are committed`,
 });
 
-export const listsWhatIsCommitted = diagnostic({
-  name: 'lists-what-is-committed',
+export const listOffsetsWithinCommitted = diagnostic({
+  name: 'list-offsets-within-committed',
   sentence:
     'ListOffsets returned an offset beyond the committed offset, or a log end below what ' +
     'earlier leaders had committed',
   risk: 'a leader gets a request for its log end offset after an earlier leader committed records',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; offset: number; committed: number }) =>
     `node ${c.node} listed offset ${c.offset} of ${c.partition}, but the committed log ` +
     `ends at ${c.committed}`,
 });
 
-export const showsWhatIsDecided = diagnostic({
-  name: 'shows-what-is-decided',
+export const readsStopAtLso = diagnostic({
+  name: 'reads-stop-at-lso',
   sentence:
     'a broker reported a last stable offset, or returned an offset to a read_committed ' +
     'consumer, beyond the start of an open transaction',
   risk: 'a broker reports the last stable offset of a partition with an open transaction',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; upTo: number; firstOpen: number }) =>
     `node ${c.node} reported last stable offset ${c.upTo} for ${c.partition}, but a ` +
@@ -271,7 +271,7 @@ export const ackedWhenCommitted = diagnostic({
   name: 'acked-when-committed',
   sentence: 'an acks=all produce request succeeded before its records were committed',
   risk: 'an acks=all produce request succeeds',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; offset: number; committed: number }) =>
     `node ${c.node} acknowledged offset ${c.offset} of ${c.partition} when only offsets ` +
@@ -283,7 +283,7 @@ export const highWatermarkMoves = diagnostic({
   dependsOn: 'time',
   sentence: 'a high watermark stalled although every replica that it waits for had the records',
   risk: 'a leader serves a fetch while it has uncommitted records',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { partition: string; node: number; highWatermark: number; held: number; ms: number }) =>
     `the high watermark of ${c.partition} on leader ${c.node} is ${c.highWatermark}, ` +
     `although offsets below ${c.held} have been replicated for ${c.ms} ms`,
@@ -331,7 +331,7 @@ export const throttleRespected = diagnostic({
     'a broker sent or fetched records for a throttled, out-of-sync replica while its throttled ' +
     'traffic exceeded the rate',
   risk: 'a throttled, out-of-sync replica is sent records or fetches them',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: {
     node: number;
     side: string;
@@ -348,7 +348,7 @@ export const fencedByLeaderEpoch = diagnostic({
   name: 'fenced-by-leader-epoch',
   sentence: "a leader's error, or its success, did not fit the leader epoch of the request",
   risk: 'a request for offsets names a leader epoch',
-  follows: ['answers-in-epoch'],
+  follows: ['responds-in-current-epoch'],
   say: (
     c: Record<'node' | 'asked' | 'epoch', number> & Record<'partition' | 'api' | 'error', string>,
   ) =>

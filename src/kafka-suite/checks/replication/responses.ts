@@ -29,11 +29,11 @@ import { checkFencing } from './leader-epochs.ts';
 import { Progress } from './progress.ts';
 import {
   ackedWhenCommitted,
-  answersInEpoch,
   highWatermarkMoves,
-  listsWhatIsCommitted,
+  listOffsetsWithinCommitted,
+  readsStopAtLso,
+  respondsInCurrentEpoch,
   showsCommitted,
-  showsWhatIsDecided,
 } from './properties.ts';
 
 /** A partition, and in which leader epoch each node has its role there. */
@@ -52,14 +52,15 @@ interface Fetched {
 }
 
 /**
- * What brokers answer about partitions. `answers-in-epoch`: who is asked under another leader epoch
- * than its own refuses (KIP-320). `shows-what-is-committed`: no high watermark that is told, and no
- * record that a consumer is given, is beyond what is committed. `acked-when-committed`: a produce
- * with acks=all is answered with success once its records are. `high-watermark-moves`: what every
- * member of the ISR has told its leader to have is committed at once, not when something else
- * happens (KAFKA-13091). `lists-what-is-committed`: no offset that a consumer looks up is beyond what
- * is committed, and the end of a log is not below what former leaders committed (KIP-207).
- * `shows-what-is-decided`: readers of committed records are held up at an open transaction (KIP-98).
+ * What brokers answer about partitions. `responds-in-current-epoch`: who is asked under another
+ * leader epoch than its own refuses (KIP-320). `reads-stop-at-high-watermark`: no high watermark
+ * that is told, and no record that a consumer is given, is beyond what is committed.
+ * `acked-when-committed`: a produce with acks=all is answered with success once its records are.
+ * `high-watermark-moves`: what every member of the ISR has told its leader to have is committed at
+ * once, not when something else happens (KAFKA-13091). `list-offsets-within-committed`: no offset
+ * that a consumer looks up is beyond what is committed, and the end of a log is not below what
+ * former leaders committed (KIP-207). `reads-stop-at-lso`: readers of committed records are held up
+ * at an open transaction (KIP-98).
  */
 export function partitionStatements(
   logs: ClusterLogs,
@@ -100,9 +101,9 @@ export function partitionStatements(
           served.find(observation).progress.cut(observation.node, observation.to);
       },
     },
-    demands: { Fetch: (demand) => eachAsked(demand, (one, by) => one.asks(by, demand.atUs)) },
-    receipts: { Fetch: (receipt) => eachAsked(receipt, (one, by) => one.hears(by, receipt.atUs)) },
-    statements: {
+    onRequest: { Fetch: (demand) => eachAsked(demand, (one, by) => one.asks(by, demand.atUs)) },
+    onReceive: { Fetch: (receipt) => eachAsked(receipt, (one, by) => one.hears(by, receipt.atUs)) },
+    onResponse: {
       Fetch: (statement) => {
         const { request, answer, node } = statement;
         if (isOfMetadata(request)) return noCase;
@@ -184,7 +185,7 @@ function checkFetched(
   const asked = request?.currentLeaderEpoch ?? -1;
   if (asked >= 0 && epoch !== undefined && asked !== epoch) {
     const says = { partition, askedInEpoch: asked, highWatermark: told.highWatermark };
-    report(answersInEpoch, {
+    report(respondsInCurrentEpoch, {
       about: { partition, node, asked, epoch },
       atUs,
       partition,
@@ -218,9 +219,9 @@ function checkDecided(
   if (upTo <= 0) return noCase;
   const { firstOpen, partition } = logs;
   if (firstOpen === null) return noCase;
-  atRisk(showsWhatIsDecided, { partition });
+  atRisk(readsStopAtLso, { partition });
   if (upTo <= firstOpen) return holds;
-  report(showsWhatIsDecided, {
+  report(readsStopAtLso, {
     about: { partition, node: statement.node, upTo, firstOpen },
     atUs: statement.atUs,
     partition,
@@ -286,13 +287,13 @@ function checkListed(
   if (request.isolationLevel === readCommitted)
     checkDecided(logs, 'ListOffsets', statement, offset, report);
   const least = asked?.timestamp === latest ? logs.committedBefore(epochs.get(node) ?? -1) : -1;
-  if (least > 0) atRisk(listsWhatIsCommitted, logs);
+  if (least > 0) atRisk(listOffsetsWithinCommitted, logs);
   const { committed, partition } = logs;
   // An open transaction holds the last stable offset back, but a stale high watermark must not.
   const isOfStable = request.isolationLevel === readCommitted;
   const isRecent = offset >= least || (isOfStable && logs.replica(node).highWatermark >= least);
   if (isRecent && offset <= committed.end) return holds;
-  report(listsWhatIsCommitted, {
+  report(listOffsetsWithinCommitted, {
     about: { partition, node, offset, committed: offset < least ? least : committed.end },
     atUs,
     partition,

@@ -53,12 +53,12 @@ export function throttlesInvariant(context: CheckContext): Invariant {
         if (throttles.wasEverSet) check.appended(seen);
       },
     },
-    demands: {
+    onRequest: {
       Fetch: (demand) => {
         if (throttles.wasEverSet) check.requested(demand);
       },
     },
-    statements: {
+    onResponse: {
       Fetch: (statement) => {
         if (throttles.wasEverSet) check.responded(statement);
       },

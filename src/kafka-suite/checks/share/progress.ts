@@ -34,7 +34,7 @@ export async function shareGroupCatchesUp(
       ends.set(one, group.readsCommitted ? transactions.stableAt(committed.end) : committed.end);
   }
   if (ends.size > 0) atRisk(keepsConsuming, { group: group.name });
-  const machines = ends.size > 0 ? cluster.roster.groups.get(group.name)! : [];
+  const machines = ends.size > 0 ? cluster.topology.groups.get(group.name)! : [];
   const look = (): Obstacle[] => obstaclesOf(group, machines, ends);
   const withinUs = retriesUs + group.lockUs + group.sessionUs;
   let left = look();

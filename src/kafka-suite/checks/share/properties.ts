@@ -9,7 +9,7 @@ export type OfShareGroup = {
 };
 
 const common = {
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLoss,
   say: ({ group, partition, offset, problem }: OfShareGroup): string => {
     const place = offset === null ? partition : `offset ${offset} of ${partition}`;

@@ -7,7 +7,7 @@ import { microsToMs, msToMicros } from '../../../base/time.ts';
 import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { ReplicaLog } from '../../model/replica-log.ts';
 import type { Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { checkpointsInTime } from './properties.ts';
 
 /** What a disk may take that was slow until the faults ended. */
@@ -28,6 +28,6 @@ export function checkCheckpoint(
     about: { partition, node, ms: microsToMs(sinceUs), intervalMs },
     atUs,
     partition,
-    evidence: [seenEvidence(checkpoint)],
+    evidence: [eventEvidence(checkpoint)],
   });
 }

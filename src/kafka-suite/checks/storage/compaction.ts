@@ -10,10 +10,10 @@ import * as batch from '../../../kafka/records/batch.ts';
 import { readRecords } from '../../../kafka/records/reader.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
 import type { ReplicaLog } from '../../model/replica-log.ts';
-import type { Seen, SeenOf } from '../../model/seen.ts';
+import type { ClusterEvent, SeenOf } from '../../model/seen.ts';
 import { type CommittedRecord, recordFact } from '../../model/stored/committed-keys.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { compactionAlreadyStarted } from './excuses.ts';
 import { compactionComplete, compactionSafe } from './properties.ts';
 
@@ -34,8 +34,8 @@ interface Pass {
 /**
  * `compaction-safe`: what a compaction takes away is committed, old enough, and replaced by a later
  * record of its key or a mark of deletion that is past its horizon; what it leaves is as it was.
- * `compaction-complete`: it leaves nothing that has no reason to stay. Both are read from the files,
- * before and after.
+ * `compaction-complete`: it leaves nothing that has no reason to stay. Both are read from the
+ * files, before and after.
  */
 export function compactionInvariant(logs: ClusterLogs, report: Report): Invariant {
   const passes = new WeakMap<ReplicaLog, Pass>();
@@ -88,7 +88,7 @@ function reportPolicy(
     about: { partition, node, offset: to - 1, problem: 'is in a topic that is not compacted' },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
     excusedBy: wasSelectable ? compactionAlreadyStarted : null,
   });
 }
@@ -101,7 +101,7 @@ function checkBound(known: PartitionLogs, seen: SeenOf<'log-compacting'>, report
     about: { partition, node, offset: committed.end, problem: 'is not committed' },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -163,7 +163,7 @@ function begin(logs: ClusterLogs, known: PartitionLogs, node: number, to: Offset
   return { present, newest, lastOf, horizons, lag };
 }
 
-/** What a damaged replica does is not judged; whoever reads it misses what it has left out. */
+/** What a damaged replica does is not checked; whoever reads it misses what it has left out. */
 function noteGone(
   { storage }: ClusterLogs,
   { keys, plainName }: PartitionLogs,
@@ -280,7 +280,7 @@ class Look {
   #finding(offset: Offset, problem: string) {
     const { partition } = this.#known;
     const { node } = this.#replica;
-    const evidence = [seenEvidence(this.#seen as Seen)] as const;
+    const evidence = [eventEvidence(this.#seen as ClusterEvent)] as const;
     return {
       about: { partition, node, offset, problem },
       atUs: this.#seen.atUs,

@@ -12,7 +12,7 @@ export const flushedSurvives = diagnostic({
     'a replica lost synced records in a restart, or lost appended records in a restart ' +
     'without power loss',
   risk: 'a replica with records restarts',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: At & { owed: number; end: number; power: boolean }) =>
     `${c.partition} on node ${c.node} lacks offset ${c.offset} after a restart and ends at ` +
     `${c.end}, although offsets below ${c.owed} were ` +
@@ -34,7 +34,7 @@ export const flushesAsSet = diagnostic({
   headline: 'A leader flushes less often than configured',
   sentence: 'a leader committed at least flush.messages records without syncing them',
   risk: 'a high watermark advances while flush.messages is set',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: ['synced-when-acknowledged'],
   say: (c: { partition: string; node: number; unsynced: number; flushMessages: number }) =>
     `leader ${c.node} of ${c.partition} has committed ${c.unsynced} records that it has not ` +
@@ -48,7 +48,7 @@ export const recoveredAsWritten = diagnostic({
     "a replica's files differed from what was appended (checked after a start, after a " +
     'truncation and at the end)',
   risk: 'a non-empty log is opened',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: At & { problem: string }) =>
     `the files of ${c.partition} on node ${c.node} differ from what was written at offset ` +
     `${c.offset}: ${c.problem}`,
@@ -59,7 +59,7 @@ export const epochsAsWritten = diagnostic({
   headline: 'A log has the wrong leader epochs',
   sentence: "after a start or a truncation, a log's leader epoch cache did not match its batches",
   risk: 'a non-empty log is opened or truncated',
-  pledge: 'always',
+  appliesWhen: 'always',
   follows: ['recovered-as-written'],
   say: (c: {
     partition: string;
@@ -76,7 +76,7 @@ export const producersAsWritten = diagnostic({
   headline: 'A log has the wrong producer state',
   sentence: "after a start or a truncation, a log's producer state did not match its batches",
   risk: 'a non-empty log is opened or truncated',
-  pledge: 'always',
+  appliesWhen: 'always',
   follows: ['recovered-as-written'],
   say: (c: { partition: string; node: number; producer: number; known: string; written: string }) =>
     `${c.partition} on node ${c.node} has ${c.known} for producer ${c.producer}, but its ` +
@@ -101,7 +101,7 @@ export const readAsWritten = diagnostic({
   headline: 'A read returns the wrong records',
   sentence: 'a log read returned a batch other than the one at the requested offset',
   risk: 'a log is read',
-  pledge: 'always',
+  appliesWhen: 'always',
   follows: ['recovered-as-written', 'flushed-survives'],
   say: (c: At & { standing: number; found: number }) =>
     `node ${c.node} read ${c.partition} from offset ${c.offset} and got the batch at ` +
@@ -115,7 +115,7 @@ export const highWatermarkRestarts = diagnostic({
     'after a restart, a high watermark was below its last durable checkpoint, outside its ' +
     'log, or changed despite a clean shutdown',
   risk: 'a replica with a high watermark checkpoint restarts',
-  pledge: 'always',
+  appliesWhen: 'always',
   follows: ['flushed-survives'],
   say: (c: {
     partition: string;
@@ -136,7 +136,7 @@ export const checkpointsInTime = diagnostic({
   sentence:
     "at the end, a replica's high watermark had not been checkpointed for several intervals",
   risk: 'a replica that has checkpointed its high watermark is up at the end',
-  pledge: 'always',
+  appliesWhen: 'always',
   say: (c: { partition: string; node: number; ms: number; intervalMs: number }) =>
     `node ${c.node} last checkpointed the high watermark of ${c.partition} ${c.ms} ms ago; ` +
     `the interval is ${c.intervalMs} ms`,
@@ -149,7 +149,7 @@ export const syncedWhenAcknowledged = diagnostic({
     'the high watermark advanced past records that a counted replica had not synced, ' +
     'although every append must be synced (flush.messages=1, or a majority of the quorum)',
   risk: 'a high watermark advances in a log that syncs every append',
-  pledge: 'synced-first',
+  appliesWhen: 'synced-first',
   say: (c: {
     partition: string;
     node: number;
@@ -169,7 +169,7 @@ export const retentionSafe = diagnostic({
     'a replica deleted uncommitted records, or records that neither a DeleteRecords ' +
     'request nor retention allowed it to delete',
   risk: 'the log start offset advances',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; start: number; though: string }) =>
     `node ${c.node} deleted ${c.partition} below ${c.start}, although ${c.though}`,
@@ -183,7 +183,7 @@ export const compactionSafe = diagnostic({
     'compaction changed a record, or removed an uncommitted or too recent record, the ' +
     'latest value of a key, or an unexpired tombstone',
   risk: 'compaction removes a committed record',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: Compacted) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,
 });
@@ -192,7 +192,7 @@ export const compactionComplete = diagnostic({
   name: 'compaction-complete',
   sentence: 'compaction kept a record or an empty batch that it should have removed',
   risk: 'compaction keeps a record',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: Compacted) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,
 });

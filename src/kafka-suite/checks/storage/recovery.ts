@@ -16,7 +16,7 @@ import {
 import type { SeenOf } from '../../model/seen.ts';
 import type { StoredLog } from '../../model/stored/storage.ts';
 import type { Invariant, Proof, Report } from '../contract.ts';
-import { batchEvidence, seenEvidence } from '../evidence.ts';
+import { batchEvidence, eventEvidence } from '../evidence.ts';
 import { filesUnreadable, ifDamaged } from './excuses.ts';
 import {
   epochsAsWritten,
@@ -43,8 +43,8 @@ type OfReplica = SeenOf<
 /**
  * What a replica has after its process or its machine went down: `flushed-survives` and
  * `high-watermark-restarts`; after a cut as well: `recovered-as-written`, `epochs-as-written`,
- * `producers-as-written`, `transactions-as-written`; and `read-as-written` for what it reads all the
- * time. The files are read from the disks themselves.
+ * `producers-as-written`, `transactions-as-written`; and `read-as-written` for what it reads all
+ * the time. The files are read from the disks themselves.
  */
 export function recoveryInvariant(logs: ClusterLogs, report: Report): Invariant {
   const ofReplica =
@@ -128,7 +128,7 @@ function checkSurvival(
     excusedBy: ifDamaged(replica),
     partition,
     evidence: [
-      seenEvidence(seen),
+      eventEvidence(seen),
       ...(lost === undefined ? [] : [batchEvidence(node, lost, true)]),
     ],
   });
@@ -163,7 +163,7 @@ function checkKnowledge(
   const { node, partition } = replica;
   const { knowledge, topicId } = seen.observation;
   replica.forgetsUntilMs = Math.max(replica.forgetsUntilMs, knowledge.forgetsUntilMs);
-  const evidence: Proof = [seenEvidence(seen)];
+  const evidence: Proof = [eventEvidence(seen)];
   const common = { atUs: seen.atUs, partition, evidence, excusedBy: ifDamaged(replica) };
   if (batches.length > 0) {
     atRisk(epochsAsWritten);
@@ -207,7 +207,7 @@ function checkMark(
     excusedBy: ifDamaged(replica),
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -228,7 +228,7 @@ function checkRead(
     about: { partition, node, offset, found, standing: standing?.baseOffset ?? -1 },
     atUs: seen.atUs,
     partition,
-    evidence: [batchEvidence(node, standing ?? null, true), seenEvidence(seen)],
+    evidence: [batchEvidence(node, standing ?? null, true), eventEvidence(seen)],
   });
 }
 
@@ -244,6 +244,6 @@ function reportBytes(
     about: { partition, node, offset, problem },
     atUs: seen.atUs,
     partition,
-    evidence: [batchEvidence(node, own, true), batchEvidence(node, found), seenEvidence(seen)],
+    evidence: [batchEvidence(node, own, true), batchEvidence(node, found), eventEvidence(seen)],
   });
 }

@@ -17,7 +17,7 @@ import {
 import type { SeenOf } from '../../model/seen.ts';
 import type { OffsetRange, StoredBatch } from '../../model/stored/storage.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { ifDamaged } from './excuses.ts';
 import { retentionSafe } from './properties.ts';
 
@@ -68,7 +68,7 @@ export function retentionInvariant(logs: ClusterLogs, owed: Owed, report: Report
           atUs: seen.atUs,
           excusedBy: certain === null ? ifDamaged(known.replica(node)) : null,
           partition,
-          evidence: [seenEvidence(seen)],
+          evidence: [eventEvidence(seen)],
         });
       },
     },

@@ -13,10 +13,10 @@ import {
   metadataPartition,
   type PartitionLogs,
 } from '../../model/partition-logs.ts';
-import type { Seen, SeenOf } from '../../model/seen.ts';
+import type { ClusterEvent, SeenOf } from '../../model/seen.ts';
 import type { OffsetRange } from '../../model/stored/storage.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { shortfall } from '../replication/shortfall.ts';
 import { ifDamaged } from './excuses.ts';
 import { flushedIsDurable, flushesAsSet, syncedWhenAcknowledged } from './properties.ts';
@@ -84,7 +84,7 @@ function checkDurable(
     excusedBy: ifDamaged(replica),
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -101,7 +101,7 @@ function checkInterval(known: PartitionLogs, seen: SeenOf<'high-watermark'>, rep
     about: { partition, node, unsynced, flushMessages },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
   });
 }
 
@@ -121,7 +121,7 @@ function syncsEachAppend(
   nodes: readonly NodeId[],
   guarantees: Guarantees,
 ): boolean {
-  if (isPromised(syncedWhenAcknowledged.pledge, guarantees, logs.partition)) return true;
+  if (isPromised(syncedWhenAcknowledged.appliesWhen, guarantees, logs.partition)) return true;
   return nodes.every((node) => {
     const replica = logs.replicas.get(node);
     return replica?.settings?.flushMessages === 1 && highWatermark > replica.lazyEnd;
@@ -133,7 +133,7 @@ function checkSynced(
   { logs, highWatermark, leaderEpoch }: Given,
   nodes: readonly NodeId[],
   needed: number,
-  seen: Seen,
+  seen: ClusterEvent,
   report: Report,
 ): void {
   const demand = { nodes, needed, offset: highWatermark, leaderEpoch };
@@ -146,7 +146,7 @@ function checkSynced(
     about: { partition, node: seen.observation.node, highWatermark, lacking, synced },
     atUs: seen.atUs,
     partition,
-    evidence: [seenEvidence(seen)],
+    evidence: [eventEvidence(seen)],
     excusedBy,
   });
 }

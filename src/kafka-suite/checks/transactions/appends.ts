@@ -10,7 +10,7 @@ import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { ReplicaLog } from '../../model/replica-log.ts';
 import type { Handlers, SeenOf } from '../../model/seen.ts';
 import type { Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import type { Decisions } from './coordinator/decisions.ts';
 import { writesInTransaction } from './properties.ts';
 
@@ -51,7 +51,7 @@ export function transactionalAppends(
       report(writesInTransaction, {
         about: { node, partition, offset, producerId, producerEpoch, problem },
         ...{ atUs: seen.atUs, partition },
-        evidence: [seenEvidence(seen), ...(last === undefined ? [] : [seenEvidence(last)])],
+        evidence: [eventEvidence(seen), ...(last === undefined ? [] : [eventEvidence(last)])],
       });
     },
   };

@@ -1,7 +1,7 @@
 /** The checks of this subject, each with the properties that it reports. */
 
 import { type CheckDefinition, checker, invariant, watcher } from '../definition.ts';
-import { answersWhatIsKept } from '../groups/properties.ts';
+import { respondsAfterReplication } from '../groups/properties.ts';
 import { markerEpochs } from './marker-epochs.ts';
 import { offsetEffects } from './offset-effects.ts';
 import { outcomesCheck } from './outcomes.ts';
@@ -14,12 +14,14 @@ import { transactionSteps } from './transaction-steps.ts';
 import { checkTransactions } from './transactions.ts';
 import { lastStableOffsets, transactionalOffsets } from './visibility.ts';
 
-export const steps = invariant('transactions/transaction-steps', [p.transactionGoesOn], (c) =>
-  transactionSteps(c.report),
+export const steps = invariant(
+  'transactions/transaction-steps',
+  [p.legalTransactionTransitions],
+  (c) => transactionSteps(c.report),
 );
 export const responses = invariant(
   'transactions/responses',
-  [answersWhatIsKept, p.completeWhenMarked, p.stableOffsets],
+  [respondsAfterReplication, p.completesAfterMarkers, p.stableOffsets],
   (c) => transactionStatements(c.logs, c.report),
 );
 const ofProtocol = [

@@ -9,7 +9,7 @@ import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { loadedAtMarker, stagedOffsetCompacted } from './excuses.ts';
 import { offsetsTakeEffect } from './properties.ts';
 import { markerAfter } from './visibility.ts';
@@ -46,7 +46,7 @@ export function offsetEffects(logs: ClusterLogs, report: Report): Invariant {
       report(offsetsTakeEffect, {
         about: { node, group, partition, problem: 'did not take effect' },
         ...{ atUs: seen.atUs, partition: coordinator },
-        evidence: [seenEvidence(staged), seenEvidence(seen)],
+        evidence: [eventEvidence(staged), eventEvidence(seen)],
       });
     }
   };
@@ -61,7 +61,7 @@ export function offsetEffects(logs: ClusterLogs, report: Report): Invariant {
     report(offsetsTakeEffect, {
       about: { node, group, partition, problem: 'replaced an offset that was written after it' },
       ...{ atUs: seen.atUs, partition: coordinator },
-      evidence: [seenEvidence(before), seenEvidence(seen)],
+      evidence: [eventEvidence(before), eventEvidence(seen)],
     });
   };
   return {

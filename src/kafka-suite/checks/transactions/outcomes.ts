@@ -10,7 +10,7 @@ import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { KafkaEvents } from '../../model/events.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { CheckContext } from '../definition.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { oneOutcome } from './properties.ts';
 
 export function outcomesCheck({ report }: CheckContext): EventHandlers<KafkaEvents> {
@@ -45,7 +45,7 @@ export function outcomesCheck({ report }: CheckContext): EventHandlers<KafkaEven
         about: { partition, producerId, committedAt, abortedAt: offset },
         atUs: seen.atUs,
         partition,
-        evidence: [seenEvidence(commit), seenEvidence(seen)],
+        evidence: [eventEvidence(commit), eventEvidence(seen)],
       });
     },
   };

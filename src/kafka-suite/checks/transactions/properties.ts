@@ -9,7 +9,7 @@ export const abortedRead = guarantee({
   name: 'aborted-read',
   sentence: 'a consumer read a value from an aborted transaction (G1a)',
   risk: 'a transaction with records is aborted',
-  pledge: 'committed-records-only',
+  appliesWhen: 'committed-records-only',
   say: (c: OfValue) =>
     `value ${c.value} was read at offset ${c.offset} of ${c.partition}, although its ` +
     `transaction (${c.transaction}) was aborted`,
@@ -22,7 +22,7 @@ export const precommittedRead = guarantee({
     'a consumer read a value before the commit of its transaction was requested (includes ' +
     'G1c cycles)',
   risk: 'a record of an open transaction is replicated',
-  pledge: 'committed-records-only',
+  appliesWhen: 'committed-records-only',
   say: (c: OfValue) =>
     `value ${c.value} was read at offset ${c.offset} of ${c.partition}, while its transaction ` +
     `(${c.transaction}) was open`,
@@ -32,7 +32,7 @@ export const tornTransaction = guarantee({
   name: 'torn-transaction',
   sentence: "only some of a transaction's records were read",
   risk: 'a transaction with records in several partitions ends',
-  pledge: 'committed-records-only',
+  appliesWhen: 'committed-records-only',
   follows: fromLoss,
   say: (c: { transaction: string; read: number; missing: number }) =>
     `in transaction ${c.transaction}, value ${c.read} was read but value ${c.missing} never was`,
@@ -42,7 +42,7 @@ export const oneOutcome = guarantee({
   name: 'transaction-has-one-outcome',
   sentence: 'a partition stored both a COMMIT and an ABORT marker for one transaction',
   risk: 'a partition stores a marker',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: [...fromLoss, 'torn-transaction'],
   spansScopes: true,
   say: (c: { partition: string; producerId: number; committedAt: number; abortedAt: number }) =>
@@ -54,7 +54,7 @@ export const writeCycle = guarantee({
   sentence:
     "a transaction's records precede those of a transaction that ended before it began (G0)",
   risk: 'two transactions write to one partition, one after the other',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; first: number; second: number; offset: number; later: number }) =>
     `value ${c.second} is at offset ${c.offset} of ${c.partition}, before value ${c.first} ` +
@@ -65,7 +65,7 @@ export const exactlyOnce = guarantee({
   name: 'exactly-once',
   sentence: 'an input record of a transactional pipeline has several results, or none',
   risk: 'a transaction with results fails, or a partition changes owner',
-  pledge: 'results-once',
+  appliesWhen: 'results-once',
   follows: fromLoss,
   say: (c: { group: string; partition: string; offset: number; results: number }) =>
     `offset ${c.offset} of ${c.partition} has ${c.results} results from group ${c.group}`,
@@ -76,7 +76,7 @@ export const lastStableOffsetProgresses = guarantee({
   dependsOn: 'time',
   sentence: 'after healing, a hanging transaction blocked read_committed consumers',
   risk: 'a transaction is not ended by its producer',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   say: (c: { partition: string; stable: number; end: number }) =>
     `read_committed consumers cannot read past offset ${c.stable} of ${c.partition}, which ` +
     `ends at ${c.end}`,
@@ -91,25 +91,25 @@ export const stableOffsets = diagnostic({
     `transaction was committing ${c.offset}`,
 });
 
-export const transactionGoesOn = diagnostic({
-  name: 'transaction-goes-on',
+export const legalTransactionTransitions = diagnostic({
+  name: 'legal-transaction-transitions',
   headline: 'A transaction makes an illegal state transition',
   sentence:
     'a transactional id made an illegal state transition, lost a partition before its ' +
     'markers were written, or had its epoch decrease',
   risk: 'a coordinator loads a transactional id',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: (c: { transactionalId: string; before: string; now: string }) =>
     `${c.transactionalId} went from ${c.before} to ${c.now}`,
 });
 
-export const completeWhenMarked = diagnostic({
-  name: 'complete-when-marked',
+export const completesAfterMarkers = diagnostic({
+  name: 'completes-after-markers',
   headline: 'A transaction ends without its marker',
   sentence: 'a coordinator completed a transaction before every partition had a replicated marker',
   risk: 'a transaction with partitions is completed',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: (c: { transactionalId: string; partition: string; producer: string }) =>
     `${c.transactionalId} is complete, but ${c.partition} has no marker for producer ` +
@@ -123,7 +123,7 @@ export const changeHasCause = diagnostic({
     'a coordinator opened, ended or fenced a transaction without a matching request, or gave it ' +
     'the wrong epoch',
   risk: 'the state of a transactional id changes',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: (c: { transactionalId: string; before: string; now: string; problem: string }) =>
     `${c.transactionalId} went from ${c.before} to ${c.now}, but ${c.problem}`,
@@ -145,7 +145,7 @@ export const timesOutOnTime = diagnostic({
     'a coordinator aborted a transaction before its timeout, or left it open for more than a ' +
     'cleanup interval after it',
   risk: 'a transaction times out',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: (c: OffSchedule) =>
     c.is === 'early'
@@ -161,7 +161,7 @@ export const expiresOnTime = diagnostic({
     'a coordinator forgot a transactional id before `transactional.id.expiration.ms`, or kept it ' +
     'for more than a cleanup interval after that',
   risk: 'a transactional id expires',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: (c: OffSchedule) =>
     c.is === 'early'
@@ -191,7 +191,7 @@ export const successIsTrue = diagnostic({
     'a coordinator accepted a request of a fenced producer, or returned success before the ' +
     "request's effect was replicated",
   risk: 'a request to a transaction coordinator succeeds',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: formatResponse,
 });
@@ -203,7 +203,7 @@ export const errorHasCause = diagnostic({
     'a transactional producer was fenced or got an error that the state of its transaction does ' +
     'not explain',
   risk: 'a request of a transactional producer is rejected',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: formatResponse,
 });
@@ -238,7 +238,7 @@ export const writesInTransaction = diagnostic({
     'a leader appended records of a fenced or ended transaction, or a marker that ends a later ' +
     'transaction',
   risk: 'a leader appends a transactional batch or a marker',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: {
     node: number;
@@ -257,7 +257,7 @@ export const lsoAdvances = diagnostic({
   headline: 'The last stable offset stays behind',
   sentence: 'a broker returned a last stable offset below the oldest undecided transaction',
   risk: 'a fetch returns a last stable offset below the high watermark',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLoss,
   say: (c: { node: number; partition: string; lastStableOffset: number; expected: number }) =>
     `node ${c.node} returned ${c.lastStableOffset} as the last stable offset of ${c.partition}, ` +
@@ -269,7 +269,7 @@ export const offsetsWithCommit = diagnostic({
   headline: 'Offsets take effect without their transaction',
   sentence: 'an offset took effect although its transaction was open or aborted',
   risk: 'an offset that was sent in a transaction takes effect',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLostLog,
   say: (c: { group: string; partition: string; offset: number; outcome: string }) =>
     `offset ${c.offset} of ${c.partition} took effect for group ${c.group}, although its ` +
@@ -282,7 +282,7 @@ export const preparedCompletes = guarantee({
   headline: 'A decided transaction never completes',
   sentence: 'after healing, a transaction stayed in PrepareCommit or PrepareAbort',
   risk: 'a transactional id exists at the end of a trial',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   say: (c: { transactionalId: string; status: string; ms: number }) =>
     `${c.transactionalId} is still in ${c.status} after ${c.ms} ms on a healthy cluster`,
 });
@@ -315,7 +315,7 @@ export const stateIsKept = diagnostic({
     'a coordinator stored, loaded or described a transactional id with a wrong timeout, time, ' +
     'epoch or set of partitions',
   risk: 'the state of a transactional id is changed, loaded or described',
-  pledge: 'committed-stays',
+  appliesWhen: 'committed-stays',
   follows: fromLostLog,
   say: (c: {
     transactionalId: string;
@@ -333,7 +333,7 @@ export const offsetsTakeEffect = diagnostic({
   headline: 'An offset of a committed transaction is lost or out of order',
   sentence: 'an offset of a committed transaction did not take effect, or replaced a later offset',
   risk: 'a transaction with offsets commits',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLostLog,
   say: (c: { node: number; group: string; partition: string; problem: string }) =>
     `on node ${c.node}, the offset of ${c.partition} that a transaction committed for group ` +

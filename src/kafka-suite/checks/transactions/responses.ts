@@ -12,12 +12,12 @@ import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { type Evidence, seenEvidence } from '../evidence.ts';
-import { answersWhatIsKept } from '../groups/properties.ts';
+import { type Evidence, eventEvidence } from '../evidence.ts';
+import { respondsAfterReplication } from '../groups/properties.ts';
 import { type Statement, statementEvidence } from '../requests.ts';
 import { DeletedTopics } from './deleted-topics.ts';
 import { markerTopicDeleted } from './excuses.ts';
-import { completeWhenMarked, stableOffsets } from './properties.ts';
+import { completesAfterMarkers, stableOffsets } from './properties.ts';
 
 export const transactionStatements = (logs: ClusterLogs, report: Report): Invariant[] => [
   markers(logs, report),
@@ -31,8 +31,8 @@ interface Marked {
 }
 
 /**
- * Nobody writes a marker again that was acknowledged (`answers-what-is-kept`), or whose transaction
- * is complete (`complete-when-marked`).
+ * Nobody writes a marker again that was acknowledged (`responds-after-replication`), or whose
+ * transaction is complete (`completes-after-markers`).
  */
 function markers(logs: ClusterLogs, report: Report): Invariant {
   const partitions = new Map<string, Marked>();
@@ -75,13 +75,13 @@ function markers(logs: ClusterLogs, report: Report): Invariant {
         checkComplete(before, seen, isMarked, wasAbsent, report);
       },
     },
-    statements: {
+    onResponse: {
       WriteTxnMarkers(said) {
         for (const { partition, producer } of acknowledged(said)) {
-          atRisk(answersWhatIsKept, { partition });
+          atRisk(respondsAfterReplication, { partition });
           if (isMarked(partition, producer)) continue; // holds
           const what = `the marker of producer ${producer} in ${partition}`;
-          report(answersWhatIsKept, {
+          report(respondsAfterReplication, {
             about: { node: said.node, api: 'WriteTxnMarkers', what },
             atUs: said.atUs,
             partition,
@@ -112,14 +112,14 @@ function checkComplete(
   if (seen.observation.leaderEpoch < leaderEpoch) return noCase;
   const producer = `${producerId}/${producerEpoch}`;
   for (const partition of partitions) {
-    atRisk(completeWhenMarked, { partition: coordinator });
+    atRisk(completesAfterMarkers, { partition: coordinator });
     if (isMarked(partition, producer)) continue; // holds
-    report(completeWhenMarked, {
+    report(completesAfterMarkers, {
       about: { transactionalId, partition, producer },
       atUs: seen.atUs,
       partition: coordinator,
       excusedBy: wasAbsent(partition) ? markerTopicDeleted : null,
-      evidence: [seenEvidence(prepared), seenEvidence(seen)],
+      evidence: [eventEvidence(prepared), eventEvidence(seen)],
     });
   }
 }
@@ -177,11 +177,11 @@ function stagedOffsets(report: Report): Invariant {
           about: { group, partition, told: staged.told.offset, offset },
           atUs: seen.atUs,
           partition: null,
-          evidence: [staged.told.by, seenEvidence(staged.seen), seenEvidence(seen)],
+          evidence: [staged.told.by, eventEvidence(staged.seen), eventEvidence(seen)],
         });
       },
     },
-    statements: {
+    onResponse: {
       OffsetFetch(said) {
         if (!said.request.requireStable || all.size === 0) return noCase;
         for (const { code, ...says } of offsetsIn(said)) {

@@ -7,13 +7,13 @@ import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { TransactionObservation } from '../../../kafka/observation.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
-import { transactionGoesOn } from './properties.ts';
+import { eventEvidence } from '../evidence.ts';
+import { legalTransactionTransitions } from './properties.ts';
 
 /**
- * `transaction-goes-on`: each state of a transactional id follows from the one before, also from
- * one coordinator to the next (KIP-98). An id has one change under way at a time, so that who loads
- * it finds the last one that was told, or the next.
+ * `legal-transaction-transitions`: each state of a transactional id follows from the one before,
+ * also from one coordinator to the next (KIP-98). An id has one change under way at a time, so that
+ * who loads it finds the last one that was told, or the next.
  */
 export function transactionSteps(report: Report): Invariant {
   const newest = new Map<string, SeenOf<'transaction'>>();
@@ -26,9 +26,10 @@ export function transactionSteps(report: Report): Invariant {
         if (leaderEpoch < (before?.observation.leaderEpoch ?? -1)) return noCase;
         newest.set(transactionalId, seen);
         if (before === undefined) return noCase;
-        if (before.observation.leaderEpoch < leaderEpoch) atRisk(transactionGoesOn, { partition });
+        if (before.observation.leaderEpoch < leaderEpoch)
+          atRisk(legalTransactionTransitions, { partition });
         if (follows(before.observation, seen.observation)) return holds;
-        report(transactionGoesOn, {
+        report(legalTransactionTransitions, {
           about: {
             transactionalId,
             before: inWords(before.observation),
@@ -36,7 +37,7 @@ export function transactionSteps(report: Report): Invariant {
           },
           atUs: seen.atUs,
           partition,
-          evidence: [seenEvidence(before), seenEvidence(seen)],
+          evidence: [eventEvidence(before), eventEvidence(seen)],
         });
       },
     },

@@ -12,7 +12,7 @@ import type { Place } from '../../model/version-order.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { topicDeleted } from '../delivery/excuses.ts';
 import { whyUnread } from '../delivery/removals.ts';
-import { type Evidence, placeEvidence, seenEvidence, sendEvidence } from '../evidence.ts';
+import { type Evidence, eventEvidence, placeEvidence, sendEvidence } from '../evidence.ts';
 import {
   abortedRead,
   lastStableOffsetProgresses,
@@ -44,7 +44,7 @@ function placeOf({ places }: Transaction): RiskPlace {
 }
 
 const markersOf = (transaction: Transaction, { markers }: Case): Evidence[] =>
-  markers?.of(transaction).map(seenEvidence) ?? [];
+  markers?.of(transaction).map(eventEvidence) ?? [];
 
 function checkReads(transaction: Transaction, given: Case, report: Report): void {
   const { history, order } = given;

@@ -9,7 +9,7 @@ import { holds, noCase } from '../../../harness/check/exit.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
 import type { BatchFact, ReplicaLog } from '../../model/replica-log.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { seenEvidence } from '../evidence.ts';
+import { eventEvidence } from '../evidence.ts';
 import { statementEvidence } from '../requests.ts';
 import { markerCompacted } from './excuses.ts';
 import { lsoAdvances, offsetsWithCommit } from './properties.ts';
@@ -69,7 +69,7 @@ export function transactionalOffsets(logs: ClusterLogs, report: Report): Invaria
         const outcome = marker === null ? 'open' : 'aborted';
         report(offsetsWithCommit, {
           ...{ about: { group, partition, offset, outcome }, atUs: seen.atUs },
-          ...{ partition: coordinator, evidence: [seenEvidence(seen)] },
+          ...{ partition: coordinator, evidence: [eventEvidence(seen)] },
         });
       },
     },

@@ -26,7 +26,7 @@ import { selectionProblems } from './group-problems.ts';
 /** Each is compared with all that was sent to its partition. */
 const mostLookUps = 200;
 /** As many as a plan may hold, less those of a script. */
-const mostDrawn = 9_000;
+const mostGenerated = 9_000;
 
 /** `activities`: those of a plan, or a scenario's script. */
 export function activityProblems(
@@ -186,14 +186,14 @@ function countProblems(
   return problems;
 }
 
-/** What a seed may draw is bounded before it is drawn. */
-export function drawnActivityProblems({ activities, phases }: ClusterScenario): string[] {
+/** What a seed may generate is bounded before it is generated. */
+export function generatedActivityProblems({ activities, phases }: ClusterScenario): string[] {
   if (activities.random === undefined) return [];
   const { everyMs } = activities.random;
-  const bound = Math.ceil((2 * phases.chaosMs) / mostDrawn);
+  const bound = Math.ceil((2 * phases.chaosMs) / mostGenerated);
   if (everyMs >= bound) return [];
   return [
-    `activities.random.everyMs: ${everyMs} may generate more than ${mostDrawn} activities ` +
+    `activities.random.everyMs: ${everyMs} may generate more than ${mostGenerated} activities ` +
       `in chaosMs ${phases.chaosMs}: use at least ${bound}`,
   ];
 }

@@ -1,6 +1,6 @@
 /** Faults on the SASL credentials of a service. */
 import type { MachineProfile, Topology } from '../../../harness/faults/topology.ts';
-import type { Roster } from '../../model/roster.ts';
+import type { ClusterTopology } from '../../model/topology.ts';
 import { kafkaKind } from '../kind.ts';
 
 const common = {
@@ -9,7 +9,7 @@ const common = {
   fields: {},
   notGenerated: 'only a service that uses SASL has credentials',
   unsupported: (_: unknown, { name, role }: MachineProfile, topology: Topology): string | null =>
-    role === 'service' && !(topology as Roster).dependencies?.has(name)
+    role === 'service' && !(topology as ClusterTopology).dependencies?.has(name)
       ? null
       : `${name} does not authenticate: target one of the scenario's machines`,
   messages: { sessionsExpired: 'closed % expired sessions', loginsRejected: 'rejected % logins' },

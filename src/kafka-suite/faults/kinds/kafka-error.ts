@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { errorCode, errorName } from '../../../kafka/protocol/errors.ts';
 import { topicOf } from '../../model/incarnations.ts';
-import type { Roster } from '../../model/roster.ts';
+import type { ClusterTopology } from '../../model/topology.ts';
 import { apiName, wordsByApi } from '../fields.ts';
 import { apisWithPartitions, failFetched, failRequest } from '../kafka-errors.ts';
 import { kafkaKind } from '../kind.ts';
@@ -47,11 +47,11 @@ export const kafkaError = kafkaKind({
     requests: z.int().min(1).max(1_000).default(1),
   },
   generate(random) {
-    const [api, error] = drawOne(transient, random);
-    return { api, error, requests: 1 + random.int(drawOne([1, 3, 10], random)) };
+    const [api, error] = pickOne(transient, random);
+    return { api, error, requests: 1 + random.int(pickOne([1, 3, 10], random)) };
   },
   unsupported(fault, machine, topology) {
-    if (machine.role !== 'service' || (topology as Roster).dependencies?.has(machine.name))
+    if (machine.role !== 'service' || (topology as ClusterTopology).dependencies?.has(machine.name))
       return `${machine.name} is not a service: target the one that sends the requests`;
     const hasPartitions =
       apisWithPartitions.includes(fault.api) ||

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { whyNotLate } from '../../config/guarantees.ts';
 import { apiName, askedEverywhere, wordsByApi } from '../fields.ts';
 import { kafkaKind } from '../kind.ts';
@@ -20,8 +20,8 @@ export const lateRequest = kafkaKind({
   },
   beyond: ({ api }, guarantees) => whyNotLate(guarantees, api),
   generate: (random) => ({
-    api: drawOne(askedEverywhere, random),
-    requests: drawOne([1, 1, 2, 5], random),
+    api: pickOne(askedEverywhere, random),
+    requests: pickOne([1, 1, 2, 5], random),
     hangsUp: random.int(2) === 0,
   }),
   unsupported: withoutApi,

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { counterparts } from '../../../harness/faults/controls/link-sets.ts';
 import type { ActiveFault } from '../../../harness/faults/kind.ts';
 import type { MachineProfile } from '../../../harness/faults/topology.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import type { AnswerLoss } from '../../../sim/node.ts';
-import type { ClusterFaultContext } from '../arena.ts';
+import type { ClusterFaultContext } from '../context.ts';
 import { apiName, wordsByApi } from '../fields.ts';
 import { kafkaKind } from '../kind.ts';
 import { type Catcher, catchRequestsOf, machineOfPeer, unanswered } from '../requests.ts';
@@ -21,7 +21,8 @@ interface Selection {
   readonly to: (typeof recipients)[number];
 }
 
-const common = {
+export const lostResponse = kafkaKind({
+  name: 'lost-response',
   description:
     'drops the next `responses` responses after the request was handled, and resets the connection. ' +
     'A node loses those that it sends `to` `nodes`, `clients` or `everybody`. A client or service ' +
@@ -38,34 +39,17 @@ const common = {
     answersLost: 'lost % responses, and reset their connections',
     ...wordsByApi((name) => `lost % ${name} responses`),
   },
-} as const;
-
-export const lostResponse = kafkaKind({
-  ...common,
-  name: 'lost-response',
   fields: { api, responses: count, to },
   generate,
   inject: ({ fault, machine, context }) => lose(fault, fault.responses, machine.name, context),
-});
-
-/** The former name, with the field `answers`. */
-export const lostAnswer = kafkaKind({
-  ...common,
-  name: 'lost-answer',
-  fields: { api, answers: count, to },
-  generate(random, aimedAt) {
-    const { responses, to } = generate(random, aimedAt);
-    return { answers: responses, to };
-  },
-  inject: ({ fault, machine, context }) => lose(fault, fault.answers, machine.name, context),
 });
 
 function generate(
   random: RandomStream,
   aimedAt?: string,
 ): { responses: number; to: Selection['to'] } {
-  const responses = 1 + random.int(drawOne([1, 5, 30], random));
-  const to = drawOne(recipients, random);
+  const responses = 1 + random.int(pickOne([1, 5, 30], random));
+  const to = pickOne(recipients, random);
   // The API already determines who sends the request.
   return { responses, to: aimedAt === undefined ? to : 'everybody' };
 }

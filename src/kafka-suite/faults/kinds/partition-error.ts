@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { Request } from '../../../kafka/rpc/contract.ts';
 import { withEnds } from '../../../kafka/rpc/request.ts';
 import { kafkaKind } from '../kind.ts';
@@ -24,7 +24,7 @@ export const partitionError = kafkaKind({
     requests: z.int().min(1).max(1_000).default(1),
     nth: z.int().min(1).max(1_000).default(1),
   },
-  generate: (random) => ({ requests: drawOne([1, 1, 2, 5], random), nth: 1 + random.int(12) }),
+  generate: (random) => ({ requests: pickOne([1, 1, 2, 5], random), nth: 1 + random.int(12) }),
   selects,
   unsupported: (fault, machine) =>
     machine.role === 'internal'

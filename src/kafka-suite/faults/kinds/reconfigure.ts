@@ -1,4 +1,4 @@
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { shutDown, shutDownWords } from '../../../harness/faults/controls/shut-down.ts';
 import { isNode } from '../../../harness/faults/topology.ts';
 import type { RandomStream } from '../../../host/random.ts';
@@ -6,7 +6,7 @@ import { changeableSchema, type SettingsOverrides } from '../../config/settings.
 import { kafkaKind } from '../kind.ts';
 
 /**
- * What is drawn: settings that promise nothing, and that no other setting has to go with. Fetch
+ * What is generated: settings that promise nothing, and that no other setting has to go with. Fetch
  * sizes are not among them: a small one on a slow network replicates more slowly than producers
  * send, and no replica that is behind would catch up.
  */
@@ -36,7 +36,7 @@ export const reconfigure = kafkaKind({
   story: '% restarts|restart with different settings',
   harm: 'ends-process',
   fields: { settings: changeableSchema.prefault({}) },
-  generate: (random) => ({ settings: drawSettings(random) }),
+  generate: (random) => ({ settings: generateSettings(random) }),
   unsupported: (_, machine) =>
     isNode(machine) ? null : `${machine.name} has no broker settings: use restart`,
   inject({ fault: { settings }, machine, context }) {
@@ -47,7 +47,7 @@ export const reconfigure = kafkaKind({
   messages: shutDownWords,
 });
 
-function drawSettings(random: RandomStream): SettingsOverrides {
-  const changed = Array.from({ length: 1 + random.int(mostChanged) }, () => drawOne(names, random));
-  return Object.fromEntries(changed.map((name) => [name, drawOne<number>(choices[name], random)]));
+function generateSettings(random: RandomStream): SettingsOverrides {
+  const changed = Array.from({ length: 1 + random.int(mostChanged) }, () => pickOne(names, random));
+  return Object.fromEntries(changed.map((name) => [name, pickOne<number>(choices[name], random)]));
 }

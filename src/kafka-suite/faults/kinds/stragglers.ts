@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { msToMicros } from '../../../base/time.ts';
 import { whyNotLate } from '../../config/guarantees.ts';
 import { apiName, askedEverywhere, wordsByApi } from '../fields.ts';
@@ -24,9 +24,9 @@ export const stragglers = kafkaKind({
   },
   beyond: ({ api }, guarantees) => whyNotLate(guarantees, api),
   generate: (random) => ({
-    api: drawOne(askedEverywhere, random),
-    oneIn: drawOne([2, 3, 5], random),
-    lateMs: drawOne([400, 2_000], random),
+    api: pickOne(askedEverywhere, random),
+    oneIn: pickOne([2, 3, 5], random),
+    lateMs: pickOne([400, 2_000], random),
   }),
   unsupported: withoutApi,
   inject({ fault: { api, lateMs, oneIn }, machine, context }) {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { throttled } from '../../../kafka/security/quota/limiter.ts';
 import { kafkaKind } from '../kind.ts';
 import { catchRequestsOf, machineOfPeer } from '../requests.ts';
@@ -12,7 +12,7 @@ export const throttle = kafkaKind({
   harm: 'nothing',
   onClients: 'own',
   fields: { throttleMs: z.int().min(1).max(600_000).default(500) },
-  generate: (random) => ({ throttleMs: drawOne([50, 500, 2_000], random) }),
+  generate: (random) => ({ throttleMs: pickOne([50, 500, 2_000], random) }),
   unsupported: (_, { name, role }) =>
     role === 'internal'
       ? `${name} is a dedicated controller and serves no clients: target a broker`

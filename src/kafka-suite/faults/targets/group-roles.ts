@@ -1,9 +1,9 @@
 /** Roles in a consumer group, and who coordinates groups and transactions. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { partitionOfKey } from '../../../kafka/coordinator/partition-of-key.ts';
 import { offsetsTopic, transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import type { ClusterView } from '../../model/cluster-view.ts';
-import type { Roster } from '../../model/roster.ts';
+import type { ClusterTopology } from '../../model/topology.ts';
 import type { Stage, TargetKind } from './target.ts';
 
 const ofTransactions = 'transaction coordinator of ';
@@ -12,7 +12,7 @@ function groupTarget(
   role: string,
   kind: Pick<TargetKind, 'means' | 'many'> & {
     resolve(group: string, stage: Stage): readonly string[];
-    candidates(group: string, roster: Roster): readonly string[];
+    candidates(group: string, topology: ClusterTopology): readonly string[];
   },
 ): TargetKind {
   const prefix = `${role} of `;
@@ -21,25 +21,25 @@ function groupTarget(
     means: kind.means,
     many: kind.many,
     match: (text) => (text.startsWith(prefix) ? text.slice(prefix.length) : null),
-    names: ({ roster }) => [...roster.groups.keys()],
+    names: ({ topology }) => [...topology.groups.keys()],
     resolve: kind.resolve,
     candidates: kind.candidates,
-    draw({ roster }, random) {
-      const names = [...roster.groups.keys()];
+    generate({ topology }, random) {
+      const names = [...topology.groups.keys()];
       return names.length === 0 ? null : `${prefix}${names[random.int(names.length)]}`;
     },
   };
 }
 
-const machinesOf = (group: string, { groups }: Roster): readonly string[] =>
+const machinesOf = (group: string, { groups }: ClusterTopology): readonly string[] =>
   groups.get(group) ?? [];
 
 export const coordinatorOf = groupTarget('coordinator', {
   means: 'the coordinator of a built-in consumer group',
   many: false,
-  resolve(group, { roster, view }) {
+  resolve(group, { topology, view }) {
     const leader = view.partitions.get(coordinatorPartition(group, view))?.leader ?? -1;
-    return leader < 0 ? [] : [roster.machineOf(leader)];
+    return leader < 0 ? [] : [topology.machineOf(leader)];
   },
   candidates: (_, { brokers }) => brokers,
 });
@@ -50,27 +50,27 @@ export const transactionCoordinatorOf: TargetKind = {
   means: 'the coordinator of the transactional id that equals the client name',
   many: false,
   match: (text) => (text.startsWith(ofTransactions) ? text.slice(ofTransactions.length) : null),
-  names: ({ roster }) => roster.clients,
-  resolve(client, { roster, view }) {
+  names: ({ topology }) => topology.clients,
+  resolve(client, { topology, view }) {
     const leader = view.partitions.get(transactionPartition(client, view))?.leader ?? -1;
-    return leader < 0 ? [] : [roster.machineOf(leader)];
+    return leader < 0 ? [] : [topology.machineOf(leader)];
   },
   candidates: (_, { brokers }) => brokers,
-  draw: ({ roster: { transactional } }, random) =>
-    transactional.length === 0 ? null : `${ofTransactions}${drawOne(transactional, random)}`,
+  generate: ({ topology: { transactional } }, random) =>
+    transactional.length === 0 ? null : `${ofTransactions}${pickOne(transactional, random)}`,
 };
 
 export const memberOf = groupTarget('a member', {
   means: 'the last member of a built-in consumer group',
   many: false,
-  resolve: (group, { roster }) => machinesOf(group, roster).slice(-1),
+  resolve: (group, { topology }) => machinesOf(group, topology).slice(-1),
   candidates: machinesOf,
 });
 
 export const everyMemberOf = groupTarget('every member', {
   means: 'all members of a built-in consumer group',
   many: true,
-  resolve: (group, { roster }) => machinesOf(group, roster),
+  resolve: (group, { topology }) => machinesOf(group, topology),
   candidates: machinesOf,
 });
 

@@ -5,17 +5,17 @@ import type { Stage, TargetKind } from './target.ts';
 export const allBrokers = plainTarget<Stage>('all brokers', {
   means: 'every broker',
   many: true,
-  resolve: ({ roster }) => roster.brokers,
-  candidates: (roster) => roster.brokers,
-  drawn: true,
+  resolve: ({ topology }) => topology.brokers,
+  candidates: (topology) => topology.brokers,
+  generated: true,
 });
 
 export const allNodes = plainTarget<Stage>('all nodes', {
   means: 'every broker and controller',
   many: true,
-  resolve: ({ roster }) => roster.nodes,
-  candidates: (roster) => roster.nodes,
-  drawn: true,
+  resolve: ({ topology }) => topology.nodes,
+  candidates: (topology) => topology.nodes,
+  generated: true,
 });
 
 const prefix = 'rack ';
@@ -25,11 +25,11 @@ export const rack: TargetKind = {
   means: 'the brokers of the rack',
   many: true,
   match: (text) => (text.startsWith(prefix) ? text.slice(prefix.length) : null),
-  names: ({ roster }) => [...roster.racks.keys()],
-  resolve: (name, { roster }) => roster.racks.get(name) ?? [],
-  candidates: (name, roster) => roster.racks.get(name) ?? [],
-  draw({ roster }, random) {
-    const names = [...roster.racks.keys()];
+  names: ({ topology }) => [...topology.racks.keys()],
+  resolve: (name, { topology }) => topology.racks.get(name) ?? [],
+  candidates: (name, topology) => topology.racks.get(name) ?? [],
+  generate({ topology }, random) {
+    const names = [...topology.racks.keys()];
     return names.length === 0 ? null : `${prefix}${names[random.int(names.length)]}`;
   },
 };

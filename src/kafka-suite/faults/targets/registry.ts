@@ -3,8 +3,8 @@
 import { anyOwn, everyOwn } from '../../../harness/faults/targets/own.ts';
 import {
   client,
-  lastStruck,
   node,
+  previousTarget,
   whoAsked,
   whoWasSeen,
 } from '../../../harness/faults/targets/single.ts';
@@ -32,7 +32,7 @@ export const targetKinds: readonly TargetKind[] = [
   everyMemberOf,
   anyOwn,
   everyOwn,
-  lastStruck,
+  previousTarget,
   whoWasSeen,
   whoAsked,
 ];

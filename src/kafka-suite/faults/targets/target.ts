@@ -4,15 +4,15 @@ import type { NodeId } from '../../../base/ids.ts';
 import type { BaseCast, BaseStage, BaseTarget } from '../../../harness/faults/targets/target.ts';
 import { plainTarget } from '../../../harness/faults/targets/target.ts';
 import type { ClusterView } from '../../model/cluster-view.ts';
-import type { Roster } from '../../model/roster.ts';
+import type { ClusterTopology } from '../../model/topology.ts';
 
 export interface Stage extends BaseStage {
-  readonly roster: Roster;
+  readonly topology: ClusterTopology;
   readonly view: ClusterView;
 }
 
 export interface Cast extends BaseCast {
-  readonly roster: Roster;
+  readonly topology: ClusterTopology;
   /** Names of all partitions of the scenario's topics. */
   readonly partitions: readonly string[];
 }
@@ -34,13 +34,13 @@ export function partitionTarget(
     many: false,
     match: (text) => (text.startsWith(prefix) ? text.slice(prefix.length) : null),
     names: ({ partitions }) => partitions,
-    resolve(partition, { roster, view }) {
+    resolve(partition, { topology, view }) {
       const state = view.partitions.get(partition);
       const node = state === undefined ? undefined : kind.nodes(state).find((id) => id >= 0);
-      return node === undefined ? [] : [roster.machineOf(node)];
+      return node === undefined ? [] : [topology.machineOf(node)];
     },
-    candidates: (_, roster) => roster.brokers,
-    draw: ({ partitions }, random) =>
+    candidates: (_, topology) => topology.brokers,
+    generate: ({ partitions }, random) =>
       partitions.length === 0 ? null : `${prefix}${partitions[random.int(partitions.length)]}`,
   };
 }
@@ -48,7 +48,8 @@ export function partitionTarget(
 export const controller = plainTarget<Stage>('controller', {
   means: 'the active controller',
   many: false,
-  resolve: ({ view, roster }) => (view.controller < 0 ? [] : [roster.machineOf(view.controller)]),
-  candidates: (roster) => [...roster.voters, ...(roster.spareControllers ?? [])],
-  drawn: true,
+  resolve: ({ view, topology }) =>
+    view.controller < 0 ? [] : [topology.machineOf(view.controller)],
+  candidates: (topology) => [...topology.voters, ...(topology.spareControllers ?? [])],
+  generated: true,
 });

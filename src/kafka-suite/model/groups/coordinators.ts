@@ -3,7 +3,7 @@
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import { offsetsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { Reigns } from '../reigns.ts';
-import { isOf, type Seen } from '../seen.ts';
+import { type ClusterEvent, isOf } from '../seen.ts';
 
 export class Coordinators {
   /** By the coordinators' partition. */
@@ -11,7 +11,7 @@ export class Coordinators {
   /** By node and partition, the newest leader epoch that the node has applied. */
   readonly #epochs = new Map<string, number>();
 
-  observe(seen: Seen): void {
+  observe(seen: ClusterEvent): void {
     this.#reigns.lives(seen);
     if (isOf(seen, 'partition-committed')) {
       const { leaderEpoch, node, partition } = seen.observation;

@@ -2,7 +2,7 @@
 import { getOrCreate } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import { topicOf } from '../incarnations.ts';
-import { type Handlers, isOf, type Seen, type SeenOf } from '../seen.ts';
+import { type ClusterEvent, type Handlers, isOf, type SeenOf } from '../seen.ts';
 import { Coordinators } from './coordinators.ts';
 import { GroupLog, type KeptKind, type SeenKept } from './group-log.ts';
 
@@ -17,7 +17,7 @@ const kept: ReadonlySet<string> = new Set<KeptKind>([
 ]);
 
 /** Whether it tells of a record of a group. */
-export function isKept(seen: Seen): seen is SeenKept {
+export function isKept(seen: ClusterEvent): seen is SeenKept {
   return kept.has(seen.observation.kind);
 }
 
@@ -69,10 +69,10 @@ export class GroupLogs {
       'partition-committed',
       'snapshot-loaded',
       ...kept,
-    ].map((kind) => [kind, (seen: Seen) => this.#take(seen)]),
+    ].map((kind) => [kind, (seen: ClusterEvent) => this.#take(seen)]),
   );
 
-  #take(seen: Seen): void {
+  #take(seen: ClusterEvent): void {
     this.coordinators.observe(seen);
     if (isOf(seen, 'groups-loaded')) for (const watch of this.#watches) watch.loaded?.(this, seen);
     if (isOf(seen, 'topic-committed') && seen.observation.deleted) {

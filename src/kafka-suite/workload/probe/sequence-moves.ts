@@ -1,5 +1,5 @@
 /** Chooses the epoch and sequence numbers of a probe's next batch in one partition. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 
 export interface Numbering {
@@ -39,11 +39,11 @@ export class SequenceMoves {
     const last = this.#accepted.at(-1);
     // An unknown producer may start anywhere, which is the only way to reach the wraparound.
     if (last === undefined)
-      return { epoch: 1, first: drawOne([0, 7, sequences - 4], random), count };
+      return { epoch: 1, first: pickOne([0, 7, sequences - 4], random), count };
     const { epoch } = last;
     const after = (by: number): number => (last.first + last.count + by + sequences) % sequences;
     const back = (batches: number): Numbering => this.#accepted.at(-batches) ?? last;
-    switch (this.#isLost && random.int(3) === 0 ? 'bump' : drawOne(moves, random)) {
+    switch (this.#isLost && random.int(3) === 0 ? 'bump' : pickOne(moves, random)) {
       case 'next':
         this.#expected = { epoch, first: after(0), count };
         return this.#expected;
@@ -54,7 +54,7 @@ export class SequenceMoves {
       case 'forgotten':
         return back(retriedBatches + 1);
       case 'gap':
-        return { epoch, first: after(drawOne([1, 1, 2, 1_000], random)), count };
+        return { epoch, first: after(pickOne([1, 1, 2, 1_000], random)), count };
       case 'same-first':
         return { ...last, count: (last.count % mostRecords) + 1 };
       case 'same-last': {
@@ -66,13 +66,13 @@ export class SequenceMoves {
       case 'restart':
         return { epoch, first: 0, count };
       case 'stale': {
-        const first = drawOne([0, last.first, after(0)], random);
+        const first = pickOne([0, last.first, after(0)], random);
         return { epoch: Math.max(0, epoch - 1), first, count: last.count };
       }
       case 'bump':
         return { epoch: epoch + 1 + random.int(2), first: 0, count };
       case 'bump-midway':
-        return { ...last, epoch: epoch + 1, first: drawOne([1, last.first, after(0)], random) };
+        return { ...last, epoch: epoch + 1, first: pickOne([1, last.first, after(0)], random) };
     }
   }
 

@@ -1,12 +1,13 @@
 /**
  * An idempotent producer that sends batches with right and wrong sequences and epochs to one
- * partition at a time. `batch-judged-by-sequence` judges what the leaders do.
+ * partition at a time. `batch-judged-by-sequence` checks what the leaders do.
  *
  * Every request carries new values, even if it repeats a sequence. An acknowledgement may then be
  * that of an earlier batch, so the history has each record as a send with an unknown outcome.
  */
-import { drawOne } from '../../../base/draw.ts';
+
 import type { Micros, ProducerId } from '../../../base/ids.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { msToMicros } from '../../../base/time.ts';
 import type { Host } from '../../../host/host.ts';
 import type { Address } from '../../../host/network.ts';
@@ -71,7 +72,7 @@ export class SequenceProbe {
   async #run(): Promise<void> {
     const { cache, control, updater } = this.#client;
     while (!this.#role.isHealing()) {
-      const topic = drawOne(this.#role.topics(), this.#random);
+      const topic = pickOne(this.#role.topics(), this.#random);
       updater.addTopic(topic);
       await this.#pause();
       const body = { transactionalId: null, transactionTimeoutMs: 0 };
@@ -106,7 +107,7 @@ export class SequenceProbe {
     const [leader, topicId] = [cache.leaderOf(topic, index), cache.topic(topic)?.id];
     if (leader === undefined || topicId === undefined) return undefined;
     // With acks=1 it goes on at a deposed leader, whose log is truncated later.
-    const acks = drawOne(['all', 1] as const, this.#random);
+    const acks = pickOne(['all', 1] as const, this.#random);
     const response = await this.#ask(leader, produceApi, () => {
       const records = buildBatch({
         records: this.#records(topic, count, acks),

@@ -2,9 +2,9 @@
  * A client that sends the requests of the transaction protocol in random order, under its own
  * transactional id: valid ones, repeated ones, those of its previous epoch, and those that come
  * after its transaction has timed out. It writes no records and ignores most results. The checks of
- * requests and responses judge what the coordinators do.
+ * requests and responses check what the coordinators do.
  */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { msToMicros } from '../../../base/time.ts';
 import type { Host } from '../../../host/host.ts';
 import type { Address } from '../../../host/network.ts';
@@ -53,7 +53,7 @@ export class TransactionProbe {
     this.#host = host;
     this.#role = role;
     this.#random = host.random.stream('transaction-probe');
-    const protocol = drawOne([1, 2, 2] as const, this.#random);
+    const protocol = pickOne([1, 2, 2] as const, this.#random);
     this.#session = new ProbeSession(clientParts({ host, clientId: id, bootstrap }), id, protocol);
     void this.#run();
   }
@@ -74,20 +74,20 @@ export class TransactionProbe {
     const [session, random] = [this.#session, this.#random];
     const { id, groups, topics } = this.#role;
     const mustInit = session.current === noClaim || (session.isFenced && random.int(2) === 0);
-    const action = mustInit ? 'init' : drawOne(groups.length ? withGroups : ofTransactions, random);
+    const action = mustInit ? 'init' : pickOne(groups.length ? withGroups : ofTransactions, random);
     const isStale = session.previous !== noClaim && random.int(5) === 0;
     const claim = isStale ? session.previous : session.current;
-    const topic = drawOne(topics(), random);
+    const topic = pickOne(topics(), random);
     const offset = { topic, partition: 0, offset: ++this.#offset };
     switch (action) {
       case 'init':
       case 'bump': {
-        const timeoutMs = drawOne(timeoutsMs, random);
+        const timeoutMs = pickOne(timeoutsMs, random);
         return () => session.init(action === 'init' ? noClaim : claim, timeoutMs);
       }
       case 'add':
       case 'verify': {
-        const index = drawOne([0, 0, 1], random);
+        const index = pickOne([0, 0, 1], random);
         return () => session.add(claim, topic, index, action === 'verify');
       }
       case 'commit':
@@ -98,7 +98,7 @@ export class TransactionProbe {
       case 'commit-offset':
         return () => session.commitOffset(id, offset);
       case 'fetch':
-        return () => session.fetchStableOffsets(drawOne([id, ...groups], random));
+        return () => session.fetchStableOffsets(pickOne([id, ...groups], random));
       case 'describe':
         return () => session.describe();
       case 'idle':

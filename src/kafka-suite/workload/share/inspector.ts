@@ -1,5 +1,5 @@
 /** Requests to the coordinators of a share group. Each is sent once. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { AdminCall } from '../../../kafka/client/admin/admin-call.ts';
 import type { ClientParts } from '../../../kafka/client/client-parts.ts';
@@ -52,7 +52,7 @@ export class ShareInspector {
 
   /**
    * Describes the group, reads the state of one partition, and sends an empty write with an older
-   * epoch. None of this changes the state. It gives the checks responses to judge.
+   * epoch. None of this changes the state. It gives the checks responses to check.
    */
   async inspect(random: RandomStream): Promise<void> {
     const { groupId } = this;
@@ -62,18 +62,18 @@ export class ShareInspector {
     });
     const offsets = await this.offsets();
     if (offsets.length === 0) return;
-    const { topicId, partitionIndex: partition, leaderEpoch } = drawOne(offsets, random);
+    const { topicId, partitionIndex: partition, leaderEpoch } = pickOne(offsets, random);
     const key = `${groupId}:${topicId}:${partition}`;
     const read = {
       partition,
-      leaderEpoch: Math.max(0, leaderEpoch - drawOne([0, 0, 0, 1], random)),
+      leaderEpoch: Math.max(0, leaderEpoch - pickOne([0, 0, 0, 1], random)),
     };
     const reading = { groupId, topics: [{ topicId, partitions: [read] }] };
     const response = await this.ask(readShareGroupStateApi, reading, key, 'share');
     const state = response?.results[0]?.partitions[0];
     if (state?.errorCode !== 0) return;
     const write = { ...read, stateEpoch: state.stateEpoch, startOffset: -1, stateBatches: [] };
-    if (write[drawOne(['leaderEpoch', 'stateEpoch'] as const, random)]-- <= 0) return;
+    if (write[pickOne(['leaderEpoch', 'stateEpoch'] as const, random)]-- <= 0) return;
     const writing = { groupId, topics: [{ topicId, partitions: [write] }] };
     await this.ask(writeShareGroupStateApi, writing, key, 'share');
   }

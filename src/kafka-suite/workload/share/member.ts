@@ -1,5 +1,5 @@
 /** A member of a share group. It records nothing: the checks read its requests at the brokers. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { msToMicros } from '../../../base/time.ts';
 import type { Host, Program } from '../../../host/host.ts';
 import type { Address } from '../../../host/network.ts';
@@ -73,28 +73,28 @@ class Member {
       if (isHealing() || this.#isStopped) return;
       const [consumer, latest] = [this.#consumer!, this.#latest];
       const session = latest && consumer.sessions.get(latest.node);
-      const kind = drawOne(
+      const kind = pickOne(
         ['close', 'abort', 'subscribe', 'epoch', 'session', 'stray', 'stray'] as const,
         random,
       );
       if (kind === 'close' || kind === 'abort') {
         this.#consumer = null;
         await consumer[kind]();
-        await this.#sleep(drawOne([0, 0, 1_500], random));
+        await this.#sleep(pickOne([0, 0, 1_500], random));
         this.#join();
       } else if (kind === 'subscribe') {
-        consumer.membership.topics = [drawOne(topics, random)];
+        consumer.membership.topics = [pickOne(topics, random)];
         await this.#sleep(2_000);
         consumer.membership.topics = topics;
       } else if (kind === 'epoch' && consumer.membership.epoch > 0)
-        consumer.membership.epoch = drawOne([1, 1_000_000], random);
+        consumer.membership.epoch = pickOne([1, 1_000_000], random);
       else if (kind === 'session' && session?.isOpen)
-        session.epoch = drawOne([0, session.epoch - 1, session.epoch + 1], random);
+        session.epoch = pickOne([0, session.epoch - 1, session.epoch + 1], random);
       else if (kind === 'stray' && session) {
         const offset = Math.max(0, latest.offset + 2 - random.int(12));
         consumer.acknowledge(
           { ...latest, offset },
-          drawOne(['accept', 'release', 'renew'], random),
+          pickOne(['accept', 'release', 'renew'], random),
         );
       }
     }
@@ -122,11 +122,11 @@ class Member {
     const slow = isSlow ? records.splice(random.int(records.length)) : [];
     for (const one of records) consumer.acknowledge(one, this.#outcomeOf(one));
     if (!isSlow || random.int(4) === 0) return;
-    for (let left = drawOne([0, 0, 1, 3], random); left > 0 && !this.#role.isHealing(); left--) {
+    for (let left = pickOne([0, 0, 1, 3], random); left > 0 && !this.#role.isHealing(); left--) {
       await this.#sleep(lockMs * 0.4);
       for (const one of slow) consumer.acknowledge(one, 'renew');
     }
-    await this.#sleep(lockMs * drawOne([0.3, 0.7, 0.7, 1.05, 1.5], random));
+    await this.#sleep(lockMs * pickOne([0.3, 0.7, 0.7, 1.05, 1.5], random));
     for (const one of slow) consumer.acknowledge(one, this.#outcomeOf(one));
   }
 

@@ -25,7 +25,7 @@ export interface FetchSessionsOptions {
   readonly slots: number;
   readonly nowUs: () => Micros;
   /** An integer in [0, bound). */
-  readonly draw: (bound: number) => number;
+  readonly generate: (bound: number) => number;
   readonly mostPartitions?: number;
 }
 
@@ -217,7 +217,7 @@ export class FetchSessions {
 
   #newId(): number {
     for (;;) {
-      const id = 1 + this.#options.draw(0x7fff_fffe);
+      const id = 1 + this.#options.generate(0x7fff_fffe);
       if (!this.#sessions.has(id)) return id;
     }
   }

@@ -4,7 +4,7 @@
  *   topic that is the group coordinator, whose offsets take effect with it.
  * - A marker of an older epoch than the producer has there is INVALID_PRODUCER_EPOCH, one of an
  *   older coordinator TRANSACTION_COORDINATOR_FENCED.
- * 2: the protocol of the transaction, by which the epoch is judged (KIP-1228).
+ * 2: the protocol of the transaction, by which the epoch is checked (KIP-1228).
  */
 import { zeroUuid } from '../../../base/ids.ts';
 import { offsetsTopic } from '../../metadata/internal-topics.ts';

@@ -2,7 +2,7 @@
  * TxnOffsetCommit, versions 0–6.
  * - The offsets take effect with the transaction. The coordinator of that is asked first whether it
  *   is open and the group in it.
- * - A member is judged by its generation and id where it names them (KIP-447): ILLEGAL_GENERATION,
+ * - A member is checked by its generation and id where it names them (KIP-447): ILLEGAL_GENERATION,
  *   UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID.
  * - A partition that nobody knows is UNKNOWN_TOPIC_OR_PARTITION, a note beyond
  *   offset.metadata.max.bytes OFFSET_METADATA_TOO_LARGE; the others are taken all the same.

@@ -1,8 +1,8 @@
 /**
  * Who this disk belongs to: `meta.properties`, written on the first start and checked on every
  * later one, so that a node never runs on another node's or another cluster's data. The directory
- * id is drawn once per disk: a replaced disk is another voter to the quorum (KIP-853). Further log
- * directories have such a file too.
+ * id is generated once per disk: a replaced disk is another voter to the quorum (KIP-853). Further
+ * log directories have such a file too.
  */
 import type { Uuid } from '../../../base/ids.ts';
 import type { Disk } from '../../../host/disk.ts';

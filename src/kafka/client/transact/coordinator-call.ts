@@ -87,7 +87,7 @@ export class CoordinatorCalls {
         return;
       }
       if (isCoordinatorError(code)) link.lost();
-      if (rules.judgeTransactionError(code) !== 'passes') {
+      if (rules.checkTransactionError(code) !== 'passes') {
         if (isOpen) mark('refused-after-unknown-attempt');
         end.fail(new ClientError('broker', `${what} is refused`, outcome, code));
         return;

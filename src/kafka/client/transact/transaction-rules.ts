@@ -12,11 +12,11 @@ export interface TransactionRules {
    * KAFKA-18019: an id that the coordinator maps to another producer is gone for good: who takes a
    * new one and goes on may write again what was committed.
    */
-  judgeTransactionError(code: number): TransactionVerdict;
+  checkTransactionError(code: number): TransactionVerdict;
 }
 
 export const transactionRules: TransactionRules = {
-  judgeTransactionError(code) {
+  checkTransactionError(code) {
     switch (code) {
       case errorCode.producerFenced:
       case errorCode.invalidProducerEpoch:

@@ -3,9 +3,9 @@
  * a transactional id lives: the next one fences it. `initTransactions` comes first; then each
  * transaction is begun, filled, and committed or aborted.
  *
- * A promise rejects with a ClientError. The transaction can only be aborted then; or, where `isOver`
- * says so, not even that: the producer is of no use any more, and another has to take its place.
- * Where the outcome of a commit is `unknown` that one will settle it.
+ * A promise rejects with a ClientError. The transaction can only be aborted then; or, where
+ * `isOver` says so, not even that: the producer is of no use any more, and another has to take its
+ * place. Where the outcome of a commit is `unknown` that one will settle it.
  *
  * It speaks the protocol that the cluster has (`transaction.version`): from 2 on leaders add
  * partitions by themselves, and each end of a transaction gives the producer a new epoch (KIP-890).
@@ -380,8 +380,8 @@ export class TransactionalProducer {
   #spoil(error: ClientError, cause: SpoilCause, mayBeAborted = false): void {
     if (this.#state !== 'open' || this.#spoiled !== null) return;
     this.#spoiled = error;
-    const { judgeTransactionError } = this.#client.settings.rules;
-    const isFatal = judgeTransactionError(error.code) === 'fatal' && !mayBeAborted;
+    const { checkTransactionError } = this.#client.settings.rules;
+    const isFatal = checkTransactionError(error.code) === 'fatal' && !mayBeAborted;
     if (isFatal) this.#state = 'over';
     if (this.#whenSpoiled !== null) mark('send-failed-during-commit');
     this.#whenSpoiled?.(error);

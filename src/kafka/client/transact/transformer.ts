@@ -1,6 +1,6 @@
 /**
  * Consume, transform, produce, so that each record has its effect once: what is polled, what comes
- * of it and how far the group has read count together. The group judges the offsets by who read
+ * of it and how far the group has read count together. The group checks the offsets by who read
  * them (KIP-447), so a member that has lost its partitions meanwhile commits nothing.
  *
  * Where a transaction was aborted the records come again. Where nobody knows how it ended, the next

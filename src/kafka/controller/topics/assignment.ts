@@ -9,7 +9,7 @@ import type { DecisionContext } from '../decision.ts';
 import { placementProblem, placeReplicas } from './placement.ts';
 
 export interface PlacingContext extends DecisionContext {
-  /** Draws places and topic ids. */
+  /** Choices places and topic ids. */
   readonly random: RandomStream;
 }
 

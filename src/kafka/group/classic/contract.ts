@@ -158,7 +158,7 @@ export type ClassicInput =
     }
   /** Its members are to join again: it was of another kind, and somebody has gone. */
   | { readonly kind: 'rebalance' }
-  /** A commit that was taken is a sign of life; ask `group.judgeCommit` first. */
+  /** A commit that was taken is a sign of life; ask `group.checkCommit` first. */
   | { readonly kind: 'commit-taken'; readonly memberId: string }
   /** The append `id` is committed (0), or failed with this code of the append. */
   | { readonly kind: 'appended'; readonly id: number; readonly errorCode: number }
@@ -263,9 +263,9 @@ export interface ClassicGroupMachine {
   restored(record: GroupRecord, now: Now): readonly ClassicEffect[];
 
   /** The error code for a commit; 0: it may be taken. Then append it, and step `commit-taken`. */
-  judgeCommit(claim: CommitClaim): number;
+  checkCommit(claim: CommitClaim): number;
   /** The error code for DeleteGroups: 0 where the group is Empty. Then step `end`. */
-  judgeDelete(): number;
+  checkDelete(): number;
   /**
    * The topics its members subscribe to, null where the group cannot know: no consumers, or
    * metadata that it does not understand. For OffsetDelete and the expiry of offsets.

@@ -157,8 +157,8 @@ export class ClassicCore {
   }
 
   /** The error code for who claims to be a member. */
-  judgeIdentity(memberId: string, instanceId: string | null): number {
-    const code = this.context.rules.judgeIdentity(this.identity(memberId, instanceId));
+  checkIdentity(memberId: string, instanceId: string | null): number {
+    const code = this.context.rules.checkIdentity(this.identity(memberId, instanceId));
     if (code === errorCode.fencedInstanceId) mark('static-member-fenced');
     return code;
   }

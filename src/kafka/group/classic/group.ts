@@ -115,16 +115,16 @@ export class ClassicGroup implements ClassicGroupMachine {
     return this.#core.takeEffects();
   }
 
-  judgeCommit(claim: CommitClaim): number {
+  checkCommit(claim: CommitClaim): number {
     const { state, generation, context } = this.#core;
     const identity = this.#core.identity(claim.memberId, claim.instanceId);
     const question = { claim, identity, state, generation };
-    const code = context.rules.judgeCommit(question, context.rules);
+    const code = context.rules.checkCommit(question, context.rules);
     if (code === errorCode.illegalGeneration) mark('stale-commit-refused');
     return code;
   }
 
-  judgeDelete(): number {
+  checkDelete(): number {
     const { state } = this.#core;
     if (state === 'Dead') return errorCode.groupIdNotFound;
     return state === 'Empty' ? errorCode.none : errorCode.nonEmptyGroup;
@@ -153,8 +153,8 @@ function heartbeat(
   const code =
     core.state === 'Dead'
       ? errorCode.coordinatorNotAvailable
-      : core.judgeIdentity(memberId, instanceId) ||
-        core.context.rules.judgeGeneration(generation, core.generation);
+      : core.checkIdentity(memberId, instanceId) ||
+        core.context.rules.checkGeneration(generation, core.generation);
   const member = core.members.get(memberId);
   if (code !== errorCode.none || member === undefined) {
     core.answer(respond, { errorCode: code || errorCode.unknownMemberId });

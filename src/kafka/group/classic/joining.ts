@@ -19,7 +19,7 @@ const maxPending = 10_000;
 export function join(core: ClassicCore, request: JoinRequest, respond: Respond<JoinAnswer>): void {
   const { members } = core;
   const { memberId } = request;
-  const code = judgeJoin(core, request);
+  const code = checkJoin(core, request);
   if (code !== errorCode.none) {
     core.answer(respond, failedJoin(memberId, code));
     return;
@@ -39,7 +39,7 @@ export function join(core: ClassicCore, request: JoinRequest, respond: Respond<J
   else joinAgain(core, request, respond);
 }
 
-function judgeJoin(core: ClassicCore, { sessionTimeoutMs }: JoinRequest): number {
+function checkJoin(core: ClassicCore, { sessionTimeoutMs }: JoinRequest): number {
   const { minSessionTimeoutMs, maxSessionTimeoutMs } = core.context.settings;
   if (sessionTimeoutMs < minSessionTimeoutMs || sessionTimeoutMs > maxSessionTimeoutMs)
     return errorCode.invalidSessionTimeout;
@@ -110,7 +110,7 @@ function addMember(
 function joinAgain(core: ClassicCore, request: JoinRequest, respond: Respond<JoinAnswer>): void {
   const { members, state } = core;
   const { memberId, protocols } = request;
-  const code = core.judgeIdentity(memberId, request.instanceId);
+  const code = core.checkIdentity(memberId, request.instanceId);
   const member = members.get(memberId);
   if (code !== errorCode.none || member === undefined) {
     core.answer(respond, failedJoin(memberId, code || errorCode.unknownMemberId));

@@ -38,7 +38,7 @@ function removeLeaving(core: ClassicCore, { memberId, instanceId }: LeavingMembe
   }
   const isByInstance = memberId === '' && instanceId !== null;
   const id = isByInstance ? (members.staticId(instanceId) ?? '') : memberId;
-  const code = core.judgeIdentity(id, instanceId);
+  const code = core.checkIdentity(id, instanceId);
   const member = members.get(id);
   if (code !== errorCode.none || member === undefined) return code || errorCode.unknownMemberId;
   core.remove(member, errorCode.unknownMemberId);

@@ -36,14 +36,14 @@ export interface ClassicRules {
    * The error code for a member's claim: a static member that another process has replaced is
    * fenced, not merely unknown (KIP-345).
    */
-  judgeIdentity(question: IdentityQuestion): number;
+  checkIdentity(question: IdentityQuestion): number;
   /** The error code for a member's generation. */
-  judgeGeneration(claimed: number, current: number): number;
+  checkGeneration(claimed: number, current: number): number;
   /**
    * 49. The error code for a commit: a member of an earlier generation may not rewind what its
    * successors committed.
    */
-  judgeCommit(question: CommitQuestion, rules: ClassicRules): number;
+  checkCommit(question: CommitQuestion, rules: ClassicRules): number;
   /** Whether a member that joins again makes the group rebalance, or is told what it has. */
   rejoinRebalances(question: RejoinQuestion): boolean;
   /**
@@ -80,16 +80,16 @@ export interface ClassicRules {
 export const kafkaClassicRules: ClassicRules = {
   outdatedReturnRebalances: () => true,
   keepsToldMemberId: () => true,
-  judgeIdentity({ memberId, instanceId, isMember, holder }) {
+  checkIdentity({ memberId, instanceId, isMember, holder }) {
     if (instanceId !== null) {
       if (holder === null) return errorCode.unknownMemberId;
       if (holder !== memberId) return errorCode.fencedInstanceId;
     }
     return isMember ? errorCode.none : errorCode.unknownMemberId;
   },
-  judgeGeneration: (claimed, current) =>
+  checkGeneration: (claimed, current) =>
     claimed === current ? errorCode.none : errorCode.illegalGeneration,
-  judgeCommit,
+  checkCommit,
   rejoinRebalances({ state, isLeader, hasChanged }) {
     // A leader that joins again in Stable asks for a new assignment: of new partitions, say.
     return hasChanged || state === 'PreparingRebalance' || (state === 'Stable' && isLeader);
@@ -103,7 +103,7 @@ export const kafkaClassicRules: ClassicRules = {
     state === 'CompletingRebalance' && assigned === generation,
 };
 
-function judgeCommit(
+function checkCommit(
   { claim, identity, state, generation }: CommitQuestion,
   rules: ClassicRules,
 ): number {
@@ -112,7 +112,7 @@ function judgeCommit(
   if (claim.generation < 0 && state === 'Empty') return errorCode.none;
   if (claim.generation >= 0 || claim.memberId !== '' || claim.instanceId !== null) {
     const error =
-      rules.judgeIdentity(identity) || rules.judgeGeneration(claim.generation, generation);
+      rules.checkIdentity(identity) || rules.checkGeneration(claim.generation, generation);
     if (error !== errorCode.none) return error;
   } else if (!claim.transactional && state !== 'Empty') {
     return errorCode.unknownMemberId;

@@ -11,7 +11,7 @@ import { type Member, noBytes } from './members.ts';
 import { failSyncs, rebalance } from './rebalance.ts';
 
 export function sync(core: ClassicCore, request: SyncRequest, respond: Respond<SyncAnswer>): void {
-  const code = judgeSync(core, request);
+  const code = checkSync(core, request);
   const member = core.members.get(request.memberId);
   if (code !== errorCode.none || member === undefined) {
     core.answer(respond, failedSync(code || errorCode.unknownMemberId));
@@ -28,12 +28,12 @@ export function sync(core: ClassicCore, request: SyncRequest, respond: Respond<S
   if (core.leader === member.memberId && !isAssigning(core)) appendAssignment(core, request);
 }
 
-function judgeSync(core: ClassicCore, request: SyncRequest): number {
+function checkSync(core: ClassicCore, request: SyncRequest): number {
   const { state, context } = core;
   if (state === 'Dead') return errorCode.coordinatorNotAvailable;
   const code =
-    core.judgeIdentity(request.memberId, request.instanceId) ||
-    context.rules.judgeGeneration(request.generation, core.generation);
+    core.checkIdentity(request.memberId, request.instanceId) ||
+    context.rules.checkGeneration(request.generation, core.generation);
   if (code !== errorCode.none) return code;
   const { protocolType, protocol } = request;
   const isOther =

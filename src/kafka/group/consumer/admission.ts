@@ -79,7 +79,7 @@ export function senderProblem(
   const { epoch, previousEpoch, assigned } = state.currentOf(memberId);
   const current = { epoch, previousEpoch, assigned };
   const question = { claimed: memberEpoch, owned: request.owned, current };
-  const code = context.rules.judgeEpoch(question);
+  const code = context.rules.checkEpoch(question);
   if (code === errorCode.none && !joins && memberEpoch !== epoch) mark('previous-epoch-accepted');
   if (code === errorCode.none) return null;
   mark('member-epoch-fenced');

@@ -136,7 +136,7 @@ export class ConsumerGroup {
   }
 
   /** The error code for a commit; 0: it may be taken. */
-  judgeCommit({ epoch, memberId, partitions }: OffsetClaim): number {
+  checkCommit({ epoch, memberId, partitions }: OffsetClaim): number {
     const { context, state } = this.#core;
     if (epoch < 0 && state.memberCount === 0) return errorCode.none;
     const subscription = state.subscriptions.get(memberId);
@@ -146,21 +146,21 @@ export class ConsumerGroup {
       ({ topicId, partition }) =>
         epochIn(assigned, topicId, partition) ?? epochIn(revoking, topicId, partition),
     );
-    const code = context.rules.judgeCommit({ claimed: epoch, current, since });
+    const code = context.rules.checkCommit({ claimed: epoch, current, since });
     const isRefused = code !== errorCode.none;
     if (epoch !== current) mark(isRefused ? 'commit-fenced' : 'commit-of-former-epoch');
     return isRefused && subscription.classic !== null ? errorCode.illegalGeneration : code;
   }
 
   /** The error code for who asks for offsets; nobody's member may always. */
-  judgeFetch(memberId: string | null, epoch: number): number {
+  checkFetch(memberId: string | null, epoch: number): number {
     const { state } = this.#core;
     if (memberId === null && epoch < 0) return errorCode.none;
     if (memberId === null || !state.subscriptions.has(memberId)) return errorCode.unknownMemberId;
     return state.currentOf(memberId).epoch === epoch ? errorCode.none : errorCode.staleMemberEpoch;
   }
 
-  judgeDelete(): number {
+  checkDelete(): number {
     if (this.#core.hasEnded) return errorCode.groupIdNotFound;
     return this.memberCount === 0 ? errorCode.none : errorCode.nonEmptyGroup;
   }

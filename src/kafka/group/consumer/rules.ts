@@ -29,7 +29,7 @@ export interface ConsumerRules {
    * epoch before, if it owns nothing beyond what it has now. 57. KAFKA-19233: one that was fenced
    * joins anew with epoch 0, whatever the group thinks it is at.
    */
-  judgeEpoch(question: EpochQuestion): number;
+  checkEpoch(question: EpochQuestion): number;
   /**
    * Whether a member still owns what it is to give up: it does until it says what it owns, and that
    * is none of it.
@@ -54,7 +54,7 @@ export interface ConsumerRules {
    * 59. KAFKA-20066, KIP-1251: the error code for a commit. A member whose epoch is being raised
    * does not know it yet: an earlier epoch will do for what it has held since then or longer.
    */
-  judgeCommit(question: CommitQuestion): number;
+  checkCommit(question: CommitQuestion): number;
   /** Whether a join on an older connection of a member that holds partitions is rejected. */
   rejectsAbandonedJoin(): boolean;
   /** Whether a converted classic member still holds the partitions that it has to revoke. */
@@ -64,7 +64,7 @@ export interface ConsumerRules {
 export const kafkaConsumerRules: ConsumerRules = {
   rejectsAbandonedJoin: () => true,
   convertsRevocations: () => true,
-  judgeEpoch({ claimed, owned, current }) {
+  checkEpoch({ claimed, owned, current }) {
     if (claimed === 0 || claimed === current.epoch) return errorCode.none;
     const isPrevious = claimed < current.epoch && claimed === current.previousEpoch;
     return isPrevious && owned !== null && isWithin(owned, current.assigned)
@@ -76,7 +76,7 @@ export const kafkaConsumerRules: ConsumerRules = {
   released: (before, after) =>
     except(merged(before.assigned, before.revoking), merged(after.assigned, after.revoking)),
   emptyAssignmentEpoch: (groupEpoch) => groupEpoch,
-  judgeCommit({ claimed, current, since }) {
+  checkCommit({ claimed, current, since }) {
     if (claimed === current) return errorCode.none;
     const hasHeld = since.length > 0 && since.every((epoch) => epoch !== null && epoch <= claimed);
     return claimed < current && hasHeld ? errorCode.none : errorCode.staleMemberEpoch;

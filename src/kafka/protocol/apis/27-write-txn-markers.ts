@@ -1,7 +1,7 @@
 /**
  * WriteTxnMarkers: a transaction coordinator has partitions' leaders write how transactions ended.
  * Versions 1–2, both flexible.
- * - 2: the protocol of the transaction, by which a leader judges the marker's epoch (KIP-1228)
+ * - 2: the protocol of the transaction, by which a leader checks the marker's epoch (KIP-1228)
  */
 import type { RequestOf, ResponseOf } from '../schema.ts';
 import {

@@ -458,7 +458,7 @@ export class ReplicaStore {
       report: (finding) => this.#warn(finding),
       onFailure: this.#onFailure,
       wallMs: () => clock.wallMs(),
-      draw: (below) => this.#host.random.stream('segments').int(below),
+      generate: (below) => this.#host.random.stream('segments').int(below),
       points: this.#host.points,
       replica: { node: this.#node, topicId, partition: `${topic}-${index}` },
       observe,

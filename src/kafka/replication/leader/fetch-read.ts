@@ -67,7 +67,7 @@ export function takeArrival(
   options: ReadOptions,
 ): boolean {
   const { rules } = options;
-  if (judge(partition, work, asked, options) !== null) return true;
+  if (decide(partition, work, asked, options) !== null) return true;
   const { fetchOffset } = asked;
   const fromFollower = isFollower(work);
   const follower = fromFollower ? partition.leader?.follower(work.replicaId) : undefined;
@@ -94,7 +94,7 @@ export function readPartition(
   atLeastOneBatch: boolean,
   options: ReadOptions,
 ): FetchResult | number {
-  const diverging = judge(partition, work, asked, options);
+  const diverging = decide(partition, work, asked, options);
   if (typeof diverging === 'number') return diverging;
   const { fetchOffset } = asked;
   const { log } = partition;
@@ -211,7 +211,7 @@ function endOffsetOf(records: Uint8Array, start: Offset): Offset {
 }
 
 /** Every check of a fetch: the code of an error, where its log parts from ours, or null. */
-function judge(
+function decide(
   partition: Partition,
   work: FetchWork,
   asked: FetchPartition,

@@ -39,7 +39,7 @@ export function bearerExchange({ settings, acceptsAny, nowMs }: BearerOptions): 
         user: typeof user === 'string' ? user : 'ANONYMOUS',
       };
     }
-    const judge = (claims: Claims): Step => {
+    const decide = (claims: Claims): Step => {
       const problem = claimsProblem(claims, settings, nowMs());
       if (problem !== null) return reject(problem);
       const user = claims[settings.principalClaim] as string;
@@ -48,13 +48,13 @@ export function bearerExchange({ settings, acceptsAny, nowMs }: BearerOptions): 
       return { kind: 'success', token: noToken, user, expiresAtMs };
     };
     if (settings.verify !== undefined) {
-      return settings.verify(token).then(judge, (error: Error) => reject(error.message));
+      return settings.verify(token).then(decide, (error: Error) => reject(error.message));
     }
     const claims = partOf(token, 1);
     if (claims === null) return reject('its token is not a JSON Web Token');
     const isUnsigned = partOf(token, 0)?.alg === 'none' && !token.split('.')[2];
     return isUnsigned || settings.ignoresSignature
-      ? judge(claims)
+      ? decide(claims)
       : reject('its token is signed, but no keys are configured');
   };
 }

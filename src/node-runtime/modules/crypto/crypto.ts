@@ -102,14 +102,14 @@ function keyAgreement({ chance }: ModuleContext, members: Record<string, unknown
 
 function chanceOf({ chance, realm }: ModuleContext) {
   const bytes = (size: number): Buffer => {
-    const drawn = Buffer.alloc(size);
-    chance.fill(drawn);
-    return drawn;
+    const generated = Buffer.alloc(size);
+    chance.fill(generated);
+    return generated;
   };
   const randomBytes = (size: number, callback?: Callback): Buffer | undefined => {
-    const drawn = bytes(size);
-    if (callback === undefined) return drawn;
-    realm.later(() => callback(null, drawn));
+    const generated = bytes(size);
+    if (callback === undefined) return generated;
+    realm.later(() => callback(null, generated));
     return undefined;
   };
   const fill = (target: ArrayBufferView, offset = 0, size = target.byteLength - offset) => {
@@ -133,10 +133,10 @@ function chanceOf({ chance, realm }: ModuleContext) {
     },
     randomInt(low: number, high?: number | Callback, callback?: Callback) {
       const bounds = typeof high === 'number' ? [low, high] : [0, low];
-      const drawn = chance.integer(bounds[0] as number, bounds[1] as number);
+      const generated = chance.integer(bounds[0] as number, bounds[1] as number);
       const told = typeof high === 'function' ? high : callback;
-      if (told === undefined) return drawn;
-      realm.later(() => told(null, drawn));
+      if (told === undefined) return generated;
+      realm.later(() => told(null, generated));
       return undefined;
     },
     getRandomValues: (target: ArrayBufferView) => fill(target),

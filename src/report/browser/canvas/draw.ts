@@ -3,7 +3,6 @@
  * pixel; close by, each message is an arrow.
  */
 import { shortened } from '../../format.ts';
-import { currentName } from '../../text/fault-words.ts';
 import { matchFrom } from '../selection.ts';
 import { drawMessages, drawOperations } from './exchanges.ts';
 import { eachInView, label, type Scene } from './scene.ts';
@@ -71,7 +70,7 @@ function drawFaults(scene: Scene): void {
     context.fillStyle = colors.fault;
     context.fillRect(x, y, Math.max(width, 3), faultHeight - 3);
     context.fillStyle = colors.surface;
-    label(scene, `${action ?? currentName(kind)} ${shortened(machines ?? []).join(', ')}`, {
+    label(scene, `${action ?? kind} ${shortened(machines ?? []).join(', ')}`, {
       x,
       width,
       y: y + faultHeight / 2 - 1,

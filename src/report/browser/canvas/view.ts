@@ -44,9 +44,9 @@ export const leftOf = (width: number, nameLength: number): number =>
 function featuredOf({ faults, lanes, order }: Timeline, wanted: readonly string[]): Set<string> {
   const nodes = order.filter((name) => lanes.get(name)!.isNode);
   if (nodes.length <= mostNodesInFull) return new Set(nodes);
-  const struck = faults.flatMap(({ what }) => what.machines?.[0] ?? []);
+  const affected = faults.flatMap(({ what }) => what.machines?.[0] ?? []);
   const controllers = nodes.filter((name) => lanes.get(name)!.controls.all.length > 0);
-  const ranked = new Set([...wanted, ...struck, ...controllers]);
+  const ranked = new Set([...wanted, ...affected, ...controllers]);
   return new Set([...ranked].filter((name) => nodes.includes(name)).slice(0, mostFeatured));
 }
 

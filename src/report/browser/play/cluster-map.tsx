@@ -2,7 +2,6 @@
 
 import type { ClusterState } from '../../cluster/state.ts';
 import { counted } from '../../format.ts';
-import { currentName } from '../../text/fault-words.ts';
 
 import { byName } from '../services-table.tsx';
 
@@ -144,6 +143,6 @@ function linkClass(state: ClusterState, from: string, to: string): string {
 function isCut({ faults }: ClusterState, one: string, other: string): boolean {
   return [...faults.values()].some(({ kind, machines = [] }) => {
     if (kind === 'isolate') return machines.includes(one) || machines.includes(other);
-    return currentName(kind) === 'link-partition' && machines.includes(one);
+    return kind === 'link-partition' && machines.includes(one);
   });
 }

@@ -15,7 +15,7 @@ export function NodeGrid({ state, nodes, chosen, onNode }: GridProps) {
     const leader = state.nameOf(committed?.leader ?? -1);
     leads.set(leader, (leads.get(leader) ?? 0) + 1);
   }
-  const struck = new Set([...state.faults.values()].flatMap(({ machines = [] }) => machines));
+  const affected = new Set([...state.faults.values()].flatMap(({ machines = [] }) => machines));
   const { controller } = state;
   const services = [...state.services.all.keys()].sort(byName);
   return (
@@ -23,7 +23,11 @@ export function NodeGrid({ state, nodes, chosen, onNode }: GridProps) {
       <div class="node-grid">
         {[...nodes, ...services].map((name) => {
           const now = state.machine(name).state;
-          const classes = [now, struck.has(name) && 'struck', name === controller && 'controls-it'];
+          const classes = [
+            now,
+            affected.has(name) && 'affected',
+            name === controller && 'controls-it',
+          ];
           return (
             <button
               type="button"

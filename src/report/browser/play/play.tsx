@@ -1,4 +1,4 @@
-/** Somebody plays with a cluster: time goes on as they want, and they strike by a click. */
+/** Somebody plays with a cluster: time goes on as they want, and they inject by a click. */
 import { render } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { mostNodesInFull } from '../../format.ts';
@@ -10,10 +10,10 @@ import { Timeline } from '../timeline.ts';
 import { Traffic } from '../traffic/traffic.ts';
 import { TrafficChart } from '../traffic/traffic-chart.tsx';
 import { ClusterMap } from './cluster-map.tsx';
+import { injections } from './injections.ts';
 import { type Item, News } from './news.ts';
 import { NodeGrid } from './node-grid.tsx';
 import { PartitionBoard } from './partition-board.tsx';
-import { strikes } from './strikes.ts';
 import { type Ask, type Game, type Over, useGame } from './use-game.ts';
 
 interface PlayData {
@@ -69,7 +69,7 @@ function Play({ timeline, ask }: PlayProps) {
           <ClusterMap
             {...{ nodes, chosen, state: state.now, isRunning }}
             onNode={setChosen}
-            onLink={(target, to) => game.strike({ kind: 'link-partition', target, durationMs, to })}
+            onLink={(target, to) => game.inject({ kind: 'link-partition', target, durationMs, to })}
           />
         ) : (
           <NodeGrid {...{ nodes, chosen, state: state.now }} onNode={setChosen} />
@@ -77,9 +77,9 @@ function Play({ timeline, ask }: PlayProps) {
         <div>
           <Introduction hasServices={timeline.hasServices} hasLinks={hasRing} />
           <Pace {...{ game }} />
-          <Strikes {...{ game, chosen, seconds, setSeconds }} />
+          <Injections {...{ game, chosen, seconds, setSeconds }} />
           <p role="status">{said}</p>
-          {over !== null && <Judgement over={over} />}
+          {over !== null && <Decision over={over} />}
           <TrafficChart
             {...{ curves, version }}
             nameLength={timeline.nameLength}
@@ -143,39 +143,39 @@ function NewsList({ items }: { items: readonly Item[] }) {
 }
 
 function Pace({ game }: { game: Game }) {
-  const { isRunning, setRunning, speed, setSpeed, over, judge } = game;
+  const { isRunning, setRunning, speed, setSpeed, over, decide } = game;
   return (
-    <div class="strikes">
+    <div class="injections">
       <button type="button" disabled={over !== null} onClick={() => setRunning(!isRunning)}>
         {isRunning ? 'Stop time' : 'Resume time'}
       </button>
       <Choice name="Speed" values={speeds} value={speed} unit="×" onValue={setSpeed} />
-      <button type="button" class="main" disabled={over !== null} onClick={judge}>
+      <button type="button" class="main" disabled={over !== null} onClick={decide}>
         Heal and check
       </button>
     </div>
   );
 }
 
-interface StrikesProps {
+interface InjectionsProps {
   readonly game: Game;
   readonly chosen: string;
   readonly seconds: number;
   setSeconds(seconds: number): void;
 }
 
-function Strikes({ game, chosen, seconds, setSeconds }: StrikesProps) {
+function Injections({ game, chosen, seconds, setSeconds }: InjectionsProps) {
   const isOver = game.over !== null;
   const durationMs = seconds * 1000;
   return (
-    <fieldset class="strikes" aria-label={`Inject a fault on ${chosen}`}>
+    <fieldset class="injections" aria-label={`Inject a fault on ${chosen}`}>
       <strong>{chosen}</strong>
-      {strikes.map(({ title, kind, fields }) => (
+      {injections.map(({ title, kind, fields }) => (
         <button
           type="button"
           key={kind}
           disabled={isOver}
-          onClick={() => game.strike({ kind, target: chosen, durationMs, ...fields })}
+          onClick={() => game.inject({ kind, target: chosen, durationMs, ...fields })}
         >
           {title}
         </button>
@@ -208,9 +208,9 @@ function Choice({ name, values, value, unit, onValue }: ChoiceProps) {
   );
 }
 
-function Judgement({ over: { said, details, again, digest } }: { over: Over }) {
+function Decision({ over: { said, details, again, digest } }: { over: Over }) {
   return (
-    <div class={`judgement ${details === '' ? 'kept' : 'broken'}`}>
+    <div class={`decision ${details === '' ? 'kept' : 'broken'}`}>
       <h2>{said}</h2>
       {details !== '' && <p>{details}.</p>}
       <p>

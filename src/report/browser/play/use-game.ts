@@ -2,9 +2,9 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { PageRecord } from '../record.ts';
 import type { Timeline } from '../timeline.ts';
-import type { Strike } from './strikes.ts';
+import type { InjectionState } from './injections.ts';
 
-/** What the trial was judged to be. */
+/** What the trial was checked to be. */
 export interface Over {
   readonly said: string;
   readonly details: string;
@@ -50,16 +50,16 @@ export function useGame(timeline: Timeline, ask: Ask) {
     });
     return last.current;
   };
-  const strike = (what: Strike): void => {
+  const inject = (what: InjectionState): void => {
     const link = what.to === undefined ? '' : ` to ${what.to}`;
     setSaid(`Injected ${what.kind} on ${what.target}${link} for ${what.durationMs / 1000} s.`);
-    void move({ onMs: 0, strike: what });
+    void move({ onMs: 0, inject: what });
     setRunning(true);
   };
-  const judge = (): void => {
+  const decide = (): void => {
     setRunning(false);
     setSaid('Ending all faults and running the checks…');
-    void move({ judge: true });
+    void move({ decide: true });
   };
 
   useEffect(() => {
@@ -68,7 +68,7 @@ export function useGame(timeline: Timeline, ask: Ask) {
     const go = async (): Promise<void> => {
       while (isWanted) {
         const frame = new Promise((done) => setTimeout(done, frameMs));
-        await move({ onMs: Math.round(frameMs * speed), strike: null });
+        await move({ onMs: Math.round(frameMs * speed), inject: null });
         await frame;
       }
     };
@@ -78,5 +78,5 @@ export function useGame(timeline: Timeline, ask: Ask) {
     };
   }, [isRunning, speed, over]);
 
-  return { version, isRunning, setRunning, speed, setSpeed, said, over, strike, judge };
+  return { version, isRunning, setRunning, speed, setSpeed, said, over, inject, decide };
 }

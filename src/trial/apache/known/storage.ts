@@ -21,7 +21,7 @@ export const fullDiskRecovery: KnownFinding = {
     const lose = (partition: string): Micros => getOrCreate(lostUs, partition, () => world.now);
     realNodes.readers.push((node, line) => {
       const partition = emptied.exec(line)?.[1];
-      const machine = cluster.roster.machineOf(node);
+      const machine = cluster.topology.machineOf(node);
       if (!partition || !impairments.hadFault(machine, world.now, world.now, failsWrites)) return;
       const all = getOrCreate(nodes, partition, () => new Set()).add(node);
       const voters = cluster.voters.filter((one) => all.has(one));
@@ -71,7 +71,7 @@ const smallIsr = /(\S+) has ISR (\[[\d, ]*\]) of (\[[\d, ]*\])/;
 export const leadsUnregistered: KnownFinding = {
   id: 'leads-unregistered',
   properties: [
-    ...(['leader-completeness', 'heeds-a-former-life', 'copies-its-leader'] as const),
+    ...(['leader-completeness', 'stale-broker-epoch-accepted', 'follower-matches-leader'] as const),
     ...(['log-matching', 'candidate-completeness', 'compaction-safe'] as const),
     ...([
       'marker-matches-decision',

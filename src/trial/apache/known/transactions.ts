@@ -37,7 +37,7 @@ export const unreadTransactionLog: KnownFinding = {
   properties: [
     ...ofTransactions,
     ...(['last-stable-offset-progresses', 'group-keeps-consuming', 'converges', 'unseen'] as const),
-    ...(['transaction-goes-on', 'transaction-times-out-on-time'] as const),
+    ...(['legal-transaction-transitions', 'transaction-times-out-on-time'] as const),
     ...(['transactional-id-expires-on-time', 'prepared-transaction-completes'] as const),
   ],
   watch({ realNodes, trial: { world } }) {
@@ -55,7 +55,12 @@ const skipped = /Couldn't find leader endpoint for partitions \w+\((.+)\) while 
 export const offlinePartitionMarker: KnownFinding = {
   id: 'offline-partition-marker',
   properties: [
-    ...(['complete-when-marked', 'last-stable-offset-progresses', 'unseen', 'converges'] as const),
+    ...([
+      'completes-after-markers',
+      'last-stable-offset-progresses',
+      'unseen',
+      'converges',
+    ] as const),
     ...(['torn-transaction', 'transaction-has-one-outcome', 'aborted-read', 'lost-write'] as const),
     ...(['exactly-once', 'group-keeps-consuming', 'share-keeps-consuming'] as const),
     ...(['appends-in-open-transaction', 'stable-offsets', 'committed-offset-durable'] as const),

@@ -3,7 +3,7 @@
  * So the cluster is small, the load is light, and the chaos is short. A seed has the same
  * configuration on each release, except for what the release lacks.
  */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { networkSchema, phasesSchema } from '../../../harness/scenario/scenario.ts';
 import type { RandomSource, RandomStream } from '../../../host/random.ts';
 import { clusterSchema, topicSchema } from '../../../kafka-suite/config/scenario.ts';
@@ -11,7 +11,7 @@ import { shareGroupSchema } from '../../../kafka-suite/config/share-group.ts';
 import { workloadSchema } from '../../../kafka-suite/config/workload.ts';
 import { withCleanup } from '../../../kafka-suite/swarm/cleanup.ts';
 import { withGroups } from '../../../kafka-suite/swarm/groups.ts';
-import { drawProducers } from '../../../kafka-suite/swarm/producers.ts';
+import { generateProducers } from '../../../kafka-suite/swarm/producers.ts';
 import { withRandomShareGroups } from '../../../kafka-suite/swarm/share-groups.ts';
 import { weighted } from '../../../kafka-suite/swarm/swarm.ts';
 import {
@@ -30,20 +30,20 @@ const oneInShares = 3;
 
 export function apacheSwarmOf(given: Scenario, random: RandomSource, version: string): Scenario {
   const own = random.stream('configuration');
-  const cluster = drawCluster(own);
-  const latencyUs = drawOne([100, 300, 2_000], own);
+  const cluster = generateCluster(own);
+  const latencyUs = pickOne([100, 300, 2_000], own);
   const plain: Scenario = {
     ...given,
     cluster,
-    topics: drawTopics(cluster.brokers, own),
-    network: networkSchema.parse({ latencyUs, jitterUs: drawOne([0, latencyUs], own) }),
+    topics: generateTopics(cluster.brokers, own),
+    network: networkSchema.parse({ latencyUs, jitterUs: pickOne([0, latencyUs], own) }),
     phases: phasesSchema.parse({
       warmUpMs: 4_000,
       chaosMs: 14_000 + own.int(8_001),
       calmMs: 2_000,
       healsIdle: own.int(3) === 0,
     }),
-    workload: drawProducers(drawWorkload(cluster.brokers, own), random.stream('producers')),
+    workload: generateProducers(generateWorkload(cluster.brokers, own), random.stream('producers')),
   };
   const grouped = withTwoGroups(withGroups(plain, random.stream('groups')));
   const transactional = withTransactions(grouped, random.stream('transactions'));
@@ -55,7 +55,7 @@ export function apacheSwarmOf(given: Scenario, random: RandomSource, version: st
 }
 
 /** Coordinators and recovery need only one node. Replication needs two brokers, and Raft three. */
-function drawCluster(random: RandomStream): Cluster {
+function generateCluster(random: RandomStream): Cluster {
   const [brokers, controllers] = weighted<readonly [number, Cluster['controllers']]>(
     random,
     [7, [1, 'combined']],
@@ -64,46 +64,46 @@ function drawCluster(random: RandomStream): Cluster {
     [5, [3, 'combined']],
     [3, [3, 1]],
   );
-  const heartbeatMs = drawOne([500, 500, 2_000], random);
+  const heartbeatMs = pickOne([500, 500, 2_000], random);
   const settings = {
     brokerHeartbeatIntervalMs: heartbeatMs,
-    brokerSessionTimeoutMs: heartbeatMs * drawOne([4, 5], random),
-    replicaLagTimeMaxMs: drawOne([2_000, 5_000, 30_000], random),
-    replicaFetchBackoffMs: drawOne([200, 1_000], random),
-    replicaHighWatermarkCheckpointIntervalMs: drawOne([1_000, 5_000], random),
-    leaderImbalanceCheckIntervalSeconds: drawOne([2, 10, 300], random),
-    logRetentionCheckIntervalMs: drawOne([2_000, 5_000], random),
+    brokerSessionTimeoutMs: heartbeatMs * pickOne([4, 5], random),
+    replicaLagTimeMaxMs: pickOne([2_000, 5_000, 30_000], random),
+    replicaFetchBackoffMs: pickOne([200, 1_000], random),
+    replicaHighWatermarkCheckpointIntervalMs: pickOne([1_000, 5_000], random),
+    leaderImbalanceCheckIntervalSeconds: pickOne([2, 10, 300], random),
+    logRetentionCheckIntervalMs: pickOne([2_000, 5_000], random),
   };
   return clusterSchema.parse({ brokers, controllers, settings });
 }
 
-function drawTopics(brokers: number, random: RandomStream): Scenario['topics'] {
-  return ['orders', 'payments'].slice(0, drawOne([1, 1, 2], random)).map((name) => {
+function generateTopics(brokers: number, random: RandomStream): Scenario['topics'] {
+  return ['orders', 'payments'].slice(0, pickOne([1, 1, 2], random)).map((name) => {
     // With two replicas on three brokers, a reassignment must copy data.
-    const replicationFactor = Math.min(brokers, drawOne([2, 3, 3], random));
+    const replicationFactor = Math.min(brokers, pickOne([2, 3, 3], random));
     const configs = {
-      'min.insync.replicas': String(Math.min(replicationFactor, drawOne([1, 2, 2, 2], random))),
-      ...drawOne([{}, { 'segment.ms': '2000' }], random),
+      'min.insync.replicas': String(Math.min(replicationFactor, pickOne([1, 2, 2, 2], random))),
+      ...pickOne([{}, { 'segment.ms': '2000' }], random),
       // It allows a power loss of the only replica, but costs five syncs for each batch.
       ...(random.int(4) === 0 && replicationFactor === 1 && { 'flush.messages': '1' }),
     };
-    const partitions = drawOne([1, 2, 3], random);
+    const partitions = pickOne([1, 2, 3], random);
     return topicSchema.parse({ name, partitions, replicationFactor, configs });
   });
 }
 
-function drawWorkload(brokers: number, random: RandomStream): Scenario['workload'] {
-  const requestTimeoutMs = drawOne([1_000, 5_000], random);
+function generateWorkload(brokers: number, random: RandomStream): Scenario['workload'] {
+  const requestTimeoutMs = pickOne([1_000, 5_000], random);
   return workloadSchema.parse({
-    producers: drawOne([1, 2, 2], random),
+    producers: pickOne([1, 2, 2], random),
     consumers: 1,
-    recordsPerSecond: drawOne(brokers === 1 ? [5, 10, 60] : [3, 6, 30], random),
-    recordBytes: drawOne([16, 100, 1_000], random),
-    keysPerProducer: drawOne([1, 12, 1_000], random),
-    maxInFlight: drawOne([1, 2, 5], random),
-    lingerMs: drawOne([0, 5, 50], random),
+    recordsPerSecond: pickOne(brokers === 1 ? [5, 10, 60] : [3, 6, 30], random),
+    recordBytes: pickOne([16, 100, 1_000], random),
+    keysPerProducer: pickOne([1, 12, 1_000], random),
+    maxInFlight: pickOne([1, 2, 5], random),
+    lingerMs: pickOne([0, 5, 50], random),
     requestTimeoutMs,
-    deliveryTimeoutMs: requestTimeoutMs + drawOne([5_000, 30_000, 90_000], random),
+    deliveryTimeoutMs: requestTimeoutMs + pickOne([5_000, 30_000, 90_000], random),
   });
 }
 

@@ -1,5 +1,5 @@
 /** The faults of a swarm on Apache Kafka. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomSource, RandomStream } from '../../../host/random.ts';
 import { meansMany } from '../../../kafka-suite/faults/targets/registry.ts';
 import { isOfSwarm, simulatedPartOf } from '../../apache/limits.ts';
@@ -9,47 +9,48 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import { concernsNodes, guaranteesUnder } from '../../scenario/survives.ts';
 import { absentEvents } from '../faults/absent-events.ts';
 import { eventsOf, fitFault } from '../faults/fit.ts';
-import { Draw } from '../faults/patterns.ts';
+import { Generation } from '../faults/patterns.ts';
 
 /** The start of a JVM is the most expensive step of a trial. */
 const mostRestarts = 3;
 
-export function drawApacheFaults(given: Scenario, random: RandomSource): Fault[] {
+export function generateApacheFaults(given: Scenario, random: RandomSource): Fault[] {
   const own = random.stream('apache-faults');
   const config = {
     ...given.faults.random!,
     kinds: given.faults.random!.kinds.filter((kind) => isOfSwarm(kind)),
-    everyMs: drawOne([1_500, 3_000], own),
-    durationMs: [300, drawOne([2_000, 6_000], own)] as [number, number],
+    everyMs: pickOne([1_500, 3_000], own),
+    durationMs: [300, pickOne([2_000, 6_000], own)] as [number, number],
   };
-  const stalls = drawStalls(given, own);
+  const stalls = generateStalls(given, own);
   if (config.kinds.length === 0) return stalls;
   const scenario = { ...given, faults: { ...given.faults, random: config } };
   const cast = castOf(scenario);
   const absent = absentEvents(scenario, cast);
   const guarantees = guaranteesUnder(scenario);
-  const draw = (stream: string): Draw => new Draw(scenario, guarantees, random.stream(stream));
+  const generate = (stream: string): Generation =>
+    new Generation(scenario, guarantees, random.stream(stream));
   let restarts = 0;
   const isAffordable = (fault: Fault): boolean => {
     const { harm } = kindOf(fault, scenario.faults.kinds);
     if (harm === 'nothing' || !concernsNodes(cast, fault.target)) return true;
-    const more = meansMany(fault.target) ? cast.roster.nodes.length : 1;
+    const more = meansMany(fault.target) ? cast.topology.nodes.length : 1;
     if (restarts + more > mostRestarts) return false;
     restarts += more;
     return true;
   };
-  const drawn = [...draw('faults').all(), ...draw('handovers').handovers()]
+  const generated = [...generate('faults').all(), ...generate('handovers').handovers()]
     .filter((fault) => simulatedPartOf(fault) === null)
     .filter((fault) => !eventsOf(fault).some((event) => absent.has(event)))
     .map((fault) => fitFault(fault, scenario, cast));
-  return [...drawn.filter(isAffordable), ...stalls];
+  return [...generated.filter(isAffordable), ...stalls];
 }
 
 /** In one seed of two, the threads of all nodes overtake each other for a part of the chaos. */
-function drawStalls({ phases: { chaosMs } }: Scenario, random: RandomStream): Fault[] {
+function generateStalls({ phases: { chaosMs } }: Scenario, random: RandomStream): Fault[] {
   if (random.int(2) === 0) return [];
   const atMs = random.int(Math.floor(chaosMs / 2));
-  const [oneIn, stallMs] = drawOne(
+  const [oneIn, stallMs] = pickOne(
     [
       [20, 10],
       [100, 200],
@@ -57,7 +58,7 @@ function drawStalls({ phases: { chaosMs } }: Scenario, random: RandomStream): Fa
     ],
     random,
   );
-  const durationMs = Math.floor((chaosMs - atMs) / drawOne([1, 2], random));
+  const durationMs = Math.floor((chaosMs - atMs) / pickOne([1, 2], random));
   const stalls = { kind: 'stall-threads', target: 'all nodes', atMs, durationMs, oneIn, stallMs };
   return [faultSchema.parse(stalls)];
 }

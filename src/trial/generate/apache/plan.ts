@@ -1,16 +1,16 @@
 /** The plan of a swarm for a release of Apache Kafka. */
 import type { RandomSource } from '../../../host/random.ts';
-import { drawActivities } from '../../../kafka-suite/swarm/activities.ts';
-import { drawChurn } from '../../../kafka-suite/swarm/churn.ts';
-import { drawWatchedHandOvers } from '../../../kafka-suite/swarm/watched-hand-overs.ts';
+import { generateActivities } from '../../../kafka-suite/swarm/activities.ts';
+import { generateChurn } from '../../../kafka-suite/swarm/churn.ts';
+import { generateWatchedHandOvers } from '../../../kafka-suite/swarm/watched-hand-overs.ts';
 import { hasFeature } from '../../apache/features.ts';
 import { environmentOf } from '../../scenario/environment.ts';
 import type { Plan } from '../../scenario/plan.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { apacheSwarmOf } from './configuration.ts';
-import { drawApacheFaults } from './faults.ts';
+import { generateApacheFaults } from './faults.ts';
 
-/** These work on each release, need no further node, and can be judged by files and messages. */
+/** These work on each release, need no further node, and can be checked by files and messages. */
 const activityKinds: ReadonlySet<string> = new Set([
   ...['create-topic', 'delete-topic', 'recreate-topic', 'add-partitions', 'alter-topic'],
   ...['delete-records', 'move-leaders', 'move-partition', 'hand-over'],
@@ -26,7 +26,7 @@ function withApacheActivities(scenario: Scenario): Scenario {
   return { ...scenario, activities: { script, random: { ...random, kinds } } };
 }
 
-export function drawApachePlan(
+export function generateApachePlan(
   given: Scenario,
   seed: string,
   random: RandomSource,
@@ -35,15 +35,15 @@ export function drawApachePlan(
   const shape = withApacheActivities(apacheSwarmOf(given, random, version));
   const activities = [
     ...shape.activities.script,
-    ...drawActivities(shape, random.stream('activities')),
-    ...drawChurn(shape, random.stream('churn')),
-    ...drawWatchedHandOvers(shape, random.stream('watched-hand-overs')),
+    ...generateActivities(shape, random.stream('activities')),
+    ...generateChurn(shape, random.stream('churn')),
+    ...generateWatchedHandOvers(shape, random.stream('watched-hand-overs')),
   ]
     .filter((one) => hasFeature(version, 'consumer-groups') || !('protocol' in one))
     .sort((a, b) => a.atMs - b.atMs);
-  const drawn = { ...shape, activities: { script: activities } };
-  const { cluster, topics, phases, network, workload, faults } = drawn;
-  const generated = faults.random ? drawApacheFaults(drawn, random) : [];
+  const generated = { ...shape, activities: { script: activities } };
+  const { cluster, topics, phases, network, workload, faults } = generated;
+  const chosen = faults.random ? generateApacheFaults(generated, random) : [];
   return {
     scenario: given.name,
     seed,
@@ -53,7 +53,7 @@ export function drawApachePlan(
     network,
     ...environmentOf(given),
     workload,
-    faults: [...faults.script, ...generated].sort((a, b) => a.atMs - b.atMs),
+    faults: [...faults.script, ...chosen].sort((a, b) => a.atMs - b.atMs),
     ...(activities.length > 0 && { activities }),
   };
 }

@@ -4,7 +4,7 @@ import type { Cast } from '../../../kafka-suite/faults/targets/target.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 
 /** Names of events and of APIs. */
-export function absentEvents({ workload }: Scenario, { roster }: Cast): ReadonlySet<string> {
+export function absentEvents({ workload }: Scenario, { topology }: Cast): ReadonlySet<string> {
   // A static member does not leave its group when it stops, so nothing is reassigned.
   const dynamic = groupsOf(workload).filter((group) => !group.static);
   const leaves = dynamic.some(({ protocol }) => protocol === 'classic');
@@ -14,7 +14,7 @@ export function absentEvents({ workload }: Scenario, { roster }: Cast): Readonly
   return new Set([
     ...(leaves ? [] : ['LeaveGroup']),
     ...(revokes ? [] : ['member-revoking']),
-    ...(roster.voters.length > 1 ? [] : elections),
-    ...(roster.brokers.length > 1 ? [] : replication),
+    ...(topology.voters.length > 1 ? [] : elections),
+    ...(topology.brokers.length > 1 ? [] : replication),
   ]);
 }

@@ -9,10 +9,10 @@ import { awaitsSuccessor } from './triggers.ts';
 /** Only a client that works causes these. */
 export const ofWorkingClients: ReadonlySet<string> = new Set([
   'appended',
-  'commit-answered',
-  'end-answered',
+  'offset-commit-response',
+  'end-txn-response',
   'marker-appended',
-  'produce-answered',
+  'produce-response',
   'segment-rolled',
   'transaction-ongoing',
   'transaction-prepared',
@@ -27,22 +27,22 @@ export const ofWorkingClients: ReadonlySet<string> = new Set([
 ]);
 
 /** Anything else has room for one fault. */
-function capacitiesOf({ roster }: Cast): Readonly<Record<string, number>> {
+function capacitiesOf({ topology }: Cast): Readonly<Record<string, number>> {
   // A fault at one step of a transaction keeps that producer from the later steps.
-  const producers = Math.min(3, roster.transactional.length);
+  const producers = Math.min(3, topology.transactional.length);
   return {
     'fault budget': 3,
     'node outage': 6,
     appended: 2,
-    'commit-answered': 2,
-    'join-answered': 2,
-    'offsets-answered': 2,
+    'offset-commit-response': 2,
+    'join-group-response': 2,
+    'offset-fetch-response': 2,
     'became-follower': 2,
-    'end-answered': producers,
+    'end-txn-response': producers,
     'leader-elected': 3,
     'log-opened': 3,
     'marker-appended': producers + 1,
-    'producer-id-answered': producers + 1,
+    'init-producer-id-response': producers + 1,
     'quorum-leader': 5,
     registered: 2,
     'transaction-ongoing': producers + 1,

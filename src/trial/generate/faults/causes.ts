@@ -1,5 +1,5 @@
 /** Some events follow only from a restart. A fault that waits for one gets that restart. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { groupsOf } from '../../../kafka-suite/config/group.ts';
 import type { Cast } from '../../../kafka-suite/faults/targets/target.ts';
@@ -9,10 +9,10 @@ import type { Blow } from './dialogues.ts';
 import { eventsOf } from './fit.ts';
 
 /** Null if the fault needs no restart. */
-export function drawCause(
+export function generateCause(
   fault: Fault,
   { workload }: Scenario,
-  { roster }: Cast,
+  { topology }: Cast,
   random: RandomStream,
 ): Blow | null {
   const groups = groupsOf(workload);
@@ -21,13 +21,13 @@ export function drawCause(
       .filter((group) => !group.static && group.protocol === protocol && group.members >= least)
       .map(({ name }) => `a member of ${name}`);
   const restarted: Record<string, readonly string[]> = {
-    'shutting-down': roster.brokers,
+    'shutting-down': topology.brokers,
     'member-revoking': membersWith('consumer', 2),
     LeaveGroup: membersWith('classic', 1),
     OffsetFetch: groups.map(({ name }) => `a member of ${name}`),
   };
   const targets = eventsOf(fault).flatMap((event) => restarted[event] ?? []);
   if (targets.length === 0) return null;
-  const target = drawOne(targets, random);
+  const target = pickOne(targets, random);
   return { target, durationMs: 1_000, fits: ({ name }) => name === 'restart' };
 }

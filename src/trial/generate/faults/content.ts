@@ -1,5 +1,5 @@
 /** Generates the faults of content that `faults.random.kinds` names; without a cluster, all. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { loadMachine } from '../../../kafka-services/load/load.ts';
@@ -21,7 +21,7 @@ function machinesFor(scenario: Scenario, kind: string): string[] {
   const { harm } = kindOf({ kind }, scenario.faults.kinds);
   const isSurvived = harm === 'nothing' || ['crash', 'restart', 'power-loss'].includes(kind);
   const isForDependency = isSurvived && !isOfContent(scenario)(kind);
-  return [...castOf(scenario).roster.own].flatMap(([name, instances]) => {
+  return [...castOf(scenario).topology.own].flatMap(([name, instances]) => {
     const { setUp, dependency } = scenario.machines[name]!;
     return (dependency ? isForDependency && (dependency.isDurable || harm === 'nothing') : !setUp)
       ? instances
@@ -31,13 +31,13 @@ function machinesFor(scenario: Scenario, kind: string): string[] {
 
 /** Throws InvalidInputError if the scenario has no target for this kind. */
 export function contentTargets(scenario: Scenario, kind: string): string[] {
-  const { roster } = castOf(scenario);
+  const { topology } = castOf(scenario);
   const services = [...ownMachinesOf(scenario).values()].flat();
   const {
     targets = hasCluster(scenario) ? [loadMachine, ...services] : machinesFor(scenario, kind),
   } = scenario.faults.random!;
   const fitting = targets.filter(
-    (one) => unsupportedPair(kindOf({ kind }, scenario.faults.kinds), one, roster) === null,
+    (one) => unsupportedPair(kindOf({ kind }, scenario.faults.kinds), one, topology) === null,
   );
   if (fitting.length > 0) return fitting;
   const needed =
@@ -51,7 +51,7 @@ export function contentTargets(scenario: Scenario, kind: string): string[] {
   );
 }
 
-export function drawContentFaults(scenario: Scenario, random: RandomStream): Fault[] {
+export function generateContentFaults(scenario: Scenario, random: RandomStream): Fault[] {
   const {
     everyMs,
     kinds: all,
@@ -65,10 +65,10 @@ export function drawContentFaults(scenario: Scenario, random: RandomStream): Fau
   const step = (): number => Math.ceil(meanMs / 2) + random.int(meanMs);
   const faults: Fault[] = [];
   for (let atMs = random.int(Math.min(meanMs, chaosMs) || 1); atMs < chaosMs; atMs += step()) {
-    const { kind, targets } = drawOne(choices, random);
+    const { kind, targets } = pickOne(choices, random);
     const durationMs = Math.min(shortest + random.int(longest - shortest + 1), chaosMs - atMs);
-    const target = drawOne(targets, random);
-    const fields = kindOf({ kind }, scenario.faults.kinds).draw(random);
+    const target = pickOne(targets, random);
+    const fields = kindOf({ kind }, scenario.faults.kinds).generate(random);
     const { data } = faultSchema.safeParse({ ...fields, kind, target, atMs, durationMs });
     if (data === undefined)
       throw new InvalidInputError(

@@ -1,16 +1,16 @@
 /**
  * Faults in what clients say with their coordinators. A rebalance or the end of a transaction is
  * over in milliseconds, and a fault at some time hardly ever meets one: so one client is upset, and
- * others strike at the steps that follow from that.
+ * others inject at the steps that follow from that.
  */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { type GroupProtocol, groupsOf, type HasGroups } from '../../../kafka-suite/config/group.ts';
 import type { HasShareGroups } from '../../../kafka-suite/config/share-group.ts';
 import type { AnyFaultKind } from '../../../kafka-suite/faults/kind.ts';
 import { type SightName, sightOf } from '../../../kafka-suite/faults/sights.ts';
 import type { Trigger } from '../../../kafka-suite/faults/trigger.ts';
-import type { Roster } from '../../../kafka-suite/model/roster.ts';
+import type { ClusterTopology } from '../../../kafka-suite/model/topology.ts';
 
 export interface Dialogue {
   readonly clients: readonly string[];
@@ -21,7 +21,7 @@ export interface Dialogue {
   readonly sights: readonly SightName[];
 }
 
-/** A fault whose kind is still to be drawn, among those that `fits` takes. */
+/** A fault whose kind is still to be generated, among those that `fits` takes. */
 export interface Blow {
   readonly target: string;
   readonly when?: Trigger;
@@ -33,7 +33,7 @@ export interface Blow {
 const steps: Record<GroupProtocol | 'share' | 'transactions', Pick<Dialogue, 'apis' | 'sights'>> = {
   classic: {
     apis: ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup'],
-    sights: ['join-answered', 'sync-answered'],
+    sights: ['join-group-response', 'sync-group-response'],
   },
   consumer: { apis: ['ConsumerGroupHeartbeat'], sights: ['member-revoking'] },
   share: {
@@ -49,10 +49,10 @@ const steps: Record<GroupProtocol | 'share' | 'transactions', Pick<Dialogue, 'ap
   transactions: {
     apis: ['InitProducerId', 'AddPartitionsToTxn', 'Produce', 'EndTxn', 'WriteTxnMarkers'],
     sights: [
-      'producer-id-answered',
+      'init-producer-id-response',
       'transaction-ongoing',
       'transaction-prepared',
-      'end-answered',
+      'end-txn-response',
       'marker-appended',
     ],
   },
@@ -61,7 +61,7 @@ const steps: Record<GroupProtocol | 'share' | 'transactions', Pick<Dialogue, 'ap
 /** One for each group, and one for all transactions. */
 export function dialoguesOf(
   workload: HasGroups & HasShareGroups,
-  { groups, transactional }: Roster,
+  { groups, transactional }: ClusterTopology,
 ): Dialogue[] {
   const all = groupsOf(workload).map(({ name, protocol, commits }): Dialogue => {
     const { apis, sights } = steps[protocol];
@@ -70,7 +70,7 @@ export function dialoguesOf(
       everybody: `every member of ${name}`,
       coordinator: `coordinator of ${name}`,
       apis: [...apis, commits === 'with-results' ? 'TxnOffsetCommit' : 'OffsetCommit'],
-      sights: [...sights, 'groups-loaded', 'offsets-answered', 'commit-answered'],
+      sights: [...sights, 'groups-loaded', 'offset-fetch-response', 'offset-commit-response'],
     };
   });
   for (const { name } of workload.shareGroups ?? []) {
@@ -94,29 +94,29 @@ const endsProcess = (kind: AnyFaultKind): boolean =>
   stopsClients(kind) && kind.harm === 'ends-process';
 
 /** All of them begin, or begin to wait, at the same time. */
-export function drawBlows(dialogue: Dialogue, random: RandomStream): Blow[] {
-  const upset = random.int(3) > 0 ? [onClient(drawOne(dialogue.clients, random), random)] : [];
+export function generateBlows(dialogue: Dialogue, random: RandomStream): Blow[] {
+  const upset = random.int(3) > 0 ? [onClient(pickOne(dialogue.clients, random), random)] : [];
   const length = 1 + random.int(mostBlows);
-  return [...upset, ...Array.from({ length }, () => drawBlow(dialogue, random))];
+  return [...upset, ...Array.from({ length }, () => generateBlow(dialogue, random))];
 }
 
 /** Who is to change the offsets of a group stops its application first, gently or not. */
-export const drawOutage = (group: string, random: RandomStream): Blow => ({
+export const generateOutage = (group: string, random: RandomStream): Blow => ({
   target: `every member of ${group}`,
   fits: endsProcess,
-  durationMs: drawOne([2_000, 5_000, 12_000], random),
+  durationMs: pickOne([2_000, 5_000, 12_000], random),
 });
 
 /** Stops a coordinator in the middle of a transaction, so that the transaction must be loaded. */
-export function drawHandover(workload: HasGroups, random: RandomStream): Blow {
+export function generateHandover(workload: HasGroups, random: RandomStream): Blow {
   const pipeline = groupsOf(workload).find(({ commits }) => commits === 'with-results');
   const when = { nth: 1 + random.int(5), afterMs: 0 };
   if (pipeline !== undefined && random.int(3) === 0) {
     const target = `coordinator of ${pipeline.name}`;
-    return { target, when: { ...when, seen: 'commit-answered' }, fits: endsProcess };
+    return { target, when: { ...when, event: 'offset-commit-response' }, fits: endsProcess };
   }
-  const seen = drawOne(['transaction-ongoing', 'transaction-prepared'] as const, random);
-  return { target: 'who was seen', when: { ...when, seen }, fits: endsProcess };
+  const event = pickOne(['transaction-ongoing', 'transaction-prepared'] as const, random);
+  return { target: 'trigger node', when: { ...when, event }, fits: endsProcess };
 }
 
 /** Steps of a node, and the request that follows from each. */
@@ -130,9 +130,9 @@ const stepsOfNodes: readonly (readonly [SightName, api: string])[] = [
 ];
 
 /** Between nodes: a request is held until the process that it speaks of has a successor. */
-export function drawOutlived(random: RandomStream): Blow[] {
-  const [seen, api] = drawOne(stepsOfNodes, random);
-  const when = { seen, nth: 1, afterMs: 0 };
+export function generateOutlived(random: RandomStream): Blow[] {
+  const [event, api] = pickOne(stepsOfNodes, random);
+  const when = { event, nth: 1, afterMs: 0 };
   const soon = { ...when, afterMs: 1 + random.int(50) };
   return [
     {
@@ -140,16 +140,16 @@ export function drawOutlived(random: RandomStream): Blow[] {
       when,
       api,
       fits: holdsRequests,
-      durationMs: drawOne([1_500, 5_000], random),
+      durationMs: pickOne([1_500, 5_000], random),
     },
-    { target: 'who was seen', when: soon, fits: endsProcess, durationMs: random.int(briefMs) },
+    { target: 'trigger node', when: soon, fits: endsProcess, durationMs: random.int(briefMs) },
   ];
 }
 
-function drawBlow(dialogue: Dialogue, random: RandomStream): Blow {
+function generateBlow(dialogue: Dialogue, random: RandomStream): Blow {
   const { apis, clients, coordinator, everybody, sights } = dialogue;
   if (random.int(2) === 0) {
-    const api = drawOne(apis, random);
+    const api = pickOne(apis, random);
     // What is only a little late meets the very next step.
     const brief = random.int(3) === 0 ? { durationMs: random.int(2 * briefMs) } : {};
     return {
@@ -159,14 +159,14 @@ function drawBlow(dialogue: Dialogue, random: RandomStream): Blow {
       fits: ({ onRequests }) => onRequests !== undefined,
     };
   }
-  const seen = drawOne(sights, random);
-  const afterMs = random.int(drawOne([1, 1, 10, 200], random));
-  const when = { seen, nth: 1 + random.int(3), afterMs };
+  const event = pickOne(sights, random);
+  const afterMs = random.int(pickOne([1, 1, 10, 200], random));
+  const when = { event, nth: 1 + random.int(3), afterMs };
   if (random.int(4) === 0)
-    return { target: drawOne([coordinator, 'who was seen'], random), when, fits: stopsNodes };
-  const any = drawOne(clients, random);
-  const asker = sightOf(seen).apis.length > 0 ? 'who asked' : any;
-  return { ...onClient(drawOne([asker, asker, any, everybody], random), random), when };
+    return { target: pickOne([coordinator, 'trigger node'], random), when, fits: stopsNodes };
+  const any = pickOne(clients, random);
+  const asker = sightOf(event).apis.length > 0 ? 'trigger client' : any;
+  return { ...onClient(pickOne([asker, asker, any, everybody], random), random), when };
 }
 
 const onClient = (target: string, random: RandomStream): Blow =>

@@ -38,7 +38,7 @@ export function limitDowntime(
     const subject = subjectOf(fault);
     const others = outages.filter((_, index) => subjects[index] === subject).slice(1);
     if (!others.includes(fault)) return fault;
-    const machines = subject === 'nodes' ? cast.roster.brokers.length : 1;
+    const machines = subject === 'nodes' ? cast.topology.brokers.length : 1;
     const allowedMs = ((recoveryMs - outagesMs) * machines) / 3;
     const totalMs = others.reduce((sum, { durationMs }) => sum + durationMs, 0);
     if (totalMs <= allowedMs) return fault;

@@ -24,7 +24,7 @@ export const waitMs = 120_000;
 const usualWaitMs = 10_000;
 const ofControllers = /^(AlterPartition|Broker.+|Vote|BeginQuorumEpoch)$/;
 /** These act on the next read, write or response only, so a longer window adds no harm. */
-const actsOnce = new Set(['read-error', 'failed-sync', 'misdirected-write', 'lost-answer']);
+const actsOnce = new Set(['read-error', 'failed-sync', 'misdirected-write', 'lost-response']);
 const actsOnceWindowMs = 4_000;
 
 /** Nobody has a role in a topic that an activity has deleted. */
@@ -68,22 +68,22 @@ const withExistingRole: Rule = (fault, { topics }) => {
 };
 
 /** A dedicated controller has no records, spare directories or clients. */
-const withSupportedTarget: Rule = (fault, { faults }, { roster, partitions }) => {
-  const isSupported = unsupportedTarget(kindOf(fault, faults.kinds), fault, roster) === null;
+const withSupportedTarget: Rule = (fault, { faults }, { topology, partitions }) => {
+  const isSupported = unsupportedTarget(kindOf(fault, faults.kinds), fault, topology) === null;
   if (isSupported || faults.random?.targets !== undefined) return fault;
   return { ...fault, target: `leader of ${partitions[0]}` };
 };
 
 /** A partition needs peers that the target talks to. */
-const withPeers: Rule = (fault, { topics }, { roster }) => {
+const withPeers: Rule = (fault, { topics }, { topology }) => {
   if (!('from' in fault)) return fault;
-  const machines = candidatesOf(fault.target, roster);
-  const hasClients = machines.every((machine) => roster.brokers.includes(machine));
+  const machines = candidatesOf(fault.target, topology);
+  const hasClients = machines.every((machine) => topology.brokers.includes(machine));
   const isReplicated = topics.some(({ replicationFactor }) => replicationFactor > 1);
   const hasPeers = {
     clients: hasClients,
     brokers: !hasClients || isReplicated,
-    nodes: !hasClients || roster.nodes.length > 1,
+    nodes: !hasClients || topology.nodes.length > 1,
     everybody: true,
   };
   return hasPeers[fault.from] ? fault : { ...fault, from: 'everybody' };
@@ -120,7 +120,7 @@ const withWait: Rule = (fault, { phases }) => {
 
 /** The trigger event and the API that a fault waits for. */
 export const eventsOf = (fault: Fault): string[] => [
-  ...(fault.when === undefined ? [] : [fault.when.seen]),
+  ...(fault.when === undefined ? [] : [fault.when.event]),
   ...(hasApi(fault) ? [fault.api] : []),
 ];
 

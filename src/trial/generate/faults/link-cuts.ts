@@ -38,8 +38,9 @@ export function spaceCuts(
     const { target } =
       faults
         .slice(0, index + 1)
-        .findLast((one) => one.kind === fault.kind && !one.when && one.target !== 'last struck') ??
-      fault;
+        .findLast(
+          (one) => one.kind === fault.kind && !one.when && one.target !== 'previous target',
+        ) ?? fault;
     return { ...fault, target, atMs: firstMs + turn * (durationMs + gapMs), durationMs };
   });
 }

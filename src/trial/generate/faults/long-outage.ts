@@ -1,8 +1,8 @@
 /**
- * Drawn faults last about as long as a fail-over. What waits for longer (requests, deliveries,
+ * Generated faults last about as long as a fail-over. What waits for longer (requests, deliveries,
  * transactions, retention) is put at risk only by a machine that stays away.
  */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import type { Fault } from '../../faults/registry.ts';
 
@@ -20,8 +20,8 @@ export function withLongOutage(
 ): readonly Fault[] {
   const outages = faults.filter((fault) => isOutage(fault) && fault.atMs + shortestMs <= chaosMs);
   if (random.int(2) === 0 || outages.length === 0) return faults;
-  const chosen = drawOne(outages, random);
-  const drawnMs = shortestMs + random.int(longestMs - shortestMs + 1);
-  const durationMs = Math.min(drawnMs, chaosMs - chosen.atMs);
+  const chosen = pickOne(outages, random);
+  const generatedMs = shortestMs + random.int(longestMs - shortestMs + 1);
+  const durationMs = Math.min(generatedMs, chaosMs - chosen.atMs);
   return faults.map((fault) => (fault === chosen ? { ...fault, durationMs } : fault));
 }

@@ -1,5 +1,5 @@
 /** Generates `partition-error` faults for the APIs that the workload uses. */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { groupsOf } from '../../../kafka-suite/config/group.ts';
 import { hasTransactions } from '../../../kafka-suite/config/workload.ts';
@@ -12,23 +12,23 @@ const durationMs = 5_000;
 /** Commits, rebalances and elections can be far apart. */
 const requestWaitMs = 30_000;
 
-export function drawPartitionErrors(scenario: Scenario, random: RandomStream): Fault[] {
+export function generatePartitionErrors(scenario: Scenario, random: RandomStream): Fault[] {
   const { everyMs, targets = ['all brokers'] } = scenario.faults.random!;
   const { chaosMs } = scenario.phases;
   const apis = apisOf(scenario);
-  const meanMs = Math.max(everyMs, drawOne([2_000, 6_000, 20_000], random));
+  const meanMs = Math.max(everyMs, pickOne([2_000, 6_000, 20_000], random));
   const step = (): number => 1 + random.int(2 * meanMs);
   // The last tenth of the phase is left for the requests that they wait for.
   const lastMs = Math.max(1, Math.floor(chaosMs * 0.9));
   const faults: Fault[] = [];
   for (let atMs = random.int(Math.min(meanMs, lastMs)); atMs < lastMs; atMs += step()) {
     const fault = partitionError.schema.parse({
-      ...partitionError.draw(random),
+      ...partitionError.generate(random),
       kind: partitionError.name,
       atMs,
       waitMs: requestWaitMs,
-      api: drawOne(apis, random),
-      target: drawOne(targets, random),
+      api: pickOne(apis, random),
+      target: pickOne(targets, random),
       durationMs: Math.min(durationMs, chaosMs - atMs),
     });
     faults.push(fault);

@@ -5,7 +5,7 @@
  * new leader after another, while another node is held up), on triggers, and in dialogues with
  * coordinators. Only faults that the configuration survives are generated.
  */
-import { drawOne } from '../../../base/draw.ts';
+import { pickOne } from '../../../base/pick.ts';
 import { destroysData } from '../../../harness/faults/harm.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import type { RandomStream } from '../../../host/random.ts';
@@ -26,14 +26,14 @@ import { type Fault, type FaultKindName, kindOf } from '../../faults/registry.ts
 import { castOf } from '../../scenario/machines.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { beyondBudget, concernsNodes } from '../../scenario/survives.ts';
-import { drawCause } from './causes.ts';
+import { generateCause } from './causes.ts';
 import {
   type Blow,
   dialoguesOf,
-  drawBlows,
-  drawHandover,
-  drawOutage,
-  drawOutlived,
+  generateBlows,
+  generateHandover,
+  generateOutage,
+  generateOutlived,
   holdsRequests,
 } from './dialogues.ts';
 
@@ -49,8 +49,8 @@ const patterns = [
 
 type Pattern = (typeof patterns)[number]['pattern'];
 
-/** What a fault draws beside its kind's parameters. */
-interface Strike {
+/** What a fault generates beside its kind's parameters. */
+interface InjectionState {
   readonly atMs: number;
   readonly target: string;
   readonly durationMs: number;
@@ -61,7 +61,7 @@ interface Strike {
 /** What one node holds at a time, and another is elected to. */
 interface Office {
   readonly target: string;
-  readonly elected: Pick<Trigger, 'seen' | 'of'>;
+  readonly elected: Pick<Trigger, 'event' | 'of'>;
   /** Those who may come next, or vote. */
   readonly others: readonly string[];
 }
@@ -78,7 +78,7 @@ const oneInOutlived = 5;
 /** Where nodes fall all the time no group gets anything done: some seeds mostly spare them. */
 const dialoguePercents = [0, 15, 40, 90];
 
-export class Draw {
+export class Generation {
   readonly #scenario: Scenario;
   readonly #config: NonNullable<Scenario['faults']['random']>;
   readonly #guarantees: Guarantees;
@@ -95,7 +95,7 @@ export class Draw {
     this.#guarantees = guarantees;
     this.#cast = castOf(scenario);
     this.#random = random;
-    this.#mix = this.#drawMix();
+    this.#mix = this.#generateMix();
     const unseating = this.#mix.filter((name) => this.#kindOf(name).unseats === true);
     this.#unseating = unseating.length > 0 ? unseating : this.#mix;
   }
@@ -114,15 +114,16 @@ export class Draw {
     const { phases, workload } = this.#scenario;
     const random = this.#random;
     const step = (): number => Math.floor(everyMs / 2) + random.int(everyMs);
-    const dialogues = targets === undefined ? dialoguesOf(workload, this.#cast.roster) : [];
-    const percent = dialogues.length === 0 ? 0 : drawOne(dialoguePercents, random);
+    const dialogues = targets === undefined ? dialoguesOf(workload, this.#cast.topology) : [];
+    const percent = dialogues.length === 0 ? 0 : pickOne(dialoguePercents, random);
     const holds =
       targets === undefined && this.#mix.some((name) => holdsRequests(this.#kindOf(name)));
     for (let atMs = step(); atMs < phases.chaosMs; atMs += step()) {
       const isDialogue = percent > 0 && random.int(100) < percent;
-      if (isDialogue && this.#deals(drawBlows(drawOne(dialogues, random), random), atMs)) continue;
-      if (holds && random.int(oneInOutlived) === 0) this.#deals(drawOutlived(random), atMs);
-      else this.#strikes[this.#drawPattern()](atMs);
+      if (isDialogue && this.#deals(generateBlows(pickOne(dialogues, random), random), atMs))
+        continue;
+      if (holds && random.int(oneInOutlived) === 0) this.#deals(generateOutlived(random), atMs);
+      else this.#injections[this.#generatePattern()](atMs);
     }
     if (percent > 0) this.#addOutages();
     return this.#faults;
@@ -131,10 +132,10 @@ export class Draw {
   /** A few coordinator failures during transactions, in place of `all`. */
   handovers(): readonly Fault[] {
     const { phases, workload } = this.#scenario;
-    if (this.#config.targets !== undefined || this.#cast.roster.transactional.length === 0)
+    if (this.#config.targets !== undefined || this.#cast.topology.transactional.length === 0)
       return [];
     for (let left = this.#random.int(mostHandovers + 1); left > 0; left--)
-      this.#deals([drawHandover(workload, this.#random)], this.#random.int(phases.chaosMs));
+      this.#deals([generateHandover(workload, this.#random)], this.#random.int(phases.chaosMs));
     return this.#faults;
   }
 
@@ -142,7 +143,7 @@ export class Draw {
   causes(faults: readonly Fault[]): readonly Fault[] {
     if (this.#config.targets !== undefined) return [];
     for (const fault of faults) {
-      const cause = drawCause(fault, this.#scenario, this.#cast, this.#random);
+      const cause = generateCause(fault, this.#scenario, this.#cast, this.#random);
       if (cause !== null) this.#deals([cause], fault.atMs);
     }
     return this.#faults;
@@ -152,30 +153,30 @@ export class Draw {
     for (const activity of this.#scenario.activities.script) {
       const group = consequencesOf(activity).movesOffsetsOf;
       if (group === undefined || this.#random.int(2) === 0) continue;
-      this.#deals([drawOutage(group, this.#random)], activity.atMs);
+      this.#deals([generateOutage(group, this.#random)], activity.atMs);
     }
   }
 
   /** False where the scenario has no kind for any of them. */
   #deals(blows: readonly Blow[], atMs: number): boolean {
     const before = this.#faults.length;
-    for (const { fits, ...strike } of blows) {
+    for (const { fits, ...inject } of blows) {
       const kinds = this.#config.kinds.filter((name) => fits(this.#kindOf(name)));
-      if (kinds.length > 0) this.#add({ atMs, ...strike }, kinds);
+      if (kinds.length > 0) this.#add({ atMs, ...inject }, kinds);
     }
     return this.#faults.length > before;
   }
 
-  readonly #strikes: Record<Pattern, (atMs: number) => void> = {
+  readonly #injections: Record<Pattern, (atMs: number) => void> = {
     single: (atMs) => this.#add({ atMs }),
     triggered: (atMs) => {
-      const when = this.#drawTrigger();
-      const strikesSubject =
-        this.#config.targets === undefined && this.#random.int(3) > 0 ? 'who was seen' : undefined;
-      this.#add({ atMs, when, ...(strikesSubject && { target: strikesSubject }) });
+      const when = this.#generateTrigger();
+      const hitsSubject =
+        this.#config.targets === undefined && this.#random.int(3) > 0 ? 'trigger node' : undefined;
+      this.#add({ atMs, when, ...(hitsSubject && { target: hitsSubject }) });
     },
     'follow-up': (atMs) => {
-      const office = this.#drawOffice();
+      const office = this.#generateOffice();
       if (office === null) {
         this.#add({ atMs });
         return;
@@ -186,17 +187,17 @@ export class Draw {
       this.#add({ atMs, target, when }, this.#unseating);
     },
     chase: (atMs) => {
-      const office = this.#drawOffice();
+      const office = this.#generateOffice();
       if (office === null) {
         this.#add({ atMs });
         return;
       }
       const { target, elected, others } = office;
       if (this.#config.targets === undefined)
-        this.#add({ atMs, target: drawOne(others, this.#random) });
+        this.#add({ atMs, target: pickOne(others, this.#random) });
       const count = 2 + this.#random.int(mostInChase - 1);
       for (let nth = 0; nth < count; nth++) {
-        const afterMs = this.#random.int(drawOne([20, 200, this.#followUpMs], this.#random));
+        const afterMs = this.#random.int(pickOne([20, 200, this.#followUpMs], this.#random));
         const when: Trigger = { ...elected, nth, afterMs };
         this.#add(nth === 0 ? { atMs, target } : { atMs, target, when }, this.#unseating);
       }
@@ -206,8 +207,8 @@ export class Draw {
       const times = first === null ? 0 : 1 + this.#random.int(mostEchoes);
       if (first === null) return;
       const kind = this.#kindOf(first.kind);
-      const target = 'last struck';
-      // Another fault may have struck somebody else since: it needs what its own target does.
+      const target = 'previous target';
+      // Another fault may have hit somebody else since: it needs what its own target does.
       const again =
         this.#beyond(kind, target) === null
           ? { ...first, target, needs: this.#needsOf(kind, target) }
@@ -224,16 +225,16 @@ export class Draw {
     },
   };
 
-  /** The lead of a partition, or one time in four that of the quorum; null: not to be struck. */
-  #drawOffice(): Office | null {
-    const { partitions, roster } = this.#cast;
-    const partition = drawOne(partitions, this.#random);
+  /** The lead of a partition, or one time in four that of the quorum; null: not to be hit. */
+  #generateOffice(): Office | null {
+    const { partitions, topology } = this.#cast;
+    const partition = pickOne(partitions, this.#random);
     const office: Office =
       this.#random.int(4) === 0
-        ? { target: 'controller', elected: { seen: 'quorum-leader' }, others: roster.voters }
+        ? { target: 'controller', elected: { event: 'quorum-leader' }, others: topology.voters }
         : {
             target: `leader of ${partition}`,
-            elected: { seen: 'leader-elected', of: partition },
+            elected: { event: 'leader-elected', of: partition },
             others: ['a follower of', 'a laggard of', 'the next leader of'].map(
               (role) => `${role} ${partition}`,
             ),
@@ -245,7 +246,7 @@ export class Draw {
     return kindOf({ kind }, this.#scenario.faults.kinds);
   }
 
-  #drawPattern(): Pattern {
+  #generatePattern(): Pattern {
     let ticket = this.#random.int(100);
     for (const { pattern, weight } of patterns) {
       if (ticket < weight) return pattern;
@@ -254,39 +255,39 @@ export class Draw {
     return 'single';
   }
 
-  #drawTrigger(): Trigger {
+  #generateTrigger(): Trigger {
     const random = this.#random;
-    const of = random.int(2) === 0 ? drawOne(this.#cast.partitions, random) : undefined;
+    const of = random.int(2) === 0 ? pickOne(this.#cast.partitions, random) : undefined;
     const trigger = {
-      seen: drawOne(sightsOf('partitions', 'nodes'), random),
+      event: pickOne(sightsOf('partitions', 'nodes'), random),
       nth: 1 + random.int(mostNth),
       // Mostly at once or soon: what is dangerous is over in milliseconds.
-      afterMs: random.int(3) === 0 ? 0 : random.int(drawOne([10, 100, this.#followUpMs], random)),
+      afterMs: random.int(3) === 0 ? 0 : random.int(pickOne([10, 100, this.#followUpMs], random)),
     };
-    return of === undefined || sightOf(trigger.seen).field !== 'partitions'
+    return of === undefined || sightOf(trigger.event).field !== 'partitions'
       ? trigger
       : { ...trigger, of };
   }
 
-  /** Draws a fault of the mix, its target too where none is given; null when none is allowed. */
+  /** Choices a fault of the mix, its target too where none is given; null when none is allowed. */
   #add(
-    strike: Pick<Strike, 'atMs'> & Partial<Strike>,
+    injection: Pick<InjectionState, 'atMs'> & Partial<InjectionState>,
     kinds: readonly FaultKindName[] = this.#mix,
   ): Fault | null {
     const random = this.#random;
-    const kind = this.#kindOf(drawOne(kinds, random));
-    const target = strike.target ?? this.#drawTarget(kind);
-    const durationMs = strike.durationMs ?? this.#drawDuration();
-    const parameters = kind.draw(random, strike.api);
+    const kind = this.#kindOf(pickOne(kinds, random));
+    const target = injection.target ?? this.#generateTarget(kind);
+    const durationMs = injection.durationMs ?? this.#generateDuration();
+    const parameters = kind.generate(random, injection.api);
     if (target === null || this.#beyond(kind, target) !== null) return null;
     const needs = this.#needsOf(kind, target);
-    const fields = { kind: kind.name, ...parameters, ...strike, target, durationMs, needs };
+    const fields = { kind: kind.name, ...parameters, ...injection, target, durationMs, needs };
     const fault = kind.schema.parse(fields) as Fault;
     return kind.beyond?.(fault, this.#guarantees) ? null : this.#push(fault);
   }
 
   /** One in five is over in less than the scenario's shortest: a machine that is back at once. */
-  #drawDuration(): number {
+  #generateDuration(): number {
     const [shortest, longest] = this.#config.durationMs;
     if (this.#random.int(5) === 0) return this.#random.int(shortest + 1);
     return shortest + this.#random.int(longest - shortest + 1);
@@ -301,35 +302,37 @@ export class Draw {
     return bounded;
   }
 
-  #drawTarget(kind: AnyFaultKind): string | null {
+  #generateTarget(kind: AnyFaultKind): string | null {
     const { targets } = this.#config;
     const choices = targets ?? this.#defaultTargets(kind);
     const allowed = choices.filter((target) => this.#beyond(kind, target) === null);
-    return allowed.length === 0 ? null : drawOne(allowed, this.#random);
+    return allowed.length === 0 ? null : pickOne(allowed, this.#random);
   }
 
   /** One of each kind of target. */
   #defaultTargets(kind: AnyFaultKind): string[] {
-    const { roster } = this.#cast;
-    const own = [...roster.own.values()].flat();
+    const { topology } = this.#cast;
+    const own = [...topology.own.values()].flat();
     const meansSomething = (target: string): boolean => {
-      const clients = candidatesOf(target, roster).filter((one) => roster.clients.includes(one));
+      const clients = candidatesOf(target, topology).filter((one) =>
+        topology.clients.includes(one),
+      );
       if (clients.length === 0 || kind.onClients === true) return true;
       return kind.onClients === 'own' && clients.every((one) => own.includes(one));
     };
     return targetKinds
-      .map((target) => target.draw(this.#cast, this.#random))
+      .map((target) => target.generate(this.#cast, this.#random))
       .filter((target) => target !== null)
       .filter(meansSomething);
   }
 
   /** Each kind is in with one chance in two; at least one is. */
-  #drawMix(): FaultKindName[] {
+  #generateMix(): FaultKindName[] {
     const { kinds, targets } = this.#config;
     const reasons: string[] = [];
     const budgeted = kinds.filter((name) => {
       const kind = this.#kindOf(name);
-      const choices = targets ?? this.#cast.roster.brokers;
+      const choices = targets ?? this.#cast.topology.brokers;
       const problems = choices.map((target) => this.#beyond(kind, target));
       if (problems.includes(null)) return true;
       reasons.push(`${name}: ${problems[0]}`);
@@ -343,19 +346,20 @@ export class Draw {
       );
     }
     const mix = budgeted.filter(() => this.#random.int(2) === 0);
-    return mix.length > 0 ? mix : [drawOne(budgeted, this.#random)];
+    return mix.length > 0 ? mix : [pickOne(budgeted, this.#random)];
   }
 
   /** Why the configuration does not survive it; null when it does. */
   #needsOf({ harm }: AnyFaultKind, target: string): Fault['needs'] {
     if (!concernsNodes(this.#cast, target)) return 'nothing';
-    if (destroysData(harm)) return meansMany(target) ? 'whole' : 'copy';
+    if (destroysData(harm)) return meansMany(target) ? 'healthy' : 'copy';
     return harm === 'ends-process' ? 'recovered' : 'nothing';
   }
 
   #beyond(kind: AnyFaultKind, target: string): string | null {
-    if (kind.notDrawn !== undefined) return kind.notDrawn;
-    if (!concernsNodes(this.#cast, target)) return unsupportedPair(kind, target, this.#cast.roster);
+    if (kind.notGenerated !== undefined) return kind.notGenerated;
+    if (!concernsNodes(this.#cast, target))
+      return unsupportedPair(kind, target, this.#cast.topology);
     if (kind.onSpareDirectories === true && this.#scenario.cluster.logDirectories < 2)
       return 'brokers have one log directory';
     if (kind.damages === true && !findsDamage(this.#scenario.cluster.settings))

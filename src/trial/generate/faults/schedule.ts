@@ -30,12 +30,12 @@ const echoGapMs = 100;
 export function scheduleFaults(faults: readonly Fault[], scenario: Scenario): Fault[] {
   const cast = castOf(scenario);
   const { chaosMs } = scenario.phases;
-  const machines = [...cast.roster.nodes, ...cast.roster.clients];
+  const machines = [...cast.topology.nodes, ...cast.topology.clients];
   const absent = absentEvents(scenario, cast);
   const possible = faults.filter(
     (fault) =>
       !eventsOf(fault).some((event) => absent.has(event)) &&
-      cast.roster.nodes.length >= (leastNodes[fault.kind] ?? 0),
+      cast.topology.nodes.length >= (leastNodes[fault.kind] ?? 0),
   );
   const waves = wavesOf(scenario).map((wave) => ({ ...wave, faults: [] as Fault[] }));
   // A long outage may stop all traffic, so it overlaps as few waves as possible.
@@ -46,12 +46,12 @@ export function scheduleFaults(faults: readonly Fault[], scenario: Scenario): Fa
     atMs: Math.min(waves.at(-1)!.recoveryMs, chaosMs - fault.durationMs),
   }));
   for (const wave of waves) if (outside.some(({ atMs }) => atMs < wave.startMs)) wave.traffic = 0;
-  for (const [drawnMs, pattern] of patterns) {
+  for (const [generatedMs, pattern] of patterns) {
     if (keepsItsTime(pattern, scenario)) {
       outside.push(...pattern);
       continue;
     }
-    const position = (drawnMs / chaosMs) * waves.length;
+    const position = (generatedMs / chaosMs) * waves.length;
     const own = Math.floor(position);
     const nearestFirst = [...waves.slice(0, own + 1).reverse(), ...waves.slice(own + 1)];
     const roomIn = (one: (typeof waves)[number]): number =>
@@ -94,7 +94,7 @@ function patternsOf(faults: readonly Fault[]): ReadonlyMap<number, Pattern> {
 function spaceEchoes(faults: readonly Fault[]): Fault[] {
   const endsMs = new Map<string, number>();
   return faults.map((fault) => {
-    const isEcho = fault.target === 'last struck' && fault.needs === 'nothing';
+    const isEcho = fault.target === 'previous target' && fault.needs === 'nothing';
     const atMs = Math.max(fault.atMs, isEcho ? (endsMs.get(fault.kind) ?? 0) : 0);
     endsMs.set(fault.kind, atMs + Math.max(fault.durationMs, shortestWindowMs) + echoGapMs);
     return { ...fault, atMs };
@@ -129,7 +129,7 @@ function spanOf(
     return [startMs, middleMs];
   // The fault budget needs a cluster that still works, and a trigger must precede its event.
   const goesFirst = outages.every(({ when, needs }) => when !== undefined || needs === 'copy');
-  return goesFirst || ofWorkingClients.has(fault.when?.seen ?? '')
+  return goesFirst || ofWorkingClients.has(fault.when?.event ?? '')
     ? [outagesMs - headStartMs, outagesMs]
     : [outagesMs, (outagesMs + recoveryMs) / 2];
 }

@@ -44,12 +44,18 @@ export class Coverage extends BaseCoverage {
   }
 
   /** Registers the scenario's `sometimes`, so that those that are never reached are known. */
-  hope(hopes: readonly Sometimes[], { roster, view }: Pick<FaultContext, 'roster' | 'view'>): void {
+  hope(
+    hopes: readonly Sometimes[],
+    { topology, view }: Pick<FaultContext, 'topology' | 'view'>,
+  ): void {
     for (const hope of hopes) {
       const name = typeof hope === 'string' ? hope : hope.name;
       this.add('sometimes', name, 0);
       if (typeof hope === 'string') continue;
-      this.#hopes.push({ name, watch: new Watch({ ...hope, afterMs: 0 }, roster.machineOf, view) });
+      this.#hopes.push({
+        name,
+        watch: new Watch({ ...hope, afterMs: 0 }, topology.machineOf, view),
+      });
     }
   }
 

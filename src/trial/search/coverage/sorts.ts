@@ -4,7 +4,6 @@ import type { Members, Sort } from '../../../harness/search/coverage/sort.ts';
 import { Tally } from '../../../harness/search/coverage/tally.ts';
 import { marks } from '../../../kafka/marks.ts';
 import { kafkaPoints } from '../../../kafka/points.ts';
-import { storedName } from '../../../kafka-suite/faults/aliases.ts';
 import { targetKinds } from '../../../kafka-suite/faults/targets/registry.ts';
 import { worldMarks } from '../../../sim/marks.ts';
 import { properties } from '../../checks/registry.ts';
@@ -63,7 +62,7 @@ const error = {
   shows: 'all',
 } as const satisfies Sort;
 
-/** Of a kind of fault on a target: `crash on controller: struck`. */
+/** Of a kind of fault on a target: `crash on controller: hit`. */
 const fault = {
   name: 'fault',
   title: 'faults by kind and target',
@@ -74,14 +73,14 @@ const fault = {
 const kind = {
   name: 'kind',
   title: 'fault kinds that took effect',
-  members: membersOf(faultKinds.map(({ name, does }) => [storedName(name), does])),
+  members: membersOf(faultKinds.map(({ name, description }) => [name, description])),
   shows: 'missing',
 } as const satisfies Sort;
 
 const target = {
   name: 'target',
   title: 'fault targets that were affected',
-  members: membersOf(targetKinds.map(({ form, means }) => [storedName(form), means])),
+  members: membersOf(targetKinds.map(({ form, means }) => [form, means])),
   shows: 'missing',
 } as const satisfies Sort;
 

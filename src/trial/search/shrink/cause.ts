@@ -45,19 +45,19 @@ export function namedFaults(
   steps: readonly ServiceStep[],
 ): TrialResult['faults'] {
   const hits = steps.filter(({ did }) => did === 'fault' || did === 'killed' || did === 'sigterm');
-  return faults.filter(({ at, beganAt = at, struck }) =>
+  return faults.filter(({ at, beganAt = at, affected }) =>
     hits.some(
       ({ atUs, machine }) =>
         [at, beganAt].some((ms) => Math.abs(microsToMs(atUs) - ms) <= 1) &&
-        struck.some((one) => one.machine === machine),
+        affected.some((one) => one.machine === machine),
     ),
   );
 }
 
 /** Names the effect and the action that an `at-effect` fault chose in its trial. */
-function asItActed(fault: Fault, { operation, struck }: FaultReport): Fault {
+function asItActed(fault: Fault, { operation, affected }: FaultReport): Fault {
   if (fault.kind !== 'at-effect' || operation === undefined) return fault;
-  const actions = fault.actions.filter((action) => action in struck[0]!.effect);
+  const actions = fault.actions.filter((action) => action in affected[0]!.effect);
   return { ...fault, operation, actions };
 }
 
@@ -67,8 +67,8 @@ function narrowed(plan: Plan, reports: readonly FaultReport[]): Plan[] {
   const fault = turn && plan.faults[turn.id];
   if (turn === undefined || fault?.kind !== 'at-each-effect') return [];
   const { once: _, effects: __, ...common } = fault;
-  const { operation, struck } = turn;
-  const actions = [...new Set(fault.actions)].filter((action) => action in struck[0]!.effect);
+  const { operation, affected } = turn;
+  const actions = [...new Set(fault.actions)].filter((action) => action in affected[0]!.effect);
   const forMs = lengthsMs[actions[0]!];
   const single = {
     ...common,
@@ -86,9 +86,9 @@ function narrowed(plan: Plan, reports: readonly FaultReport[]): Plan[] {
 }
 
 const triggers: Partial<Record<ServiceStep['did'], string>> = {
-  receive: 'fetch-answered',
-  commit: 'commit-answered',
-  produce: 'produce-answered',
+  receive: 'fetch-response',
+  commit: 'offset-commit-response',
+  produce: 'produce-response',
   respond: 'http-response',
 };
 
@@ -111,7 +111,7 @@ function crashInStory(
         : step.machine === end.machine && step.atUs <= end.atUs),
   );
   if (last === undefined) return null;
-  const when = { seen: triggers[last.did], of: last.machine };
+  const when = { event: triggers[last.did], of: last.machine };
   return faultSchema.parse({ kind: 'crash', target: last.machine, when, durationMs: 0 });
 }
 

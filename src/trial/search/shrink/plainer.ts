@@ -1,7 +1,7 @@
 /**
  * Says of each fault that is left the plainest thing that still does it: a crash where any end of a
  * process will do, a role in place of a machine. So equal causes come to look equal, whatever the
- * seed drew.
+ * seed generated.
  */
 
 import type { ChangesOf } from '../../../harness/search/shrink/attempts.ts';

@@ -30,9 +30,9 @@ export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean
  * his checkers know what records are read, and that all was calm for a while when they look.
  */
 function keepsGround(scenario: Scenario, plan: Plan): boolean {
-  const { judge, topics, workload } = scenario;
+  const { checks, topics, workload } = scenario;
   const hasMachines = hasServices(scenario);
-  const isOwn = hasMachines || judge.checkers.length > 0;
+  const isOwn = hasMachines || checks.checkers.length > 0;
   if (isOwn && plan.phases !== undefined && plan.phases.calmMs < leastCalmMs(scenario))
     return false;
   if (!hasMachines) return true;

@@ -1,6 +1,5 @@
 import type { BaseFault } from '../../../harness/faults/fields.ts';
 import type { BasePlan } from '../../../harness/scenario/plan.ts';
-import { storedName } from '../../../kafka-suite/faults/aliases.ts';
 import type { PointFault } from '../../../services/explore/point.ts';
 import type { EffectFault } from '../../../services/faults/effect-faults.ts';
 import type { Plan } from '../../scenario/plan.ts';
@@ -30,12 +29,12 @@ function faultInStory(fault: BaseFault, services: readonly string[]): string {
   if (kind === 'at-effect') return `${actions?.[0]} at ${operation}`;
   if (kind === 'at-each-effect')
     return `${actions?.join(', ')} at ${operation.replace(/^an /, 'each ')}`;
-  if (services.includes(target)) return `${storedName(kind)} ${target}`;
-  const role = storedName(target)
+  if (services.includes(target)) return `${kind} ${target}`;
+  const role = target
     .replace(/ of \S+$/, '')
     .replace(/^rack .*/, 'a rack')
     .replace(/^[a-z]+\d+$/, 'a machine');
-  return `${storedName(kind)} ${role}`;
+  return `${kind} ${role}`;
 }
 
 /** The number of scripted records in a plan; null if its load is not scripted. */

@@ -174,7 +174,7 @@ const cases: [string, Wire, ...string[]][] = [
 ];
 
 describe('the checks of share groups', () => {
-  it.each(cases)('judge %s (%#)', (_, wire, ...expected) => {
+  it.each(cases)('checks %s (%#)', (_, wire, ...expected) => {
     expect(wire.findings()).toEqual(expected);
   });
 

@@ -4,7 +4,6 @@ import deletedGap from '../../../../scenarios/apache/deleted-share-gap.ts';
 import lateInitialization from '../../../../scenarios/apache/late-share-initialization.ts';
 import chaos from '../../../../scenarios/share-chaos.ts';
 import { runTrial } from '../../../../src/explain/explained-trial.ts';
-import { versionOfPlan } from '../../../../src/harness/scenario/plan.ts';
 import { scenario } from '../../../../src/index.ts';
 import * as properties from '../../../../src/kafka-suite/checks/share/properties.ts';
 import { whySimulatedOnly } from '../../../../src/trial/apache/limits.ts';
@@ -15,7 +14,6 @@ describe('trials with share groups', () => {
     const { result, plan } = await runTrial(chaos, '1');
     expect(result.violations).toEqual([]);
     expect(Object.values(properties).filter(({ name }) => !result.exercised?.[name])).toEqual([]);
-    expect(versionOfPlan(plan)).toBe(4);
     expect((await runTrial(chaos, '1', { plan })).result.digest).toBe(result.digest);
     const counts = [...smaller(plan)].map(({ workload }) => workload.shareGroups?.length ?? 0);
     expect(new Set(counts)).toEqual(new Set([0, 1, 2]));

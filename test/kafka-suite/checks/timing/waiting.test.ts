@@ -52,7 +52,7 @@ describe('wakes-waiting-requests', () => {
 
   it.each([{ errorCode: 56 }, { preferredReadReplica: 2 }])(
     'a partition with %j hides when minBytes were available',
-    (withheld) => {
+    (skipped) => {
       const late = (minBytes: number): string[] => {
         const answer = fetched(1);
         const failed = {
@@ -60,7 +60,7 @@ describe('wakes-waiting-requests', () => {
           errorCode: 0,
           highWatermark: -1,
           records: null,
-          ...withheld,
+          ...skipped,
         };
         answer.responses[0].partitions.unshift(failed);
         const stage = leader().receives('Fetch', fetch(-1, minBytes));
@@ -217,7 +217,7 @@ describe('wakes-waiting-requests', () => {
         const report = fetch(one);
         report.topics[0].partitions[0].logStartOffset = 0;
         const said = { atUs: stage.atUs, node: 1, peer: 'b2:1', request: report };
-        stage.judge.statements.get('Fetch')({ ...said, answer: fetched(0, null) });
+        stage.checks.onResponse.get('Fetch')({ ...said, answer: fetched(0, null) });
       }
       return stage.wait(ms).responds('DeleteRecords', request, { topics }).found;
     };
@@ -248,7 +248,7 @@ describe('responds-at-timeout', () => {
   it('a request must get a response, unless its process ends', () => {
     expect(idle(600).ends().found).toEqual(['responds-at-timeout']);
     const restarted = idle(600);
-    restarted.judge.started(1, 'killed');
+    restarted.checks.started(1, 'killed');
     expect(restarted.ends().found).toEqual([]);
   });
 

@@ -76,13 +76,13 @@ describe('transaction-times-out-on-time', () => {
   });
 
   it('waits while the coordinator has a full disk, or an append that is not replicated', () => {
-    const [struck, writing] = [new Script().open(), new Script().open()];
-    struck.fault = 'full-disk';
+    const [affected, writing] = [new Script().open(), new Script().open()];
+    affected.fault = 'full-disk';
     writing.append();
-    expect([struck.wait(5_000).found, writing.wait(5_000).found]).toEqual([[], []]);
-    expect(struck.judge.rules).toEqual(['coordinator-impaired']);
-    struck.fault = 'slow-network';
-    expect(struck.wait(1_000).found).toEqual(found);
+    expect([affected.wait(5_000).found, writing.wait(5_000).found]).toEqual([[], []]);
+    expect(affected.checks.rules).toEqual(['coordinator-impaired']);
+    affected.fault = 'slow-network';
+    expect(affected.wait(1_000).found).toEqual(found);
   });
 
   it.each([
@@ -98,7 +98,7 @@ describe('transaction-times-out-on-time', () => {
   it('excuses a failed directory only in the leadership that it hit', () => {
     const script = new Script().open();
     script.observe({ kind: 'log-directory-offline' });
-    expect([script.wait(5_000).found, script.judge.rules]).toEqual([[], ['directory-failed']]);
+    expect([script.wait(5_000).found, script.checks.rules]).toEqual([[], ['directory-failed']]);
     script.elect();
     expect(script.wait(1_000).found).toEqual(found);
   });
@@ -144,7 +144,7 @@ describe('transaction-request-applied', () => {
   it.each([
     ['its own', 0, []],
     ["a successor's", -1, found],
-  ])('judges a producer that gets %s epoch again', (_, claim, expected) => {
+  ])('checks a producer that gets %s epoch again', (_, claim, expected) => {
     const script = new Script();
     const given = { producerId: 7, producerEpoch: 1 };
     const respond = script.init(claim);
@@ -178,14 +178,14 @@ describe('transaction-error-has-cause', () => {
     const script = new Script().open().wait(100);
     script.add(0);
     script.add(0)(errorCode.concurrentTransactions);
-    expect([script.found, script.judge.rules]).toEqual([[], ['coordinator-writing']]);
+    expect([script.found, script.checks.rules]).toEqual([[], ['coordinator-writing']]);
   });
 
   it("does not apply 'coordinator-writing' once the earlier request has its response", () => {
     const script = new Script().open().wait(100);
     script.add(0)();
     script.add(0)(errorCode.concurrentTransactions);
-    expect([script.found, script.judge.rules]).toEqual([['transaction-error-has-cause'], []]);
+    expect([script.found, script.checks.rules]).toEqual([['transaction-error-has-cause'], []]);
   });
 
   it('passes errors that the state or a pending write explains', () => {

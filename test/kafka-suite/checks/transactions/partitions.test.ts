@@ -83,7 +83,7 @@ describe('marker-matches-decision', () => {
     const script = new Script().open().commit();
     const markers = [{ producerId: 7, transactionVersion: 2, ...right, ...wrong }];
     const message = { api: 'WriteTxnMarkers', node: 1, machine: 'b1', atUs: 0 };
-    script.judge.demands.get(message.api)({ ...message, request: { markers } });
+    script.checks.onRequest.get(message.api)({ ...message, request: { markers } });
     expect(script.found).toEqual(expected);
   });
 });
@@ -112,7 +112,7 @@ it('lso-advances: the last stable offset waits only for a marker that is not rep
 describe('the excuse marker-compacted', () => {
   const fetchedAfterCompaction = (node: number): Script => {
     const script = write(new Script().open().commit(), [records, commit]);
-    script.judge.logs.find(ordersLog.partition)!.compactedBelow = 2;
+    script.checks.logs.find(ordersLog.partition)!.compactedBelow = 2;
     const told = { partitionIndex: 0, errorCode: 0, highWatermark: 2, lastStableOffset: 0 };
     for (let next = 1; next < node; next++) script.elect();
     script.fetched([{ topicId, partitions: [told] }]);
@@ -120,9 +120,9 @@ describe('the excuse marker-compacted', () => {
   };
 
   it('covers a replica that lacks the marker', () => {
-    const { found, judge } = fetchedAfterCompaction(2);
+    const { found, checks } = fetchedAfterCompaction(2);
     expect(found).not.toContain('lso-advances');
-    expect(judge.rules).toEqual(['marker-compacted']);
+    expect(checks.rules).toEqual(['marker-compacted']);
   });
 
   it('does not cover one that has it', () => {
@@ -178,7 +178,7 @@ describe('offsets of transactions', () => {
     const partitions = [{ partitionIndex: 0, committedOffset: -1, errorCode: code }];
     const request = { groupId: 'g', groups: [], requireStable: true };
     const answer = { topics: [{ name: 'orders', partitions }] };
-    script.judge.statements.get('OffsetFetch')({ node: 2, atUs: 0, request, answer });
+    script.checks.onResponse.get('OffsetFetch')({ node: 2, atUs: 0, request, answer });
     show(script, { ...next, at: 1, stagedAt: 0 });
     expect(script.found.includes('stable-offsets')).toBe(fails);
   });
@@ -246,21 +246,21 @@ describe('the excuse marker-topic-deleted', () => {
   );
 
   it('covers a topic that is deleted', () => {
-    const { found, judge } = completedWithoutMarker(false, true);
-    expect([found, judge.rules]).toEqual([[], ['marker-topic-deleted']]);
+    const { found, checks } = completedWithoutMarker(false, true);
+    expect([found, checks.rules]).toEqual([[], ['marker-topic-deleted']]);
   });
 
   it('covers a partition that the recreated topic lacks', () => {
     const script = new Script();
-    script.judge.logs.partition('orders-0', 'old');
+    script.checks.logs.partition('orders-0', 'old');
     const topic = { kind: 'topic-committed', topic: 'orders' };
     script.observe({ ...topic, topicId: 'old', offset: 0, deleted: true });
     script.observe({ ...topic, topicId, offset: 1, deleted: false });
     script.wait(100).open().commit().write('CompleteCommit', 1);
-    expect([script.found, script.judge.rules]).toEqual([[], ['marker-topic-deleted']]);
+    expect([script.found, script.checks.rules]).toEqual([[], ['marker-topic-deleted']]);
   });
 
   it('does not cover one that was recreated before the transaction began', () => {
-    expect(completedWithoutMarker(false, true, false).found).toEqual(['complete-when-marked']);
+    expect(completedWithoutMarker(false, true, false).found).toEqual(['completes-after-markers']);
   });
 });

@@ -7,7 +7,7 @@ const name = 'producer-ends-transaction-cleanly';
 const signed = { transactionalId: 'p1', producerId: 8, producerEpoch: 0 };
 
 function send(script: Script, api: string, body: object, machine = 'p1'): boolean {
-  script.judge.demands.get(api)({ api, machine, atUs: 0, request: { ...signed, ...body } });
+  script.checks.onRequest.get(api)({ api, machine, atUs: 0, request: { ...signed, ...body } });
   return script.found.includes(name);
 }
 

@@ -2,7 +2,7 @@
 import type { Observation } from '../../../../src/kafka/observation.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import { nodeSettings } from '../../../../src/kafka-suite/config/settings.ts';
-import { Judge } from '../judge.ts';
+import { Check } from '../checks-kit.ts';
 import { guarantees, ordersLog, propertiesOf } from '../scenes.ts';
 
 const coordinator = '__transaction_state-0';
@@ -22,11 +22,11 @@ export class Script {
   skewMs = 0;
   /** The kind of fault that affects the coordinator. */
   fault: string | null = null;
-  readonly judge = new Judge([1], guarantees(), {
+  readonly checks = new Check([1], guarantees(), {
     nodes: {
       wallMs: () => ({ min: this.nowMs + this.skewMs, max: this.nowMs + this.skewMs }),
       settings: () => settings,
-      wasStruck: (_, __, ___, kinds) =>
+      wasAffected: (_, __, ___, kinds) =>
         this.fault !== null && kinds?.includes(this.fault) !== false,
     },
   });
@@ -44,11 +44,11 @@ export class Script {
 
   /** The properties that are violated so far. */
   get found(): string[] {
-    return propertiesOf(this.judge.soFar());
+    return propertiesOf(this.checks.soFar());
   }
 
   observe(observation: object): void {
-    this.judge.observe({ node: this.#node, ...observation } as Observation, this.nowMs * 1000);
+    this.checks.observe({ node: this.#node, ...observation } as Observation, this.nowMs * 1000);
   }
 
   /** The next node becomes the coordinator, and loads the last state. */
@@ -76,9 +76,9 @@ export class Script {
   /** Returns the function that responds. */
   receive(api: string, request: object, version: number): (answer?: object) => void {
     const message = () => ({ api, node: this.#node, atUs: this.nowMs * 1000, request });
-    this.judge.receipts.get(api)({ ...message(), version });
+    this.checks.onReceive.get(api)({ ...message(), version });
     return (answer = {}) =>
-      this.judge.statements.get(api)({ ...message(), answer: { errorCode: 0, ...answer } });
+      this.checks.onResponse.get(api)({ ...message(), answer: { errorCode: 0, ...answer } });
   }
 
   init(producerEpoch = -1) {
@@ -130,6 +130,6 @@ export class Script {
     const request = { topics: [], replicaId: -1, replicaState: { replicaId: -1 } };
     const answer = { sessionId: 1, responses };
     const message = { node: this.#node, atUs: this.nowMs * 1000, request, answer };
-    this.judge.statements.get('Fetch')(message);
+    this.checks.onResponse.get('Fetch')(message);
   }
 }

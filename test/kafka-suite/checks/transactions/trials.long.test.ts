@@ -92,11 +92,11 @@ it('fails a coordinator that never completes, and the producer that waits for it
 });
 
 it('fails a producer that does not retry CONCURRENT_TRANSACTIONS', async () => {
-  const judgeTransactionError = (code: number) =>
+  const checkTransactionError = (code: number) =>
     code === errorCode.concurrentTransactions
       ? 'abortable'
-      : transactionRules.judgeTransactionError(code);
-  const { found } = await run(null, { clientRules: { judgeTransactionError } }, 1, 500);
+      : transactionRules.checkTransactionError(code);
+  const { found } = await run(null, { clientRules: { checkTransactionError } }, 1, 500);
   expect(found).toContain('transaction-retries-errors');
 });
 

@@ -67,7 +67,7 @@ function settled(
   }
 }
 
-const drawnMembers = fc
+const generatedMembers = fc
   .uniqueArray(fc.string({ minLength: 1, maxLength: 4 }), { minLength: 1, maxLength: 7 })
   .chain((ids) =>
     fc.tuple(
@@ -85,7 +85,7 @@ const drawnMembers = fc
       ),
     ),
   );
-const drawnCounts = fc.record({
+const generatedCounts = fc.record({
   a: fc.nat({ max: 10 }),
   b: fc.nat({ max: 10 }),
   c: fc.nat({ max: 3 }),
@@ -103,7 +103,7 @@ describe.each(assignorNames)('%s', (name) => {
 
   it('gives each partition one owner that subscribed to it, whatever members say', async () => {
     await fc.assert(
-      fc.property(drawnCounts, drawnMembers, (counts, group) => {
+      fc.property(generatedCounts, generatedMembers, (counts, group) => {
         const { assignments } = settled(assignor, counts, group);
         const owners = new Map<string, string[]>();
         for (const [memberId, partitions] of assignments) {
@@ -128,7 +128,7 @@ describe.each(assignorNames)('%s', (name) => {
 
   it('gives the same whatever the order of members', async () => {
     await fc.assert(
-      fc.property(drawnCounts, drawnMembers, (counts, group) => {
+      fc.property(generatedCounts, generatedMembers, (counts, group) => {
         const sorted = (found: Assignments) => [...found].sort(([x], [y]) => (x < y ? -1 : 1));
         const reversed = [...group].reverse();
         expect(sorted(assign(assignor, counts, reversed))).toEqual(
@@ -159,8 +159,8 @@ describe.each(assignorNames)('%s', (name) => {
 describe.each(['roundrobin', 'sticky', 'cooperative-sticky'] as const)('%s', (name) => {
   it('never gives one member two partitions more than another of the same subscription', async () => {
     await fc.assert(
-      fc.property(drawnCounts, drawnMembers, (counts, drawn) => {
-        const group = drawn.map((each) => ({ ...each, topics: topicNames }));
+      fc.property(generatedCounts, generatedMembers, (counts, generated) => {
+        const group = generated.map((each) => ({ ...each, topics: topicNames }));
         const found = sizes(settled(assignorOf(name), counts, group).assignments);
         expect((found[0] as number) - (found.at(-1) as number)).toBeLessThanOrEqual(1);
       }),
@@ -258,7 +258,7 @@ describe('cooperative-sticky', () => {
 
   it('gives nobody what another still claims, of whatever generation', async () => {
     await fc.assert(
-      fc.property(drawnCounts, drawnMembers, (counts, group) => {
+      fc.property(generatedCounts, generatedMembers, (counts, group) => {
         const found = assign(assignor, counts, group);
         for (const { memberId, owned } of group) {
           for (const key of owned.map(keyOf)) {

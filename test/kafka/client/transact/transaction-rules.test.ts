@@ -5,11 +5,11 @@ import { wrongRulesOf } from '../../../kafka-suite/bugs/wrong-rules-of.ts';
 
 it('a producer whose id is another one’s is over, and does not go on with a new id', () => {
   const { invalidProducerIdMapping: code, producerFenced, concurrentTransactions } = errorCode;
-  const { judgeTransactionError } = transactionRules;
-  expect([code, producerFenced].map(judgeTransactionError)).toEqual(['fatal', 'fatal']);
-  expect(judgeTransactionError(concurrentTransactions)).toBe('passes');
+  const { checkTransactionError } = transactionRules;
+  expect([code, producerFenced].map(checkTransactionError)).toEqual(['fatal', 'fatal']);
+  expect(checkTransactionError(concurrentTransactions)).toBe('passes');
   const wrong = wrongRulesOf('KAFKA-18019', 'client');
-  expect(wrong.judgeTransactionError?.(code)).toBe('abortable');
+  expect(wrong.checkTransactionError?.(code)).toBe('abortable');
 });
 
 it.each([
@@ -21,5 +21,5 @@ it.each([
   ['abortable', ['none', 'illegalGeneration', 'unknownServerError']],
 ] as const)('the verdict is %s on %j', (verdict, names) => {
   for (const name of names)
-    expect(transactionRules.judgeTransactionError(errorCode[name])).toBe(verdict);
+    expect(transactionRules.checkTransactionError(errorCode[name])).toBe(verdict);
 });

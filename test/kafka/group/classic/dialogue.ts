@@ -226,7 +226,7 @@ class Dialogue {
 
   #commit(claim: MemberClaim): void {
     const { group } = this.#lab;
-    if (group.judgeCommit({ ...claim, transactional: false }) !== 0) return;
+    if (group.checkCommit({ ...claim, transactional: false }) !== 0) return;
     const isMember = group.describe().members.some(({ memberId }) => memberId === claim.memberId);
     const isByHand = group.state === 'Empty' && claim.generation < 0;
     assert(

@@ -157,7 +157,7 @@ describe('a join is refused', () => {
     group.step({ kind: 'end', errorCode: errorCode.notCoordinator });
     expect(group.answers[0]?.errorCode).toBe(errorCode.notCoordinator);
     expect(group.error()).toBe('COORDINATOR_NOT_AVAILABLE');
-    expect(group.group.judgeDelete()).toBe(errorCode.groupIdNotFound);
+    expect(group.group.checkDelete()).toBe(errorCode.groupIdNotFound);
   });
 });
 
@@ -294,10 +294,10 @@ describe('what others are told of a group', () => {
         },
       ],
     });
-    expect(group.group.judgeDelete()).toBe(errorCode.nonEmptyGroup);
+    expect(group.group.checkDelete()).toBe(errorCode.nonEmptyGroup);
     group.elapse(20_000);
     expect(group.group).toMatchObject({ state: 'Empty', stateSinceMs: 1_010_000 });
-    expect(group.group.judgeDelete()).toBe(0);
+    expect(group.group.checkDelete()).toBe(0);
     expect(group.stored).toMatchObject({ generation: 2, currentStateTimestamp: 1_010_000 });
     group.failOver(errorCode.notCoordinator);
     expect(group.group).toMatchObject({ state: 'Empty', stateSinceMs: 1_010_000 });

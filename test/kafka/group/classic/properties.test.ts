@@ -22,7 +22,7 @@ describe('a classic group, whatever comes', () => {
   });
 
   const wrong: [string, Partial<ClassicRules>, RegExp][] = [
-    ['commits are not judged', { judgeCommit: () => 0 }, /only members of this generation commit/],
+    ['commits are not checked', { checkCommit: () => 0 }, /only members of this generation commit/],
     [
       'a static member returns during a sync without a rebalance (KAFKA-9801)',
       { replacementRebalances: () => false },
@@ -34,8 +34,8 @@ describe('a classic group, whatever comes', () => {
       /is what is stored/,
     ],
     [
-      'generations are not judged',
-      { judgeGeneration: () => 0 },
+      'generations are not checked',
+      { checkGeneration: () => 0 },
       /of this generation|what is told is stored/,
     ],
   ];

@@ -8,9 +8,9 @@ import { transcript } from './transcript.ts';
 const rules = kafkaClassicRules;
 
 describe('who claims to be a member', () => {
-  const judge = (memberId: string, instanceId: string | null, isMember: boolean, holder = '') =>
+  const decide = (memberId: string, instanceId: string | null, isMember: boolean, holder = '') =>
     errorName(
-      rules.judgeIdentity({
+      rules.checkIdentity({
         memberId,
         instanceId,
         isMember,
@@ -19,16 +19,16 @@ describe('who claims to be a member', () => {
     );
 
   it('is one if the group has its id', () => {
-    expect(judge('m', null, true)).toBe('NONE');
-    expect(judge('m', null, false)).toBe('UNKNOWN_MEMBER_ID');
-    expect(judge('', null, false)).toBe('UNKNOWN_MEMBER_ID');
+    expect(decide('m', null, true)).toBe('NONE');
+    expect(decide('m', null, false)).toBe('UNKNOWN_MEMBER_ID');
+    expect(decide('', null, false)).toBe('UNKNOWN_MEMBER_ID');
   });
 
   it('is fenced where another process has its instance id', () => {
-    expect(judge('m', 'i', true, 'm')).toBe('NONE');
-    expect(judge('m', 'i', false, 'n')).toBe('FENCED_INSTANCE_ID');
-    expect(judge('m', 'i', true, 'n')).toBe('FENCED_INSTANCE_ID');
-    expect(judge('m', 'i', true)).toBe('UNKNOWN_MEMBER_ID');
+    expect(decide('m', 'i', true, 'm')).toBe('NONE');
+    expect(decide('m', 'i', false, 'n')).toBe('FENCED_INSTANCE_ID');
+    expect(decide('m', 'i', true, 'n')).toBe('FENCED_INSTANCE_ID');
+    expect(decide('m', 'i', true)).toBe('UNKNOWN_MEMBER_ID');
   });
 });
 
@@ -38,43 +38,43 @@ describe('a commit', () => {
     readonly isMember?: boolean;
     readonly holder?: string | null;
   }
-  function judge({ state, isMember = true, holder = null, ...given }: Facts): string {
+  function decide({ state, isMember = true, holder = null, ...given }: Facts): string {
     const whole = { memberId: 'm', instanceId: null, generation: 5, transactional: false };
     const claim = { ...whole, ...given };
     const { memberId, instanceId } = claim;
     const identity = { memberId, instanceId, isMember, holder };
-    return errorName(rules.judgeCommit({ claim, identity, state, generation: 5 }, rules));
+    return errorName(rules.checkCommit({ claim, identity, state, generation: 5 }, rules));
   }
 
   it('of a member of this generation is taken, also while the group prepares a rebalance', () => {
-    expect(judge({ state: 'Stable' })).toBe('NONE');
-    expect(judge({ state: 'PreparingRebalance' })).toBe('NONE');
+    expect(decide({ state: 'Stable' })).toBe('NONE');
+    expect(decide({ state: 'PreparingRebalance' })).toBe('NONE');
   });
 
   it('of an earlier or later generation is not', () => {
-    expect(judge({ state: 'Stable', generation: 4 })).toBe('ILLEGAL_GENERATION');
-    expect(judge({ state: 'Stable', generation: 6 })).toBe('ILLEGAL_GENERATION');
-    expect(judge({ state: 'Stable', generation: -1 })).toBe('ILLEGAL_GENERATION');
+    expect(decide({ state: 'Stable', generation: 4 })).toBe('ILLEGAL_GENERATION');
+    expect(decide({ state: 'Stable', generation: 6 })).toBe('ILLEGAL_GENERATION');
+    expect(decide({ state: 'Stable', generation: -1 })).toBe('ILLEGAL_GENERATION');
   });
 
   it('of nobody the group knows is not, whatever the generation', () => {
-    expect(judge({ state: 'Stable', isMember: false })).toBe('UNKNOWN_MEMBER_ID');
-    expect(judge({ state: 'Empty', isMember: false })).toBe('UNKNOWN_MEMBER_ID');
+    expect(decide({ state: 'Stable', isMember: false })).toBe('UNKNOWN_MEMBER_ID');
+    expect(decide({ state: 'Empty', isMember: false })).toBe('UNKNOWN_MEMBER_ID');
     const fenced = { instanceId: 'i', holder: 'n' };
-    expect(judge({ state: 'Stable', ...fenced })).toBe('FENCED_INSTANCE_ID');
+    expect(decide({ state: 'Stable', ...fenced })).toBe('FENCED_INSTANCE_ID');
   });
 
   it('waits for the assignment while the leader works on it, except in a transaction', () => {
-    expect(judge({ state: 'CompletingRebalance' })).toBe('REBALANCE_IN_PROGRESS');
-    expect(judge({ state: 'CompletingRebalance', transactional: true })).toBe('NONE');
+    expect(decide({ state: 'CompletingRebalance' })).toBe('REBALANCE_IN_PROGRESS');
+    expect(decide({ state: 'CompletingRebalance', transactional: true })).toBe('NONE');
   });
 
   it('by hand is taken of an empty group, and beside members in a transaction alone', () => {
     const byHand = { memberId: '', generation: -1, isMember: false };
-    expect(judge({ state: 'Empty', ...byHand })).toBe('NONE');
-    expect(judge({ state: 'Stable', ...byHand })).toBe('UNKNOWN_MEMBER_ID');
-    expect(judge({ state: 'Stable', ...byHand, transactional: true })).toBe('NONE');
-    expect(judge({ state: 'Dead', ...byHand })).toBe('COORDINATOR_NOT_AVAILABLE');
+    expect(decide({ state: 'Empty', ...byHand })).toBe('NONE');
+    expect(decide({ state: 'Stable', ...byHand })).toBe('UNKNOWN_MEMBER_ID');
+    expect(decide({ state: 'Stable', ...byHand, transactional: true })).toBe('NONE');
+    expect(decide({ state: 'Dead', ...byHand })).toBe('COORDINATOR_NOT_AVAILABLE');
   });
 });
 

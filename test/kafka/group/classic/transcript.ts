@@ -195,7 +195,7 @@ class Teller {
       instanceId: process.instanceId,
     };
     if (command === 'commit') {
-      const code = this.#lab.group.judgeCommit({ ...claim, transactional: false });
+      const code = this.#lab.group.checkCommit({ ...claim, transactional: false });
       this.#tell(`${name} <- Commit ${errorName(code)}`);
       if (code === 0) this.#lab.step({ kind: 'commit-taken', memberId: claim.memberId });
       return;

@@ -15,12 +15,12 @@ const topicId = (index: number) => `t${index}` as Uuid;
 
 const topicCounts = fc.array(fc.nat({ max: 9 }), { minLength: 1, maxLength: 5 });
 
-interface Drawn {
+interface Generated {
   readonly counts: readonly number[];
   readonly members: readonly { readonly topics: readonly number[]; readonly isStatic: boolean }[];
 }
 
-const drawn: fc.Arbitrary<Drawn> = topicCounts.chain((counts) =>
+const generated: fc.Arbitrary<Generated> = topicCounts.chain((counts) =>
   fc.record({
     counts: fc.constant(counts),
     members: fc.array(
@@ -33,7 +33,7 @@ const drawn: fc.Arbitrary<Drawn> = topicCounts.chain((counts) =>
   }),
 );
 
-function question({ counts, members }: Drawn, before: Assignment | null): AssignmentQuestion {
+function question({ counts, members }: Generated, before: Assignment | null): AssignmentQuestion {
   return {
     partitionCounts: new Map(counts.map((count, index) => [topicId(index), count])),
     members: members.map(({ isStatic, topics }, index): AssignedMember => {
@@ -74,7 +74,7 @@ function isWhole({ members, partitionCounts }: AssignmentQuestion, assignment: A
 describe.each([uniformAssignor, rangeAssignor])('assignor $name', (assignor: Assignor) => {
   it('gives each partition to one member that subscribes to it', async () => {
     await fc.assert(
-      fc.property(drawn, drawn, (one, other) => {
+      fc.property(generated, generated, (one, other) => {
         const first = question(one, null);
         const assignment = assignor.assign(first);
         isWhole(first, assignment);
@@ -87,7 +87,7 @@ describe.each([uniformAssignor, rangeAssignor])('assignor $name', (assignor: Ass
 
   it('moves nothing where nothing has changed, and goes by no order of members', async () => {
     await fc.assert(
-      fc.property(drawn, (one) => {
+      fc.property(generated, (one) => {
         const assignment = assignor.assign(question(one, null));
         const again = question(one, assignment);
         const reversed = { ...again, members: [...again.members].reverse() };
@@ -124,7 +124,7 @@ describe.each([uniformAssignor, rangeAssignor])('assignor $name', (assignor: Ass
 });
 
 describe('uniform', () => {
-  const same = drawn.map(({ counts, members }) => ({
+  const same = generated.map(({ counts, members }) => ({
     counts,
     members: members.map((member) => ({ ...member, topics: counts.map((_, index) => index) })),
   }));
@@ -142,7 +142,7 @@ describe('uniform', () => {
 
   it('leaves nobody two more than somebody who could take one of them', async () => {
     await fc.assert(
-      fc.property(drawn, drawn, (one, other) => {
+      fc.property(generated, generated, (one, other) => {
         const asked = question(other, uniformAssignor.assign(question(one, null)));
         const assignment = uniformAssignor.assign(asked);
         for (const rich of asked.members) {

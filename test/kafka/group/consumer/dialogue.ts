@@ -221,7 +221,7 @@ class Dialogue {
     const members = group.describe().members;
     const member = members.find(({ memberId }) => memberId === late?.memberId);
     if (late === undefined || member === undefined || member.current.epoch <= late.epoch) return;
-    const code = group.judgeCommit({ ...late, partitions: late.owned.map(partitionOf) });
+    const code = group.checkCommit({ ...late, partitions: late.owned.map(partitionOf) });
     if (code !== errorCode.none) return;
     const holders = this.#heldBy();
     for (const name of late.owned) {
@@ -302,7 +302,7 @@ class Dialogue {
     }
     if (owned.size === 0) return;
     const partitions = [...owned].map(partitionOf);
-    const code = group.judgeCommit({ memberId, epoch, partitions });
+    const code = group.checkCommit({ memberId, epoch, partitions });
     assert(code === errorCode.none, 'a member may commit what it owns');
   }
 

@@ -21,10 +21,10 @@ describe('a consumer group, whatever comes', () => {
     [
       'a fenced member may not join at epoch 0 (KAFKA-19233)',
       {
-        judgeEpoch: (question) =>
+        checkEpoch: (question) =>
           question.claimed === 0 && question.current.epoch > 0
             ? errorCode.fencedMemberEpoch
-            : kafkaConsumerRules.judgeEpoch(question),
+            : kafkaConsumerRules.checkEpoch(question),
       },
       /who joins is not asked for its epoch/,
     ],
@@ -56,12 +56,12 @@ describe('a consumer group, whatever comes', () => {
     [
       'commits count in the current epoch alone (KAFKA-20066)',
       {
-        judgeCommit: ({ claimed, current }) =>
+        checkCommit: ({ claimed, current }) =>
           claimed === current ? errorCode.none : errorCode.staleMemberEpoch,
       },
       /may commit what it owns/,
     ],
-    ['commits are not judged', { judgeCommit: () => errorCode.none }, /late commit/],
+    ['commits are not checked', { checkCommit: () => errorCode.none }, /late commit/],
   ];
   it.each(wrong)('does not where %s', { timeout: 120_000 }, async (_, rules, message) => {
     const found = play(rules, { numRuns: 600, endOnFailure: true });

@@ -19,9 +19,9 @@ describe('the rules of consumer groups', () => {
   it('KAFKA-20066: a member whose epoch is being raised may commit what it has held', () => {
     const wrong = wrongRulesOf('KAFKA-20066', 'consumer');
     const question = { claimed: 4, current: 5, since: [3] };
-    expect(kafkaConsumerRules.judgeCommit(question)).toBe(errorCode.none);
-    expect(wrong.judgeCommit?.(question)).toBe(errorCode.staleMemberEpoch);
-    expect(kafkaConsumerRules.judgeCommit({ ...question, since: [5] })).not.toBe(errorCode.none);
+    expect(kafkaConsumerRules.checkCommit(question)).toBe(errorCode.none);
+    expect(wrong.checkCommit?.(question)).toBe(errorCode.staleMemberEpoch);
+    expect(kafkaConsumerRules.checkCommit({ ...question, since: [5] })).not.toBe(errorCode.none);
   });
 
   it('KAFKA-16147: what is given back was held all along', () => {

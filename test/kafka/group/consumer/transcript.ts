@@ -243,7 +243,7 @@ class Teller {
     const partitions = [...this.#partitionsIn(options.get('partition') ?? '')].flatMap(
       ([topicId, indexes]) => indexes.map((partition) => ({ topicId, partition })),
     );
-    const code = this.#lab.group.judgeCommit({ memberId, epoch: claimed, partitions });
+    const code = this.#lab.group.checkCommit({ memberId, epoch: claimed, partitions });
     this.#tell(`${name} <- commit ${errorName(code)}`);
   }
 

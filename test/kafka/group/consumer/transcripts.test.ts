@@ -184,7 +184,7 @@ describe('transcripts of a consumer group', () => {
 
   it('a lost answer: the member comes with its epoch of before', async () => {
     await golden(
-      'lost-answer',
+      'lost-response',
       `
       join a
       beat a

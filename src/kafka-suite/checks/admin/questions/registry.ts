@@ -12,7 +12,7 @@ import {
 } from './requests-refused.ts';
 import { whatSessionsRead } from './sessions.ts';
 import { whichSettingsHold } from './settings.ts';
-import { whichSettingsAreTaken } from './settings-judged.ts';
+import { whichSettingsAreTaken } from './settings-checked.ts';
 import { whichTopicsAreUnknown, whoLeads, whoLeadsForOlderClients, whoMayLead } from './topics.ts';
 import {
   howTransactionsEnded,

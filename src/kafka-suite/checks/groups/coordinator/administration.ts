@@ -10,7 +10,7 @@ import type { KafkaEvents, RpcMessage } from '../../../model/events.ts';
 import { topicOf } from '../../../model/incarnations.ts';
 import { isOf, type SeenOf } from '../../../model/seen.ts';
 import type { CheckContext } from '../../definition.ts';
-import { seenEvidence } from '../../evidence.ts';
+import { eventEvidence } from '../../evidence.ts';
 import { liveGroupProtected, offsetRemovedForCause } from './properties.ts';
 
 export function administrationWatch(context: CheckContext): EventHandlers<KafkaEvents> {
@@ -29,7 +29,7 @@ export function administrationWatch(context: CheckContext): EventHandlers<KafkaE
     const place = {
       atUs: seen.atUs,
       partition: coordinator,
-      evidence: [seenEvidence(seen)] as const,
+      evidence: [eventEvidence(seen)] as const,
     };
     report(offsetRemovedForCause, { about: { group, partition, why }, ...place });
   };
@@ -66,7 +66,7 @@ function checkLive({ report, served: all }: CheckContext, seen: SeenOf<'offset-c
     const what = isReset ? 'reset' : removal?.why === 'asked' ? 'deleted' : 'expired';
     report(liveGroupProtected, {
       about: { group, partition, memberId: live, what },
-      ...{ atUs: seen.atUs, partition: coordinator, evidence: [seenEvidence(seen)] },
+      ...{ atUs: seen.atUs, partition: coordinator, evidence: [eventEvidence(seen)] },
     });
     return reported;
   }

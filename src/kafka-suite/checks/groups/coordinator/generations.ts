@@ -8,7 +8,7 @@ import type { MemberShare } from '../../../../kafka/observation.ts';
 import type { GroupWatch } from '../../../model/groups/group-logs.ts';
 import { isOf } from '../../../model/seen.ts';
 import type { Report } from '../../contract.ts';
-import { seenEvidence } from '../../evidence.ts';
+import { eventEvidence } from '../../evidence.ts';
 import { generationKeepsAssignment } from './properties.ts';
 
 const holderOf = ({ instanceId, memberId }: MemberShare): string => instanceId ?? memberId;
@@ -29,7 +29,7 @@ export const generationsWatch = (report: Report): GroupWatch => ({
       if (before === undefined || before === now) continue; // holds
       report(generationKeepsAssignment, {
         about: { group, generation, memberId: share.memberId, before, now },
-        ...{ atUs: seen.atUs, partition, evidence: [seenEvidence(earlier), seenEvidence(seen)] },
+        ...{ atUs: seen.atUs, partition, evidence: [eventEvidence(earlier), eventEvidence(seen)] },
       });
     }
   },

@@ -82,7 +82,7 @@ export const generationKeepsAssignment = diagnostic({
   headline: 'An assignment changes without a rebalance',
   sentence: "a member's stored assignment changed within one generation",
   risk: 'a generation is stored again, because a static member has returned',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   say: (c: { group: string; generation: number; memberId: string; before: string; now: string }) =>
     `in generation ${c.generation} of group ${c.group}, ${c.memberId} had [${c.before}] and now has [${c.now}]`,
 });

@@ -15,7 +15,7 @@ import type { Removal } from '../../../model/groups/served/removal.ts';
 import type { ServedGroup, ServedMember } from '../../../model/groups/served/served-group.ts';
 import type { Report } from '../../contract.ts';
 import type { CheckContext } from '../../definition.ts';
-import { seenEvidence } from '../../evidence.ts';
+import { eventEvidence } from '../../evidence.ts';
 import { coordinatorReloaded } from '../excuses.ts';
 import { responseEvidence } from './evidence.ts';
 import { Overdue } from './overdue.ts';
@@ -55,7 +55,7 @@ function checkRemoval({ atUs, cause, localUs, member, served, shownBy }: Removal
   report(noEarlyEviction, {
     about: { node, group, memberId, silentMs, sessionMs, rebalanceLeftMs },
     ...{ atUs, partition: null },
-    evidence: ['request' in shownBy ? responseEvidence(shownBy) : seenEvidence(shownBy)],
+    evidence: ['request' in shownBy ? responseEvidence(shownBy) : eventEvidence(shownBy)],
   });
 }
 

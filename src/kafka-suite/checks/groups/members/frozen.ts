@@ -4,4 +4,4 @@ import type { Case } from '../../contract.ts';
 import { clientFrozen } from '../excuses.ts';
 
 export const whyFrozen = (given: Case, by: string, fromUs: Micros, toUs: Micros): Excuse | null =>
-  given.wasStruck(by, fromUs, toUs, ['pause', 'clock-drift']) ? clientFrozen : null;
+  given.wasAffected(by, fromUs, toUs, ['pause', 'clock-drift']) ? clientFrozen : null;

@@ -9,7 +9,7 @@ export const groupKeepsConsuming = guarantee({
   headline: 'A group stops consuming',
   sentence: 'in a healthy cluster, a group did not consume and commit a partition to its end',
   risk: 'a member owns a partition with records when the cluster is healthy',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   follows: fromLoss,
   say: (c: OfMember & { partition: string; offset: number; withinMs: number }) =>
     `${c.by} of group ${c.group} owns ${c.partition}, but did not get past offset ${c.offset} ` +
@@ -64,7 +64,7 @@ export const commitsAfterProcessing = guarantee({
   headline: 'A member commits records that it is still processing',
   sentence: 'an at-least-once member committed records before it had processed them',
   risk: 'a member that commits after processing, or automatically, takes time to process records',
-  pledge: 'processes-all',
+  appliesWhen: 'processes-all',
   say: (c: OfMember & { partition: string; offset: number }) =>
     `${c.by} of group ${c.group} committed offset ${c.offset} of ${c.partition} while it was still processing the records before it`,
 });
@@ -74,7 +74,7 @@ export const onlyOwnerCommits = diagnostic({
   headline: "A member commits another member's partition",
   sentence: 'a member committed an offset of a partition that was assigned to another member',
   risk: 'a member commits an assigned partition',
-  pledge: 'groups-stay',
+  appliesWhen: 'groups-stay',
   say: (c: { group: string; partition: string; offset: number; memberId: string; owner: string }) =>
     `${c.memberId} of group ${c.group} committed offset ${c.offset} of ${c.partition}, which is ` +
     `assigned to ${c.owner}`,

@@ -8,7 +8,7 @@ import type { GroupLog } from '../../../model/groups/group-log.ts';
 import type { GroupWatch } from '../../../model/groups/group-logs.ts';
 import { isOf, type SeenOf } from '../../../model/seen.ts';
 import type { CheckContext } from '../../definition.ts';
-import { seenEvidence } from '../../evidence.ts';
+import { eventEvidence } from '../../evidence.ts';
 import { assignmentChangedSince } from '../excuses.ts';
 import { onlyOwnerCommits } from '../members/properties.ts';
 import { whyAmbiguous } from '../unclear.ts';
@@ -29,7 +29,7 @@ export const committersWatch = (context: CheckContext): GroupWatch => ({
       about: { group, partition, offset, memberId, owner: found.owner },
       ...{ atUs: seen.atUs, partition: coordinator, group },
       excusedBy: whyAmbiguous(context, partition, seen.atUs),
-      evidence: [seenEvidence(found.record), seenEvidence(seen)],
+      evidence: [eventEvidence(found.record), eventEvidence(seen)],
     });
   },
 });

@@ -7,7 +7,7 @@ import { atRisk } from '../../../../base/mark.ts';
 import { holds, reported } from '../../../../harness/check/exit.ts';
 import { lastEpoch } from '../../../../kafka/transaction/transaction.ts';
 import type { Proof, Report } from '../../contract.ts';
-import { seenEvidence } from '../../evidence.ts';
+import { eventEvidence } from '../../evidence.ts';
 import { changeHasCause, expiresOnTime, timesOutOnTime } from '../properties.ts';
 import { refersTo } from './requests.ts';
 import { type Change, formatState, isPrepared, mayHaveTimedOut } from './state.ts';
@@ -15,7 +15,7 @@ import { type Change, formatState, isPrepared, mayHaveTimedOut } from './state.t
 export function checkChange(change: Change, report: Report): void {
   const { before, now, causes, expirableUntilMs } = change;
   const { transactionalId, coordinator: partition } = now.seen.observation;
-  const evidence: Proof = [seenEvidence(before.seen), seenEvidence(now.seen)];
+  const evidence: Proof = [eventEvidence(before.seen), eventEvidence(now.seen)];
   const place = { atUs: now.seen.atUs, partition, evidence };
   if (hasExpired(change)) {
     atRisk(expiresOnTime, { partition });

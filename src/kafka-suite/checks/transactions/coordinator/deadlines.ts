@@ -9,7 +9,7 @@ import { microsToMs, msToMicros } from '../../../../base/time.ts';
 import { holds, noCase } from '../../../../harness/check/exit.ts';
 import type { Moment } from '../../../model/node-time.ts';
 import type { CheckContext } from '../../definition.ts';
-import { seenEvidence } from '../../evidence.ts';
+import { eventEvidence } from '../../evidence.ts';
 import { whyLate } from '../../liveness/deadline.ts';
 import { coordinatorImpaired, directoryFailed } from '../excuses.ts';
 import { expiresOnTime, timesOutOnTime } from '../properties.ts';
@@ -93,7 +93,7 @@ export class Deadlines {
     const topic = this.#context.logs.find(partition)?.replicas.get(node)?.settings;
     const isImpaired =
       isrSize < (topic?.minInsyncReplicas ?? settings.transactionStateLogMinIsr) ||
-      nodes.wasStruck(node, sinceUs, atUs, failsWrites);
+      nodes.wasAffected(node, sinceUs, atUs, failsWrites);
     const excusedBy =
       whyLate(since, overdue.since, fromUs - sinceUs + msToMicros(intervalMs) + stepUs) ??
       (this.#suspended.has(leadership) ? directoryFailed : null) ??
@@ -104,7 +104,7 @@ export class Deadlines {
     if (excusedBy === null) atRisk(property, { partition });
     report(property, {
       ...{ about: { transactionalId, is: 'late', ms }, atUs, partition },
-      evidence: [seenEvidence(state.seen)],
+      evidence: [eventEvidence(state.seen)],
       excusedBy,
     });
   }

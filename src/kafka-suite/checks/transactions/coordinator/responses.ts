@@ -6,7 +6,7 @@ import type { Micros } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import { errorCode, errorName } from '../../../../kafka/protocol/errors.ts';
 import type { Report } from '../../contract.ts';
-import { seenEvidence } from '../../evidence.ts';
+import { eventEvidence } from '../../evidence.ts';
 import { coordinatorWriting } from '../excuses.ts';
 import { errorHasCause, successIsTrue } from '../properties.ts';
 import type { Exchange } from './model.ts';
@@ -39,7 +39,7 @@ export function checkResponse(exchange: Exchange, atUs: Micros, report: Report):
       ...{ atUs, partition, excusedBy: isBusy ? coordinatorWriting : null },
       evidence: [
         { is: 'answer', atUs, node, api, says },
-        ...(last === null ? [] : [seenEvidence(last.seen)]),
+        ...(last === null ? [] : [eventEvidence(last.seen)]),
       ],
     });
   }

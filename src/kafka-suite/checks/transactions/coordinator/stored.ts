@@ -12,7 +12,7 @@ import type { describeTransactionsApi } from '../../../../kafka/protocol/apis/65
 import type { KafkaEvents } from '../../../model/events.ts';
 import type { SeenOf } from '../../../model/seen.ts';
 import type { Report } from '../../contract.ts';
-import { seenEvidence } from '../../evidence.ts';
+import { eventEvidence } from '../../evidence.ts';
 import type { Statement } from '../../requests.ts';
 import { stateIsKept } from '../properties.ts';
 import type { Change, Range, State } from './state.ts';
@@ -71,7 +71,7 @@ export function checkStored(
   if (wrong === null) return holds;
   report(stateIsKept, {
     ...{ about: { transactionalId, node, ...wrong }, atUs: seen.atUs, partition },
-    evidence: [seenEvidence(before), seenEvidence(seen)],
+    evidence: [eventEvidence(before), eventEvidence(seen)],
   });
 }
 
@@ -103,7 +103,7 @@ export function describedTransactions(report: Report): EventHandlers<KafkaEvents
         );
         if (wrong === null) continue; // holds
         const about = { transactionalId, node, ...wrong };
-        report(stateIsKept, { about, atUs, partition, evidence: [seenEvidence(seen)] });
+        report(stateIsKept, { about, atUs, partition, evidence: [eventEvidence(seen)] });
       }
     },
   };

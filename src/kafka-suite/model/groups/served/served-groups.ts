@@ -67,7 +67,7 @@ export class ServedGroups {
   }
 
   find(node: NodeId, group: string): ServedGroup | undefined {
-    this.#judgeDropped();
+    this.#checkDropped();
     return this.#served.get(`${node} ${group}`);
   }
 
@@ -94,7 +94,7 @@ export class ServedGroups {
   }
 
   #receive(api: MemberApi, { atUs, node, request: body }: RpcMessage): void {
-    this.#judgeDropped();
+    this.#checkDropped();
     const sender = senderOf(body);
     const received = this.now(node!, atUs);
     const served = this.#servedOf(node!, sender.group, received);
@@ -167,7 +167,7 @@ export class ServedGroups {
 
   #load({ atUs, observation: { coordinator, leaderEpoch, node } }: SeenOf<'groups-loaded'>): void {
     this.#loadedIn.set(`${node} ${coordinator}`, leaderEpoch);
-    this.#judgeDropped();
+    this.#checkDropped();
     for (const [key, { group, node: own }] of this.#served) {
       const place = this.#logs.find(group)?.coordinator ?? coordinator;
       if (own === node && place === coordinator) this.#served.delete(key);
@@ -199,7 +199,7 @@ export class ServedGroups {
     }
   }
 
-  #judgeDropped(): void {
+  #checkDropped(): void {
     if (this.#dropped.length === 0) return;
     for (const [removal, now] of this.#dropped.splice(0)) {
       const { member, served } = removal;

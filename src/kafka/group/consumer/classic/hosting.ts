@@ -32,7 +32,7 @@ export function join(
   pending: ReadonlySet<string>,
 ): JoinAnswer {
   const { context, draft } = work;
-  const code = judgeJoin(draft, context, request) || judgeId(draft, request, pending);
+  const code = checkJoin(draft, context, request) || checkId(draft, request, pending);
   if (code !== errorCode.none) return failedJoin(request.memberId, code);
   const { instanceId, protocols } = request;
   const isNew = request.memberId === '';
@@ -75,7 +75,7 @@ export function join(
   };
 }
 
-function judgeJoin(draft: Draft, { settings }: ConsumerContext, request: JoinRequest): number {
+function checkJoin(draft: Draft, { settings }: ConsumerContext, request: JoinRequest): number {
   const { instanceId, memberId, protocols, protocolType, sessionTimeoutMs } = request;
   const { maxSessionTimeoutMs, minSessionTimeoutMs } = settings;
   if (sessionTimeoutMs < minSessionTimeoutMs || sessionTimeoutMs > maxSessionTimeoutMs) {
@@ -98,7 +98,7 @@ function judgeJoin(draft: Draft, { settings }: ConsumerContext, request: JoinReq
  * The error code for an id that nobody was told. Whoever comes with that of a member that is gone
  * may own what others have by now: it shall begin anew, with nothing.
  */
-function judgeId(
+function checkId(
   draft: Draft,
   { instanceId, memberId }: JoinRequest,
   pending: ReadonlySet<string>,
@@ -112,7 +112,7 @@ function judgeId(
 const maxPending = 10_000;
 
 /** The error code for a member that speaks the classic protocol, or says it does. */
-function judgeClaim(state: GroupState, { generation, instanceId, memberId }: MemberClaim): number {
+function checkClaim(state: GroupState, { generation, instanceId, memberId }: MemberClaim): number {
   if (instanceId !== null) {
     const holder = state.statics.get(instanceId);
     if (holder === undefined) return errorCode.unknownMemberId;
@@ -129,7 +129,7 @@ export function sync(
   context: ConsumerContext,
   request: SyncRequest,
 ): SyncAnswer {
-  const code = judgeClaim(state, request);
+  const code = checkClaim(state, request);
   if (code !== errorCode.none) return failedSync(code);
   const { memberId, protocol, protocolType } = request;
   const own = state.subscriptions.get(memberId)?.classic?.protocols[0];
@@ -156,7 +156,7 @@ export function classicHeartbeat(
   work: HeartbeatWork,
   claim: MemberClaim,
 ): HeartbeatAnswer {
-  const code = judgeClaim(state, claim);
+  const code = checkClaim(state, claim);
   if (code !== errorCode.none) return { errorCode: code };
   const joinsAgain = hasNews(state, work.context, claim.memberId) || hasUnseenTopics(work);
   return { errorCode: joinsAgain ? errorCode.rebalanceInProgress : errorCode.none };

@@ -1,8 +1,8 @@
-/** The trial's checkers judge what foreign clients did, as they judge clients of our own. */
+/** The trial's checkers check what foreign clients did, as they check clients of our own. */
 import { describe, expect, it } from 'vitest';
 import { type ScenarioInput, scenario, trial } from '../../../src/index.ts';
 
-const struck = {
+const affected = {
   name: 'foreign-clients',
   description: 'A leader freezes while foreign clients send and read.',
   topics: [{ name: 'orders', partitions: 3, configs: { 'min.insync.replicas': '2' } }],
@@ -23,8 +23,8 @@ const struck = {
 describe.each(['kafkajs', 'platformatic'] as const)('%s on trial', (client) => {
   it('produces, reads in a group and administers, and keeps what is promised', async () => {
     const { result, history } = await trial({
-      ...struck,
-      workload: { ...struck.workload, client },
+      ...affected,
+      workload: { ...affected.workload, client },
     });
     expect(result.violations).toEqual([]);
     expect(result.faults.map(({ tookEffect }) => tookEffect)).toEqual([true]);
@@ -38,8 +38,8 @@ describe.each(['kafkajs', 'platformatic'] as const)('%s on trial', (client) => {
 
 describe('a foreign client', () => {
   it('is asked for nothing that it cannot do', () => {
-    const workload = { ...struck.workload, client: 'kafkajs', lingerMs: 7 } as const;
-    expect(() => scenario({ ...struck, workload })).toThrow(
+    const workload = { ...affected.workload, client: 'kafkajs', lingerMs: 7 } as const;
+    expect(() => scenario({ ...affected, workload })).toThrow(
       'workload.lingerMs: has no effect with workload.client "kafkajs": remove it',
     );
   });

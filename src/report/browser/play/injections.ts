@@ -1,11 +1,11 @@
 /** What one can do to a machine by a click; the names of faults are those of plans. */
-export interface StrikeKind {
+export interface InjectableKind {
   readonly title: string;
   readonly kind: string;
   readonly fields?: object;
 }
 
-export const strikes: readonly StrikeKind[] = [
+export const injections: readonly InjectableKind[] = [
   { title: 'Crash', kind: 'crash' },
   { title: 'Isolate', kind: 'isolate' },
   { title: 'Pause', kind: 'pause' },
@@ -15,7 +15,7 @@ export const strikes: readonly StrikeKind[] = [
   { title: 'Lose a Produce response', kind: 'lost-response', fields: { api: 'Produce' } },
 ];
 
-export interface Strike {
+export interface InjectionState {
   readonly kind: string;
   readonly target: string;
   readonly durationMs: number;

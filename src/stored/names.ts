@@ -1,10 +1,23 @@
-/**
- * Property names as people see them. A renamed property keeps its first name as its id, because
- * JSON results, failure ids and stored failures contain it. Input accepts both.
- */
+/** The names that earlier releases stored, each with today's name. No other folder has them. */
 
-/** Display name by id, for the properties where the two differ. */
-export const renamedProperties: ReadonlyMap<string, string> = new Map([
+/** Fault kinds, targets and trigger events. */
+const faultNames = new Map([
+  ['lost-answer', 'lost-response'],
+  ['cut-link', 'link-partition'],
+  ['who asked', 'trigger client'],
+  ['who was seen', 'trigger node'],
+  ['last struck', 'previous target'],
+  ['fetch-answered', 'fetch-response'],
+  ['produce-answered', 'produce-response'],
+  ['join-answered', 'join-group-response'],
+  ['sync-answered', 'sync-group-response'],
+  ['offsets-answered', 'offset-fetch-response'],
+  ['commit-answered', 'offset-commit-response'],
+  ['producer-id-answered', 'init-producer-id-response'],
+  ['end-answered', 'end-txn-response'],
+]);
+
+const propertyNames = new Map([
   ['answers-in-epoch', 'responds-in-current-epoch'],
   ['answers-what-is-kept', 'responds-after-replication'],
   ['asked-before-elected', 'pre-vote-before-election'],
@@ -33,10 +46,12 @@ export const renamedProperties: ReadonlyMap<string, string> = new Map([
   ['unclean-return-noticed', 'unclean-restart-detected'],
 ]);
 
-const ids = new Map([...renamedProperties].map(([id, name]) => [name, id]));
+/** Any other text is returned unchanged. */
+export const faultNameOf = (stored: string): string => faultNames.get(stored) ?? stored;
 
-/** The name to print for a property id. */
-export const propertyLabel = (id: string): string => renamedProperties.get(id) ?? id;
+export const propertyNameOf = (stored: string): string => propertyNames.get(stored) ?? stored;
 
-/** The id of a property, given either of its names. */
-export const propertyId = (name: string): string => ids.get(name) ?? name;
+const labels = new Map([...faultNames].map(([old, name]) => [name, old]));
+
+/** The spelling of a fault's kind or target in digests. */
+export const digestLabelOf = (name: string): string => labels.get(name) ?? name;

@@ -18,7 +18,7 @@ export interface WatchedNode {
   readonly isBroker: boolean;
 }
 
-export class Wholeness {
+export class ClusterHealth {
   readonly #world: World;
   readonly #view: ClusterView;
   readonly #supervisor: Supervisor;

@@ -33,7 +33,7 @@ const casesOf = (topic: string): Case[] => [
   [invalidRequest, 'broker', 'somebody', ofBroker],
 ];
 
-/** The controller judges them: each is handed on by one broker, in turn. */
+/** The controller checks them: each is handed on by one broker, in turn. */
 export const whichSettingsAreTaken: Question = async ({ ask, brokers }, { view }) => {
   const topic = ordinaryTopic(view);
   if (topic === null) return [];

@@ -2,7 +2,7 @@ import type { NodeId } from '../../base/ids.ts';
 import type { Topology } from '../../harness/faults/topology.ts';
 
 /** Names of the machines of a trial, and which node runs on which. */
-export interface Roster extends Topology {
+export interface ClusterTopology extends Topology {
   readonly brokers: readonly string[];
   /** The voters at the start; a broker may be one. `ClusterView.voters` follows the changes. */
   readonly voters: readonly string[];

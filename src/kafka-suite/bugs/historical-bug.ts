@@ -1,6 +1,6 @@
 /**
- * The contract of an exhibit: a decision that Kafka once got wrong, as rules to put in place of the
- * right ones. An exhibit is an object, listed in `registry.ts`; a trial of it is an ordinary trial
+ * The contract of an bug: a decision that Kafka once got wrong, as rules to put in place of the
+ * right ones. An bug is an object, listed in `registry.ts`; a trial of it is an ordinary trial
  * of a stock scenario, on a cluster (or with clients) that decides as Kafka once did.
  */
 
@@ -32,7 +32,7 @@ export interface WrongRules {
   readonly client?: Partial<ClientRules>;
 }
 
-export interface Exhibit {
+export interface HistoricalBug {
   /** The KIP or KAFKA id by which it is known; a suffix tells halves of one apart. */
   readonly id: string;
   /** The Kafka release that fixed it, or the other system that had it, or `synthetic`. */
@@ -45,11 +45,11 @@ export interface Exhibit {
   /** The built-in scenarios that run its code, if `swarm` does not. */
   readonly scenarios?: readonly string[];
   /**
-   * Defence in depth: the exhibit whose rule, while it is right, makes up for this wrong one.
-   * Another exhibit has both wrong.
+   * Defence in depth: the bug whose rule, while it is right, makes up for this wrong one.
+   * Another bug has both wrong.
    */
   readonly coveredBy?: string;
-  /** The exhibits of which this one is made: their wrong rules at once. */
+  /** The bugs of which this one is made: their wrong rules at once. */
   readonly together?: readonly string[];
   /**
    * Why no trial can see it, and which test shows it instead; absent where one can. The test takes
@@ -58,11 +58,11 @@ export interface Exhibit {
   readonly unseen?: { readonly why: string; readonly test: string };
 }
 
-/** Several exhibits' wrong rules at once, of which one covers the other. */
+/** Several bugs' wrong rules at once, of which one covers the other. */
 export function together(
-  facts: Omit<Exhibit, 'rules' | 'together'>,
-  parts: readonly Exhibit[],
-): Exhibit {
+  facts: Omit<HistoricalBug, 'rules' | 'together'>,
+  parts: readonly HistoricalBug[],
+): HistoricalBug {
   const rules: Record<string, object> = {};
   for (const part of parts) {
     for (const [room, wrong] of Object.entries(part.rules)) {

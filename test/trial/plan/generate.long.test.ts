@@ -8,14 +8,14 @@ import { destroysData } from '../../../src/harness/faults/harm.ts';
 import { candidatesOf, meansMany } from '../../../src/kafka-suite/faults/targets/registry.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { type FaultKindName, kindOf } from '../../../src/trial/faults/registry.ts';
-import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { clusterOf } from '../../../src/trial/scenario/machines.ts';
 import type { Plan } from '../../../src/trial/scenario/plan.ts';
 import type { Scenario } from '../../../src/trial/scenario/scenario.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
-const draw = (scenario: Scenario, seed: number): Plan =>
-  drawPlan(scenario, String(seed), new SimRandom(String(seed), ''));
+const generate = (scenario: Scenario, seed: number): Plan =>
+  generatePlan(scenario, String(seed), new SimRandom(String(seed), ''));
 
 const manySeeds = <T>(of: (seed: number) => T): T[] => Array.from({ length: 60 }, (_, i) => of(i));
 const destructive = ({ faults }: Plan) =>
@@ -36,16 +36,16 @@ function destroying(changes: object, kinds: FaultKindName[], targets?: string[])
   });
 }
 
-describe('a plan drawn from a seed', () => {
+describe('a plan generated from a seed', () => {
   it('is the same for the same seed and differs between seeds', () => {
-    expect(draw(chaos, 5)).toEqual(draw(chaos, 5));
-    expect(draw(chaos, 5).faults).not.toEqual(draw(chaos, 6).faults);
+    expect(generate(chaos, 5)).toEqual(generate(chaos, 5));
+    expect(generate(chaos, 5).faults).not.toEqual(generate(chaos, 6).faults);
   });
 
   it('keeps inside chaos, in order of time', async () => {
     await fc.assert(
       fc.property(seeds, (seed) => {
-        const { faults } = draw(chaos, seed);
+        const { faults } = generate(chaos, seed);
         const times = faults.map((fault) => fault.atMs);
         expect(times).toEqual([...times].sort((a, b) => a - b));
         for (const fault of faults) {
@@ -55,10 +55,10 @@ describe('a plan drawn from a seed', () => {
     );
   });
 
-  it('gates faults that destroy data, and strikes one machine with them', async () => {
+  it('gates faults that destroy data, and hits one machine with them', async () => {
     await fc.assert(
       fc.property(seeds, (seed) => {
-        for (const fault of destructive(draw(chaos, seed))) {
+        for (const fault of destructive(generate(chaos, seed))) {
           expect(fault.needs).toBe('copy');
           expect(meansMany(fault.target)).toBe(false);
         }
@@ -67,18 +67,20 @@ describe('a plan drawn from a seed', () => {
   });
 
   it('never wipes a voter of the quorum, whoever names it', async () => {
-    const { voters } = clusterOf(chaos).roster;
+    const { voters } = clusterOf(chaos).topology;
     await fc.assert(
       fc.property(seeds, (seed) => {
-        expect(draw(reference, seed).faults.some((fault) => fault.kind === 'wipe')).toBe(false);
-        const wiped = draw(chaos, seed).faults.filter((fault) => fault.kind === 'wipe');
-        const meant = wiped.flatMap(({ target }) => candidatesOf(target, clusterOf(chaos).roster));
-        expect(wiped.some(({ target }) => target === 'last struck')).toBe(false);
+        expect(generate(reference, seed).faults.some((fault) => fault.kind === 'wipe')).toBe(false);
+        const wiped = generate(chaos, seed).faults.filter((fault) => fault.kind === 'wipe');
+        const meant = wiped.flatMap(({ target }) =>
+          candidatesOf(target, clusterOf(chaos).topology),
+        );
+        expect(wiped.some(({ target }) => target === 'previous target')).toBe(false);
         expect(meant.filter((machine) => voters.includes(machine))).toEqual([]);
       }),
     );
     const named = destroying({}, ['wipe'], ['k1', 'controller', 'b2']);
-    const targets = manySeeds((seed) => draw(named, seed).faults).flat();
+    const targets = manySeeds((seed) => generate(named, seed).faults).flat();
     expect([...new Set(targets.map(({ target }) => target))]).toEqual(['b2']);
   });
 
@@ -87,10 +89,10 @@ describe('a plan drawn from a seed', () => {
       destroying({ topics: [{ name: 'orders', ...topic }] }, ['crash', 'power-loss']);
     const single = { replicationFactor: 1, configs: { 'min.insync.replicas': '2' } };
     for (const topic of [{}, single]) {
-      expect(manySeeds((seed) => destructive(draw(one(topic), seed))).flat()).toEqual([]);
+      expect(manySeeds((seed) => destructive(generate(one(topic), seed))).flat()).toEqual([]);
     }
     const nothing = destroying({ topics: [{ name: 'orders' }] }, ['power-loss', 'failed-sync']);
-    expect(() => draw(nothing, 1)).toThrow(/faults.random.kinds.*power-loss.*orders/);
+    expect(() => generate(nothing, 1)).toThrow(/faults.random.kinds.*power-loss.*orders/);
   });
 
   it('takes the power of several machines at once only where everything is flushed', () => {
@@ -101,18 +103,18 @@ describe('a plan drawn from a seed', () => {
         ['all nodes', 'b1'],
       );
     const targets = (of: Scenario): string[] => [
-      ...new Set(manySeeds((seed) => draw(of, seed).faults.map(({ target }) => target)).flat()),
+      ...new Set(manySeeds((seed) => generate(of, seed).faults.map(({ target }) => target)).flat()),
     ];
     expect(targets(everybody({}))).not.toContain('all nodes');
     expect(targets(everybody({ 'flush.messages': '1' }))).toContain('all nodes');
   });
 
   it('has storms, echoes, follow-ups and triggers beside single faults', () => {
-    const plans = manySeeds((seed) => draw(chaos, seed).faults);
+    const plans = manySeeds((seed) => generate(chaos, seed).faults);
     const all = plans.flat();
-    expect(all.some(({ target }) => target === 'last struck')).toBe(true);
-    expect(all.some(({ when }) => when?.seen === 'leader-elected')).toBe(true);
-    expect(new Set(all.map(({ when }) => when?.seen)).size).toBeGreaterThan(10);
+    expect(all.some(({ target }) => target === 'previous target')).toBe(true);
+    expect(all.some(({ when }) => when?.event === 'leader-elected')).toBe(true);
+    expect(new Set(all.map(({ when }) => when?.event)).size).toBeGreaterThan(10);
     const within = (faults: Plan['faults'], ms: number): number =>
       Math.max(
         0,
@@ -123,7 +125,7 @@ describe('a plan drawn from a seed', () => {
 
   it('waits for nothing that is never seen of what it names', () => {
     const ofNodes = /^(registered|unfenced|shutting-down|quorum-.*|vote-granted)$/;
-    const waits = manySeeds((seed) => draw(chaos, seed).faults).flatMap((faults) =>
+    const waits = manySeeds((seed) => generate(chaos, seed).faults).flatMap((faults) =>
       faults.flatMap(({ when }) => when ?? []),
     );
     const ofPartitions = waits.filter(({ of }) => of !== undefined);
@@ -131,16 +133,18 @@ describe('a plan drawn from a seed', () => {
     expect(ofPartitions.filter(({ seen }) => ofNodes.test(seen))).toEqual([]);
   });
 
-  it('has echoes need what they may strike, whomever their first strike met', () => {
-    const echoes = manySeeds((seed) => draw(swarm, seed).faults)
+  it('has echoes need what they may inject, whomever their first inject met', () => {
+    const echoes = manySeeds((seed) => generate(swarm, seed).faults)
       .flat()
-      .filter((fault) => fault.target === 'last struck' && kindOf(fault).harm === 'ends-process');
+      .filter(
+        (fault) => fault.target === 'previous target' && kindOf(fault).harm === 'ends-process',
+      );
     expect(echoes.length).toBeGreaterThan(5);
     expect(new Set(echoes.map(({ needs }) => needs))).toEqual(new Set(['recovered']));
   });
 
   it('has delay points in about two thirds of the seeds, from a stream of their own', () => {
-    const plans = manySeeds((seed) => draw(chaos, seed));
+    const plans = manySeeds((seed) => generate(chaos, seed));
     const active = plans.filter(({ points }) => points!.length > 0).length;
     expect(active).toBeGreaterThan(25);
     expect(active).toBeLessThan(50);
@@ -148,31 +152,31 @@ describe('a plan drawn from a seed', () => {
       new Set(plans.flatMap(({ points }) => points!.map(({ name }) => name))).size,
     ).toBeGreaterThan(11);
     const without = { ...chaos, faults: { ...chaos.faults, points: 'none' as const } };
-    expect(draw(without, 5)).toEqual({ ...draw(chaos, 5), points: undefined });
-    expect(draw(steady, 5).points).toBeUndefined();
+    expect(generate(without, 5)).toEqual({ ...generate(chaos, 5), points: undefined });
+    expect(generate(steady, 5).points).toBeUndefined();
   });
 
-  it('never draws what the cluster does not heal, and says so if nothing is left', () => {
+  it('never generates what the cluster does not heal, and says so if nothing is left', () => {
     const rotten = destroying({}, ['bit-rot', 'crash']);
-    expect(manySeeds((seed) => destructive(draw(rotten, seed))).flat()).toEqual([]);
+    expect(manySeeds((seed) => destructive(generate(rotten, seed))).flat()).toEqual([]);
     const nothing = destroying({}, ['bit-rot']);
-    expect(() => draw(nothing, 1)).toThrow(/bit-rot: brokers scrub too rarely/);
+    expect(() => generate(nothing, 1)).toThrow(/bit-rot: brokers scrub too rarely/);
   });
 
   it('damages records of voters too, which keep their votes', () => {
     const combined = { brokers: 3, settings: { logScrubIntervalMs: 2_000 } };
     const kinds = ['bit-rot', 'misdirected-write', 'unreadable-sector'] as const;
     const rotten = destroying({ cluster: combined }, [...kinds]);
-    const drawn = manySeeds((seed) => draw(rotten, seed).faults).flat();
-    expect(new Set(drawn.map(({ kind }) => kind))).toEqual(new Set(kinds));
-    expect(drawn.some(({ target }) => target === 'leader of orders-0')).toBe(true);
-    expect(new Set(drawn.map(({ needs }) => needs))).toEqual(new Set(['copy']));
+    const generated = manySeeds((seed) => generate(rotten, seed).faults).flat();
+    expect(new Set(generated.map(({ kind }) => kind))).toEqual(new Set(kinds));
+    expect(generated.some(({ target }) => target === 'leader of orders-0')).toBe(true);
+    expect(new Set(generated.map(({ needs }) => needs))).toEqual(new Set(['copy']));
   });
 
   it("replaces a voter's disk only where the others are a majority", () => {
     const targets = (controllers: number): string[] => {
       const replacing = destroying({ cluster: { controllers } }, ['replaced-disk'], ['k1', 'b1']);
-      const all = manySeeds((seed) => draw(replacing, seed).faults.map(({ target }) => target));
+      const all = manySeeds((seed) => generate(replacing, seed).faults.map(({ target }) => target));
       return [...new Set(all.flat())].sort();
     };
     expect(targets(3)).toEqual(['b1', 'k1']);
@@ -181,7 +185,7 @@ describe('a plan drawn from a seed', () => {
 
   it('of a swarm has, in some seeds, one outage that outlasts all others and ends with chaos', () => {
     const counts = manySeeds((seed) => {
-      const { faults, phases } = draw(swarm, seed);
+      const { faults, phases } = generate(swarm, seed);
       const long = faults.filter(({ durationMs }) => durationMs > 12_000);
       for (const fault of long) {
         expect(kindOf(fault).unseats).toBe(true);
@@ -193,7 +197,7 @@ describe('a plan drawn from a seed', () => {
   });
 
   it('of a swarm has segments that hold its records', () => {
-    const tight = manySeeds((seed) => draw(swarm, seed)).flatMap(({ topics, workload }) =>
+    const tight = manySeeds((seed) => generate(swarm, seed)).flatMap(({ topics, workload }) =>
       topics!.filter(
         ({ configs }) => Number(configs['internal.segment.bytes']) < 4 * workload.recordBytes,
       ),
@@ -204,7 +208,7 @@ describe('a plan drawn from a seed', () => {
   it('mixes other kinds for each seed, and over many seeds uses all of them', () => {
     const mixes = Array.from(
       { length: 40 },
-      (_, seed) => new Set(draw(chaos, seed).faults.map((fault) => fault.kind)),
+      (_, seed) => new Set(generate(chaos, seed).faults.map((fault) => fault.kind)),
     );
     const all = new Set(mixes.flatMap((mix) => [...mix]));
     expect(all.size).toBe(chaos.faults.random!.kinds.length);

@@ -1,5 +1,7 @@
-/** Settings of topics that a seed may draw, for new topics and as changes of those there are. */
-import { drawOne } from '../../base/draw.ts';
+/**
+ * Settings of topics that a seed may generate, for new topics and as changes of those there are.
+ */
+import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Configs, StageTopic } from './stage.ts';
 
@@ -20,19 +22,19 @@ const choices: Readonly<Record<string, readonly (string | null)[]>> = {
 const names = Object.keys(choices);
 
 /** At most so many, by their names. */
-export function drawnConfigs(random: RandomStream, most: number): Configs {
+export function generatedConfigs(random: RandomStream, most: number): Configs {
   const configs: Record<string, string> = {};
   const count = random.int(most + 1);
   for (let i = 0; i < count; i++) {
-    const name = drawOne(names, random);
-    const value = drawOne(choices[name]!, random);
+    const name = pickOne(names, random);
+    const value = pickOne(choices[name]!, random);
     if (value !== null) configs[name] = value;
   }
   return configs;
 }
 
 /** One or two; `min.insync.replicas` never below `copies`, by which the trial goes. */
-export function drawnChange(
+export function generatedChange(
   random: RandomStream,
   { replicationFactor }: StageTopic,
   copies: number,
@@ -43,8 +45,8 @@ export function drawnChange(
   }
   const configs: Record<string, string | null> = {};
   for (let i = 1 + random.int(2); i > 0; i--) {
-    const name = drawOne(names, random);
-    configs[name] = drawOne(choices[name]!, random);
+    const name = pickOne(names, random);
+    configs[name] = pickOne(choices[name]!, random);
   }
   return configs;
 }

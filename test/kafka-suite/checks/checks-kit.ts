@@ -7,7 +7,7 @@ import { foldConsequences } from '../../../src/harness/check/fold.ts';
 import { CheckRunner } from '../../../src/harness/check/runner.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { caseOf, createChecks } from '../../../src/kafka-suite/checks/all.ts';
-import type { Case, OwnJudging } from '../../../src/kafka-suite/checks/contract.ts';
+import type { Case, OwnChecks } from '../../../src/kafka-suite/checks/contract.ts';
 import type { LiveNode } from '../../../src/kafka-suite/checks/controller/at-rest.ts';
 import type { CheckContext, Ending } from '../../../src/kafka-suite/checks/definition.ts';
 import { promisesOf, reportUnder } from '../../../src/kafka-suite/checks/guaranteed.ts';
@@ -23,23 +23,23 @@ import type { ProcessEnd } from '../../../src/sim/machine.ts';
 import type { Violation } from '../../../src/trial/checks/contract.ts';
 import { properties } from '../../../src/trial/checks/registry.ts';
 
-export interface JudgeOptions
+export interface CheckOptions
   extends Partial<Pick<CheckContext, 'timeouts' | 'deletableBelow' | 'momentOf' | 'nodes'>> {
   readonly storage?: Storage;
   readonly incarnations?: Incarnations;
-  readonly own?: OwnJudging;
+  readonly own?: OwnChecks;
 }
 
-export class Judge {
+export class Check {
   readonly #events = new Channel<KafkaEvents>();
-  readonly #judge = new CheckRunner(this.#events);
+  readonly #checks = new CheckRunner(this.#events);
   readonly #model: ClusterModel;
   readonly #guarantees: Guarantees;
   readonly #atRest: () => void;
   #ending!: Partial<Ending>;
   #observations = 0;
 
-  constructor(voters: readonly NodeId[], guarantees: Guarantees, options: JudgeOptions = {}) {
+  constructor(voters: readonly NodeId[], guarantees: Guarantees, options: CheckOptions = {}) {
     const { storage = noStorage, incarnations = new Incarnations() } = options;
     const { own = { properties: [], checkers: [], invariants: [] } } = options;
     this.#guarantees = guarantees;
@@ -49,7 +49,7 @@ export class Judge {
     });
     const context: CheckContext = {
       ...{ voters, guarantees, logs: this.#model.logs, lives: this.#model.lives },
-      report: reportUnder(guarantees, this.#model, this.#judge.report),
+      report: reportUnder(guarantees, this.#model, this.#checks.report),
       ...{ settings: this.#model.settings, elections: this.#model.elections },
       momentOf: options.momentOf ?? exactTime,
       ...{ groups: this.#model.groups, served: this.#model.served },
@@ -64,24 +64,24 @@ export class Judge {
       nodes: options.nodes ?? {
         wallMs: () => ({ min: 0, max: 0 }),
         settings: () => nodeSettings({}),
-        wasStruck: () => false,
+        wasAffected: () => false,
       },
       ending: () => this.#ending as Ending,
     };
     const checks = createChecks(context, own, []);
     const atRest = checks.find(({ name }) => name === 'controller/at-rest')!;
     this.#atRest = () => atRest.finish!();
-    for (const check of checks) if (check !== atRest) this.#judge.add(check);
+    for (const check of checks) if (check !== atRest) this.#checks.add(check);
   }
 
   /** The names of the excuses and settings that have explained an anomaly so far. */
   get rules(): string[] {
-    return [...new Set(this.#judge.ledger.anomalies.map(({ rule }) => rule))];
+    return [...new Set(this.#checks.ledger.anomalies.map(({ rule }) => rule))];
   }
 
   /** The excuses of the cases that checks skip during `act`. */
   skipsIn(act: () => unknown): string[] {
-    const { ledger } = this.#judge;
+    const { ledger } = this.#checks;
     countRisksIn(ledger);
     try {
       act();
@@ -107,9 +107,9 @@ export class Judge {
     return this.#model.groups;
   }
 
-  readonly statements = this.#step('response');
-  readonly demands = this.#step('request');
-  readonly receipts = this.#step('receive');
+  readonly onResponse = this.#step('response');
+  readonly onRequest = this.#step('request');
+  readonly onReceive = this.#step('receive');
 
   observe(observation: Observation, atUs: Micros, boot = 1): void {
     const seen = { id: this.#observations++, atUs, boot, observation };
@@ -139,10 +139,15 @@ export class Judge {
     history: History,
     isLive: (node: NodeId) => boolean,
     endUs: Micros,
-    struckUntil: ReadonlyMap<NodeId, Micros> = new Map(),
-    wasStruck: Case['wasStruck'] = () => false,
+    affectedUntil: ReadonlyMap<NodeId, Micros> = new Map(),
+    wasAffected: Case['wasAffected'] = () => false,
   ): readonly Violation[] {
-    const given = caseOf(this.#model, { history, guarantees: this.#guarantees, endUs, wasStruck });
+    const given = caseOf(this.#model, {
+      history,
+      guarantees: this.#guarantees,
+      endUs,
+      wasAffected,
+    });
     const atRest = {
       logs: this.logs,
       copies: this.#model.copies,
@@ -150,15 +155,15 @@ export class Judge {
       isSettled: true,
       endUs,
     };
-    this.#ending = { given, atRest, isLive, struckUntil };
-    this.#judge.finish();
+    this.#ending = { given, atRest, isLive, affectedUntil };
+    this.#checks.finish();
     return this.soFar();
   }
 
   /** Throws what a check has thrown. */
   soFar(): readonly Violation[] {
-    if (this.#judge.failedChecks.length > 0) throw this.#judge.firstError;
-    return foldConsequences(this.#judge.violations).map(
+    if (this.#checks.failedChecks.length > 0) throw this.#checks.firstError;
+    return foldConsequences(this.#checks.violations).map(
       ({ property, about, atUs, evidence, brokeWith, scope: partition }) =>
         ({ property, about, atUs, evidence, brokeWith, partition }) as unknown as Violation,
     );

@@ -1,0 +1,46 @@
+/** Helpers for stored JSON that has not been validated yet. Other shapes pass through unchanged. */
+
+export type Json = Record<string, unknown>;
+export type Convert = (value: unknown) => unknown;
+
+export const isObject = (value: unknown): value is Json =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Converts the fields that an object has. */
+export const fields =
+  (converters: Readonly<Record<string, Convert>>): Convert =>
+  (value) =>
+    isObject(value)
+      ? Object.fromEntries(
+          Object.entries(value).map(([name, one]) => [
+            name,
+            Object.hasOwn(converters, name) ? converters[name]!(one) : one,
+          ]),
+        )
+      : value;
+
+/** Gives the keys of an object their new names, in the same order. */
+export const keys =
+  (nameOf: (key: string) => string): Convert =>
+  (value) =>
+    isObject(value)
+      ? Object.fromEntries(Object.entries(value).map(([key, one]) => [nameOf(key), one]))
+      : value;
+
+export const renamed = (names: Readonly<Record<string, string>>): Convert =>
+  keys((key) => (Object.hasOwn(names, key) ? names[key]! : key));
+
+export const each =
+  (convert: Convert): Convert =>
+  (value) =>
+    Array.isArray(value) ? value.map((one) => convert(one)) : value;
+
+export const text =
+  (convert: (stored: string) => string): Convert =>
+  (value) =>
+    typeof value === 'string' ? convert(value) : value;
+
+export const inTurn =
+  (...steps: Convert[]): Convert =>
+  (value) =>
+    steps.reduce((converted, step) => step(converted), value);
