@@ -1,6 +1,6 @@
 import reference from '../scenarios/reference.ts';
-import { runTrial } from '../src/explain/explained-trial.ts';
 import { type GroupProtocol, groupSchema, protocols } from '../src/kafka-suite/config/group.ts';
+import { runTrial } from '../src/sweep/trial/steps.ts';
 import type { Scenario } from '../src/trial/scenario/scenario.ts';
 import type { BenchRow } from './row.ts';
 

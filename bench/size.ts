@@ -1,4 +1,4 @@
-import { runTrial } from '../src/explain/explained-trial.ts';
+import { runTrial } from '../src/sweep/trial/steps.ts';
 import { scenario } from '../src/trial/scenario/validate.ts';
 import { costOf } from './cost.ts';
 import type { BenchRow } from './row.ts';

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import reference from '../scenarios/reference.ts';
-import { runTrial } from '../src/explain/explained-trial.ts';
 import { traceVersion } from '../src/harness/trace/record.ts';
 import { openTraceFile } from '../src/sweep/results/trace-file.ts';
+import { runTrial } from '../src/sweep/trial/steps.ts';
 import type { BenchRow } from './row.ts';
 
 const scenario = { ...reference, phases: { ...reference.phases, chaosMs: 12_000 } };

@@ -6,13 +6,13 @@ import { Arbitrary, type Random, type Value } from 'fast-check';
 import { SimRandom } from './sim/random.ts';
 import { checkLibraryVersion } from './sweep/library-version.ts';
 import { generatePlan } from './trial/generate/plan.ts';
+import { fits } from './trial/once/fits.ts';
 import type { ServiceScenarioInput } from './trial/scenario/no-cluster.ts';
 import type { Plan } from './trial/scenario/plan.ts';
 import type { Scenario, ScenarioInput } from './trial/scenario/scenario.ts';
 import { survivesAll } from './trial/scenario/survives.ts';
 import { scenario } from './trial/scenario/validate.ts';
 import { smaller } from './trial/search/shrink/smaller.ts';
-import { fits } from './trial/search/shrink/sound.ts';
 
 /**
  * The plans that a scenario's seeds generate. They shrink as in `ordeal shrink`: towards fewer

@@ -67,8 +67,8 @@ export {
   faultKindNames,
   generatedKindNames as randomFaultKindNames,
 } from './trial/faults/registry.ts';
+export type { TrialOutcome } from './trial/run/outcome.ts';
 export type { TrialResult, ViolationReport } from './trial/run/result.ts';
-export type { TrialOutcome } from './trial/run/trial.ts';
 export type { ServiceScenarioInput } from './trial/scenario/no-cluster.ts';
 export type { Plan } from './trial/scenario/plan.ts';
 export type { Scenario, ScenarioInput } from './trial/scenario/scenario.ts';

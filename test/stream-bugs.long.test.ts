@@ -3,9 +3,9 @@ import { expect, it } from 'vitest';
 import count from '../scenarios/stream-count.ts';
 import joins from '../scenarios/stream-joins.ts';
 import average from '../scenarios/stream-windowed-average.ts';
-import { runTrial } from '../src/explain/explained-trial.ts';
 import { swapped } from '../src/kafka-suite/bugs/historical-bug.ts';
 import { historicalBugOf } from '../src/kafka-suite/bugs/registry.ts';
+import { runTrial } from '../src/sweep/trial/steps.ts';
 
 // The search of seeds 1 to 40 starts at one that is known to find the bug.
 it.each([

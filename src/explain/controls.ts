@@ -7,8 +7,8 @@ import { FlowCheck } from '../services/flow/check.ts';
 import { controlOf, prefixOf } from '../trial/controls/control.ts';
 import { lagsIn, recursIn } from '../trial/controls/guesses.ts';
 import type { FinishedTrial } from '../trial/run/experiment.ts';
+import { runOnce } from '../trial/run/outcome.ts';
 import type { ViolationReport } from '../trial/run/result.ts';
-import { runOnce } from '../trial/run/trial.ts';
 import type { Scenario } from '../trial/scenario/scenario.ts';
 import { isOfFlow } from '../trial/search/shrink/signature.ts';
 

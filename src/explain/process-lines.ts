@@ -11,13 +11,13 @@ import type { Stacks } from '../services/commands/stacks.ts';
 import type { ServiceContext } from '../services/context.ts';
 import { isMarked } from '../services/story/steps.ts';
 import { withSource } from '../services/story/story.ts';
-import { rerun } from '../trial/controls/rerun.ts';
+import { rerun } from '../trial/once/rerun.ts';
 import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
+import { runOnce } from '../trial/run/outcome.ts';
 import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
-import { runOnce } from '../trial/run/trial.ts';
 import type { Scenario } from '../trial/scenario/scenario.ts';
+import type { Explanation } from '../trial/steps/stories.ts';
 import { intervalOf } from './commit-interval.ts';
-import type { Explanation } from './stories.ts';
 import { type CallKind, lineIn, linesIn, writeKinds } from './waiting-call.ts';
 
 const mostSteps = 2;

@@ -7,7 +7,7 @@ import { checkCommands } from '../processes/launch.ts';
 import { printableLines } from '../report/printable.ts';
 import { machineSchema } from '../services/machines/schema.ts';
 import { UsageError } from '../sweep/exit.ts';
-import { checkHost } from '../sweep/real-time.ts';
+import { checkHost } from '../sweep/processes.ts';
 import type { Draft } from './draft.ts';
 import { initWith } from './steps.ts';
 

@@ -8,8 +8,8 @@ import type { OwnMachine } from '../services/machines/schema.ts';
 import { bridge } from './bridge.ts';
 import type { ProcessNetwork } from './network/network.ts';
 import { exitReason } from './output.ts';
-import type { Pacer } from './pacer.ts';
 import type { ProcessGroup } from './process-group.ts';
+import type { Pacer } from './real-time/pacer.ts';
 
 export interface IncarnationParts {
   readonly pacer: Pacer;

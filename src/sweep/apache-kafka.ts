@@ -16,11 +16,11 @@ import { findProgram } from '../processes/launch.ts';
 import { withoutShim } from '../processes/toolchain/search-path.ts';
 import { cachedOutput } from '../processes/virtual/cached-output.ts';
 import { printable } from '../report/printable.ts';
-import type { ApacheKafka, LogFiles } from '../trial/apache/distribution.ts';
-import { isBefore } from '../trial/apache/versions.ts';
+import type { ApacheKafka, LogFiles } from '../trial/run/distribution.ts';
+import { isBefore } from '../trial/scenario/apache-versions.ts';
 import { fetchedRelease, isVersion } from './apache-releases.ts';
 import { UsageError } from './exit.ts';
-import { checkHost } from './real-time.ts';
+import { checkHost } from './processes.ts';
 import type { KeptTrial } from './results/result-folder.ts';
 import type { TrialRunner } from './trial/request.ts';
 

@@ -6,7 +6,7 @@ import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import { ownPath } from '../processes/container/host.ts';
 import { installGuard } from '../sim/guard.ts';
 import { UsageError } from './exit.ts';
-import { placeCommands } from './real-time.ts';
+import { placeCommands } from './processes.ts';
 import { latest } from './results/output.ts';
 import { stockExtension, stockFolder, stockModule, userModules } from './self.ts';
 import type { AnyScenario, AnyScenarioInput } from './systems.ts';

@@ -1,6 +1,5 @@
 /** A scenario or plan with the field `system` is for a custom system. Any other is for Kafka. */
 
-import { runLocated, runTrial } from '../explain/explained-trial.ts';
 import type { SystemScenario, SystemScenarioInput } from '../harness/custom/schemas.ts';
 import { customPlanSchema } from '../harness/custom/schemas.ts';
 import { customSearch, systemScenario } from '../harness/custom/system.ts';
@@ -20,9 +19,9 @@ import { whyRealTime } from '../processes/virtual/availability.ts';
 import type { Survey } from '../services/explore/experiments.ts';
 import type { ServerRunner } from '../services/lock-step/real-server.ts';
 import { hasCommands } from '../services/machines/schema.ts';
-import { expectedOn } from '../trial/apache/versions.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
 import type { TrialResult } from '../trial/run/result.ts';
+import { expectedOn } from '../trial/scenario/apache-versions.ts';
 import { hasCluster, type ServiceScenarioInput } from '../trial/scenario/no-cluster.ts';
 import type { Plan } from '../trial/scenario/plan.ts';
 import { planSchemaOf } from '../trial/scenario/plan.ts';
@@ -30,7 +29,8 @@ import type { Scenario, ScenarioInput } from '../trial/scenario/scenario.ts';
 import { scenario as kafkaScenario } from '../trial/scenario/validate.ts';
 import { kafka } from '../trial/system.ts';
 import { UsageError } from './exit.ts';
-import { runWithProcesses } from './real-time.ts';
+import { runWithProcesses } from './processes.ts';
+import { runLocated, runTrial } from './trial/steps.ts';
 
 export type AnyScenario = Scenario | SystemScenario;
 export type AnyScenarioInput =

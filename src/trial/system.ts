@@ -5,18 +5,18 @@ import type { System } from '../harness/system.ts';
 import { checkClient } from '../kafka-suite/run/foreign-clients.ts';
 import { checkEntries } from '../services/machines/lifecycle.ts';
 import { propertyNames } from './checks/registry.ts';
+import { Coverage } from './coverage/coverage.ts';
 import { generatePlan } from './generate/plan.ts';
-import { ApacheRunning } from './run/apache-running.ts';
+import { ApacheRunning } from './phases/apache-running.ts';
+import { KafkaRunning } from './phases/running.ts';
+import { ServicesRunning } from './phases/services-running.ts';
 import type { KafkaOptions } from './run/experiment.ts';
-import { KafkaRunning } from './run/running.ts';
-import { ServicesRunning } from './run/services-running.ts';
 import { checkPlan, checkScenario } from './scenario/check-plan.ts';
 import { kafkaFieldProblems } from './scenario/needs-kafka.ts';
 import { hasCluster, isPlanWithoutKafka } from './scenario/no-cluster.ts';
 import type { Plan } from './scenario/plan.ts';
 import { configured, planSchema } from './scenario/plan.ts';
 import type { Scenario } from './scenario/scenario.ts';
-import { Coverage } from './search/coverage/coverage.ts';
 import { kafkaSearch } from './search/rules.ts';
 
 export const kafka: System<Scenario, Plan> = {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import respondFirst from '../../examples/own-dependency/respond-first.ts';
 import welcome from '../../examples/own-dependency/welcome.ts';
-import { runTrial } from '../../src/explain/explained-trial.ts';
 import { scenario, trial } from '../../src/index.ts';
 import { causeOf } from '../../src/kafka-services/steps.ts';
 import { SimRandom } from '../../src/sim/random.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
 import { generatePlan } from '../../src/trial/generate/plan.ts';
 
 const crash = { kind: 'crash', target: 'api', when: { event: 'http-response' }, durationMs: 100 };

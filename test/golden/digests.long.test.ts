@@ -7,7 +7,7 @@ import acksOne from '../../scenarios/acks-one-loses-writes.ts';
 import chaos from '../../scenarios/chaos.ts';
 import leaderCrash from '../../scenarios/leader-crash.ts';
 import powerLoss from '../../scenarios/power-loss.ts';
-import { runTrial } from '../../src/explain/explained-trial.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
 
 describe('golden digests', () => {
   it('are those of the file', async () => {

@@ -3,9 +3,9 @@
  */
 import { describe, expect, it } from 'vitest';
 import { billing } from '../../examples/billing/billing.ts';
-import { runTrial } from '../../src/explain/explained-trial.ts';
 import { explain, flow, scenario, trial } from '../../src/index.ts';
 import { causeOf } from '../../src/kafka-services/steps.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
 import { signatureOf } from '../../src/trial/search/shrink/signature.ts';
 import { base, id, order, topics } from './kit.ts';
 

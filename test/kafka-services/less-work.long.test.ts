@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { runTrial } from '../../src/explain/explained-trial.ts';
 import { CheckRunner } from '../../src/harness/check/runner.ts';
 import { scenario } from '../../src/index.ts';
 import { singleLeader } from '../../src/kafka-suite/checks/replication/properties.ts';
 import { withoutIdleTimer } from '../../src/node-runtime/stand-ins/kafkajs-idle-timer.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
 import { base, billing, paid, passes, run } from './kit.ts';
 
 afterEach(() => vi.restoreAllMocks());

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runTrial } from '../../src/explain/explained-trial.ts';
 import { scenario, trial } from '../../src/index.ts';
 import { effectLines } from '../../src/report/effects.ts';
 import { mixPartNames } from '../../src/services/faults/parts.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
 import { base, billing, paid, passes, program, run, script } from './kit.ts';
 
 const atEffect = (action, more) =>

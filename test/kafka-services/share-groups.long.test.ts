@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../src/explain/explained-trial.ts';
 import { handled, scenario } from '../../src/index.ts';
 import { stepInWords } from '../../src/report/text/service-words.ts';
 import { violationInWords } from '../../src/report/text/words.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
 import { base, order, paid, passes, run, script, topics } from './kit.ts';
 import { earliest, exceptFor7, pays, worker } from './share-kit.ts';
 

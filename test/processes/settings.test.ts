@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { flow, scenario, trial } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
-import { Pacer } from '../../src/processes/pacer.ts';
 import { batched } from '../../src/processes/process-group.ts';
+import { Pacer } from '../../src/processes/real-time/pacer.ts';
 import { redis } from '../../src/redis.ts';
 import { Wiring } from '../../src/services/commands/wiring.ts';
 import { EffectFaults } from '../../src/services/faults/effect-faults.ts';

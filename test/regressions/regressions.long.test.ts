@@ -12,11 +12,11 @@ import jbodFailure from '../../scenarios/jbod-failure.ts';
 import partitionLeader from '../../scenarios/partition-leader.ts';
 import swarm from '../../scenarios/swarm.ts';
 import transactionalChaos from '../../scenarios/transactional-chaos.ts';
-import { runTrial } from '../../src/explain/explained-trial.ts';
 import type { Observation } from '../../src/kafka/observation.ts';
 import { ReplicaLog } from '../../src/kafka-suite/model/replica-log.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
+import { Coverage } from '../../src/trial/coverage/coverage.ts';
 import type { Scenario } from '../../src/trial/scenario/scenario.ts';
-import { Coverage } from '../../src/trial/search/coverage/coverage.ts';
 import { mostSeeds, recursUnderSomeSeed, savedPlan } from './plans.ts';
 import { alone, farNetwork, fullDisk, heavy, unevenNetwork } from './scenarios.ts';
 

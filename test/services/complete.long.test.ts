@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import register from '../../examples/register/register-chaos.ts';
 import { hunt, property, run, scenario, shrink, trial } from '../../src/index.ts';
-import { gapsOf } from '../../src/trial/run/gaps.ts';
-import { runOnce } from '../../src/trial/run/trial.ts';
+import { runOnce } from '../../src/trial/run/outcome.ts';
+import { gapsOf } from '../../src/trial/steps/gaps.ts';
 import { base, billing, crashAfter, paid, script } from '../kafka-services/kit.ts';
 
 afterEach(() => vi.unstubAllEnvs());

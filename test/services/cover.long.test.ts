@@ -1,11 +1,11 @@
 /** The seeds that go through the table of effects and faults. */
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../src/explain/explained-trial.ts';
 import { scenario, trial } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { redis } from '../../src/redis.ts';
 import { effectLines } from '../../src/report/effects.ts';
 import { SimRandom } from '../../src/sim/random.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
 import { generatePlan } from '../../src/trial/generate/plan.ts';
 import { base, billing, paid, topics } from '../kafka-services/kit.ts';
 import { fixture, steps } from '../kafka-services/steps-kit.ts';

@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import swarm from '../../scenarios/swarm.ts';
-import { runTrial } from '../../src/explain/explained-trial.ts';
 import type { RpcEvent } from '../../src/kafka/rpc/tap.ts';
+import { runTrial } from '../../src/sweep/trial/steps.ts';
+import { Coverage } from '../../src/trial/coverage/coverage.ts';
 import type { TrialResult } from '../../src/trial/run/result.ts';
 import type { Plan } from '../../src/trial/scenario/plan.ts';
-import { Coverage } from '../../src/trial/search/coverage/coverage.ts';
 
 export interface Measurement {
   readonly plan: Plan;

@@ -33,7 +33,7 @@ import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import { tallyFor } from '../../trial/search/coverage/sorts.ts';
+import { tallyFor } from '../../trial/coverage/sorts.ts';
 
 export interface HuntFlags {
   readonly strict?: boolean;

@@ -5,15 +5,15 @@ import { withImages } from '../../processes/images/with-images.ts';
 import { realServers } from '../../processes/lock-step/servers.ts';
 import { SimRandom } from '../../sim/random.ts';
 import type { TraceEntry } from '../../sim/trace.ts';
-import { runWithProcesses } from '../../sweep/real-time.ts';
+import { runWithProcesses } from '../../sweep/processes.ts';
 import { hasProcesses } from '../../sweep/systems.ts';
 import { guarded, type Watch } from '../../sweep/trial/timed-trial.ts';
 import { withoutOwnChecks } from '../../trial/controls/control.ts';
 import { smallOf } from '../../trial/generate/cover.ts';
 import { generatePlan } from '../../trial/generate/plan.ts';
 import type { FinishedTrial, KafkaOptions } from '../../trial/run/experiment.ts';
-import { KeptTrace } from '../../trial/run/real-time.ts';
-import { runOnce } from '../../trial/run/trial.ts';
+import { runOnce } from '../../trial/run/outcome.ts';
+import { KeptTrace } from '../../trial/run/wiring.ts';
 import type { Scenario } from '../../trial/scenario/scenario.ts';
 
 export interface CalmTrial extends FinishedTrial {

@@ -4,7 +4,6 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import { relative } from '../../base/paths.ts';
-import { withStories } from '../../explain/explained-trial.ts';
 import { describeFailedCheck } from '../../harness/run/result.ts';
 import { targetOf } from '../../kafka-services/load/load.ts';
 import { violationInWords } from '../../report/text/words.ts';
@@ -18,6 +17,7 @@ import { redactFor } from '../../sweep/credentials.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { inFile, loadScenario } from '../../sweep/scenarios.ts';
 import { isKafka } from '../../sweep/systems.ts';
+import { withStories } from '../../sweep/trial/steps.ts';
 import type { Watch } from '../../sweep/trial/timed-trial.ts';
 import type { TrialResult } from '../../trial/run/result.ts';
 import { isLog } from '../run/outputs.ts';

@@ -13,8 +13,8 @@ import type {
 } from '../../report/reporter.ts';
 import { runKey } from '../../report/reporter.ts';
 import { missingRealStarts } from '../../report/snapshots.ts';
+import { tallyFor } from '../../trial/coverage/sorts.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
-import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 import { planName, runFolder } from '../results/output.ts';
 import { reproduceCommand, scenarioCommand, withFlagsOf } from '../results/reproduce.ts';
 import { compareSeeds } from '../seeds.ts';

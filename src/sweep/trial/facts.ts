@@ -2,7 +2,7 @@
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { BaseCoverage } from '../../harness/search/coverage/coverage.ts';
-import type { TrialOutcome } from '../../trial/run/trial.ts';
+import type { TrialOutcome } from '../../trial/run/outcome.ts';
 import { sentIn } from '../../trial/search/shrink/sent.ts';
 import type { Signature } from '../../trial/search/shrink/signature.ts';
 import { failureOf, isOfService, signatureOf } from '../../trial/search/shrink/signature.ts';

@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { swapped } from '../../kafka-suite/bugs/historical-bug.ts';
 import { historicalBugOf } from '../../kafka-suite/bugs/registry.ts';
+import type { RulesOnTrial } from '../../trial/coverage/decisions.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
-import type { RulesOnTrial } from '../../trial/search/coverage/decisions.ts';
 import { UsageError } from '../exit.ts';
 import { type AnyScenario, isKafka } from '../systems.ts';
 

@@ -1,7 +1,7 @@
 /** Measures the memory of this process, so that a trial can end before the runtime aborts it. */
 import { totalmem } from 'node:os';
 import v8 from 'node:v8';
-import type { MemoryGauge } from '../../trial/services/memory-gauge.ts';
+import type { MemoryGauge } from '../../trial/run/memory-gauge.ts';
 import { runtime } from '../self.ts';
 import { collectGarbage } from './engine-flags.ts';
 

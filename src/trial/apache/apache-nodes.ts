@@ -12,15 +12,15 @@ import { metadataPartition } from '../../kafka-suite/model/partition-logs.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { addMachineWithDisk } from '../../services/machines/file-system.ts';
 import type { OwnMachines } from '../../services/machines/schema.ts';
+import type { ApacheKafka } from '../run/distribution.ts';
 import type { Experiment } from '../run/experiment.ts';
-import { wiringOf } from '../run/real-time.ts';
+import { wiringOf } from '../run/wiring.ts';
+import { isBefore } from '../scenario/apache-versions.ts';
 import { ClusterWatcher } from './cluster-watcher.ts';
-import type { ApacheKafka } from './distribution.ts';
 import { logDirectoriesOf, nodeFiles, nodeMachine } from './node-command.ts';
 import { relayingRequests } from './request-relay.ts';
 import type { RealStorage } from './segment-files.ts';
 import { Senders } from './senders.ts';
-import { isBefore } from './versions.ts';
 
 const pollUs = 100_000;
 const startsWithinUs = 180_000_000;

@@ -22,10 +22,10 @@ import { isOfMetadata, replicaOf } from '../../kafka-suite/checks/replication/re
 import { fetchedOffsets } from '../../kafka-suite/model/groups/fetched.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import { metadataPartition } from '../../kafka-suite/model/partition-logs.ts';
+import type { RealNodeFacts } from '../run/node-facts.ts';
 import { CoordinatorLogs } from './coordinator-logs.ts';
 import { LogTail } from './log-tail.ts';
 import { MetadataLog } from './metadata-log.ts';
-import type { RealNodeFacts } from './node-facts.ts';
 import { stepIn } from './node-output.ts';
 import { type PartitionParts, WatchedPartition } from './watched-partition.ts';
 

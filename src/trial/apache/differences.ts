@@ -8,10 +8,10 @@ import { msToMicros } from '../../base/time.ts';
 import { offsetsTopic } from '../../kafka/metadata/internal-topics.ts';
 import type { Finding, Report } from '../../kafka-suite/checks/contract.ts';
 import type { PropertyName } from '../checks/registry.ts';
+import { isBefore } from '../scenario/apache-versions.ts';
 import type { Scene } from './known/finding.ts';
 import { stepIn } from './node-output.ts';
 import { isChecked } from './unchecked.ts';
-import { isBefore } from './versions.ts';
 
 /** The facts of a finding. */
 type About = Readonly<Record<string, unknown>>;

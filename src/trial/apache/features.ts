@@ -1,8 +1,8 @@
 /** What only later releases of Apache Kafka have, and which scenarios need it. */
 
 import { groupsOf } from '../../kafka-suite/config/group.ts';
+import { isBefore } from '../scenario/apache-versions.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { isBefore } from './versions.ts';
 
 interface Feature {
   /** Completes the message "it needs …". */

@@ -7,7 +7,7 @@ import type { LogKnowledge, Observe, ProducerHeader } from '../../kafka/observat
 import * as batch from '../../kafka/records/batch.ts';
 import { partInTransaction, readEndMarker } from '../../kafka/records/control.ts';
 import { type BatchFact, sameBatch } from '../../kafka-suite/model/replica-log.ts';
-import type { LogFiles } from './distribution.ts';
+import type { LogFiles } from '../run/distribution.ts';
 import { isWhole, segmentPath, segmentsIn } from './segment-files.ts';
 
 export interface StoredBatch extends BatchFact {

@@ -7,9 +7,9 @@ import type { NodeConfig } from '../../kafka/config.ts';
 import { brokerConfigs } from '../../kafka/metadata/broker-configs.ts';
 import type { Job } from '../../services/commands/runner.ts';
 import { machineSchema, type OwnMachine } from '../../services/machines/schema.ts';
-import type { ApacheKafka } from './distribution.ts';
-import type { ApacheFields } from './fields.ts';
-import { isBefore } from './versions.ts';
+import type { ApacheKafka } from '../run/distribution.ts';
+import type { ApacheFields } from '../scenario/apache-fields.ts';
+import { isBefore } from '../scenario/apache-versions.ts';
 
 const [propertiesFile, argumentsFile] = ['server.properties', 'java.args'];
 

@@ -3,7 +3,7 @@
 import type { NodeId, Offset } from '../../base/ids.ts';
 import * as batch from '../../kafka/records/batch.ts';
 import { type OffsetRange, SimStorage } from '../../kafka-suite/model/stored/storage.ts';
-import type { LogFiles } from './distribution.ts';
+import type { LogFiles } from '../run/distribution.ts';
 
 export interface Segments {
   /** The base offsets, in order. */

@@ -7,9 +7,9 @@ import { secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { Program } from '../../host/host.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
+import type { ApacheKafka } from '../run/distribution.ts';
 import type { Experiment } from '../run/experiment.ts';
 import type { ApacheNodes } from './apache-nodes.ts';
-import type { ApacheKafka } from './distribution.ts';
 
 const stepUs = 250_000;
 /** Each mixed state serves the load for this long. */

@@ -10,8 +10,8 @@ import type { Coordinated, Observe } from '../../kafka/observation.ts';
 import type { ClusterModel } from '../../kafka-suite/model/cluster-model.ts';
 import type { CommittedPartition } from '../../kafka-suite/model/cluster-view.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import type { LogFiles } from '../run/distribution.ts';
 import type { CoordinatorLogs } from './coordinator-logs.ts';
-import type { LogFiles } from './distribution.ts';
 import { LogTail, type Replica, type StoredBatch } from './log-tail.ts';
 
 export interface PartitionParts {

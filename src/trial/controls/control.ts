@@ -4,10 +4,10 @@ import { getOrCreate } from '../../base/collections.ts';
 import { SimRandom } from '../../sim/random.ts';
 import { isCovered, leastCalmMs, smallOf } from '../generate/cover.ts';
 import { generatePlan } from '../generate/plan.ts';
+import { rerun, type TrialStart } from '../once/rerun.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { rerun, type TrialStart } from './rerun.ts';
 
 /** These record one run, steer it, or inject a bug into it. */
 const notInherited: readonly (keyof KafkaOptions)[] = [

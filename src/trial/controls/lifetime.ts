@@ -15,12 +15,12 @@ import type { Tell } from '../../services/checks/findings.ts';
 import { serviceRuns } from '../../services/checks/properties.ts';
 import { shutdownErrorCause } from '../../services/checks/stops.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
+import { rerun, type TrialStart } from '../once/rerun.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import { environmentOf } from '../scenario/environment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { controlOptions, sharedKey, sharedPlan, sharedSeed, withoutOwnChecks } from './control.ts';
 import { guessBehind } from './guesses.ts';
-import { rerun, type TrialStart } from './rerun.ts';
 
 /** A violation of the control. */
 interface Repeated extends Pick<BaseViolation, 'definition' | 'about'> {

@@ -26,11 +26,11 @@ import {
 import { ReadEnd } from '../../services/commands/read-end.ts';
 import { nameOfEnds } from '../../services/flow/ends.ts';
 import { CallbackError } from '../../services/flow/items.ts';
+import { rerun, type TrialStart } from '../once/rerun.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import { environmentOf } from '../scenario/environment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { controlOptions, sharedKey, sharedPlan, sharedSeed, withoutOwnChecks } from './control.ts';
-import { rerun, type TrialStart } from './rerun.ts';
 
 const noInput = -1;
 /**

@@ -13,13 +13,13 @@ import type { CommandRunner } from '../../services/commands/runner.ts';
 import type { Architecture } from '../../services/commands/toolchain.ts';
 import type { ServerRunner } from '../../services/lock-step/real-server.ts';
 import type { World } from '../../sim/world.ts';
-import type { ApacheKafka } from '../apache/distribution.ts';
-import type { RealNodeFacts } from '../apache/node-facts.ts';
+import type { Coverage } from '../coverage/coverage.ts';
+import type { RulesOnTrial } from '../coverage/decisions.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { Coverage } from '../search/coverage/coverage.ts';
-import type { RulesOnTrial } from '../search/coverage/decisions.ts';
-import type { MemoryGauge } from '../services/memory-gauge.ts';
+import type { ApacheKafka } from './distribution.ts';
+import type { MemoryGauge } from './memory-gauge.ts';
+import type { RealNodeFacts } from './node-facts.ts';
 import type { TrialResult } from './result.ts';
 
 export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {

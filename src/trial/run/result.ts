@@ -8,9 +8,9 @@ import type { StandIn } from '../../services/checks/findings.ts';
 import type { Warning } from '../../services/checks/warnings.ts';
 import type { Toolchain } from '../../services/commands/toolchain.ts';
 import type { EffectCoverage } from '../../services/faults/effect-faults.ts';
-import type { ApacheReport } from '../apache/distribution.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import type { FaultKindName } from '../faults/registry.ts';
+import type { ApacheReport } from './distribution.ts';
 
 /** The outcome of one fault of the plan. */
 export interface FaultReport extends BaseFaultReport {

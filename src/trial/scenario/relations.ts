@@ -28,7 +28,6 @@ import {
 } from '../../kafka-suite/config/workload.ts';
 import { securityProblems } from '../../kafka-suite/security/schema.ts';
 import { machineProblems } from '../../services/machines/schema.ts';
-import { expectationOf, isRange } from '../apache/versions.ts';
 import { propertyNames } from '../checks/registry.ts';
 import {
   acceptedKindNames,
@@ -36,6 +35,7 @@ import {
   ownFaultProblems,
   replaceableKindNames,
 } from '../faults/registry.ts';
+import { expectationOf, isRange } from './apache-versions.ts';
 import { clientProblems } from './foreign-relations.ts';
 import { noClusterProblems } from './needs-kafka.ts';
 import { hasCluster } from './no-cluster.ts';

@@ -36,11 +36,11 @@ import { mixPartNames, optionalPartNames } from '../../services/faults/parts.ts'
 import { urlSchema } from '../../services/flow/calls.ts';
 import { addressSchema } from '../../services/machines/router.ts';
 import { machineName, machineSchema } from '../../services/machines/schema.ts';
-import { apacheSchema } from '../apache/fields.ts';
 import type { Checker, OwnChecks } from '../checks/contract.ts';
 import { gapNames } from '../checks/gap-names.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
+import { apacheSchema } from './apache-fields.ts';
 import { environmentFields } from './environment.ts';
 
 /** Of ours or of the scenario's own; the latter only the scenario as a whole knows. */

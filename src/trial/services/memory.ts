@@ -2,7 +2,7 @@
 import { secondsToMicros } from '../../base/time.ts';
 import { RefusedError } from '../../node-runtime/loader/refused.ts';
 import type { Experiment } from '../run/experiment.ts';
-import type { MemoryGauge } from './memory-gauge.ts';
+import type { MemoryGauge } from '../run/memory-gauge.ts';
 
 /** A service is named if ending it frees this share of the memory. */
 const leastShare = 0.3;

@@ -27,7 +27,7 @@ import { startOwnMachines, stopOwnMachines } from '../../services/machines/lifec
 import { pollWhile } from '../../services/machines/poll.ts';
 import { catchUpMsOf } from '../../services/machines/schema.ts';
 import type { Experiment, KafkaOptions } from '../run/experiment.ts';
-import { wiringOf } from '../run/real-time.ts';
+import { wiringOf } from '../run/wiring.ts';
 import { endpointsOf } from '../scenario/addresses.ts';
 import { configureGroups, noteUnusedConfigs } from './group-configs.ts';
 import { preload, startLoad } from './start-load.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { historicalBugs } from '../../../src/kafka-suite/bugs/registry.ts';
 import { injectedRules, shadowRules } from '../../../src/sweep/trial/injected-bugs.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { KafkaOptions } from '../../../src/trial/run/experiment.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 

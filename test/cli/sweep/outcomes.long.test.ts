@@ -10,7 +10,7 @@ import { exitCodeOf } from '../../../src/sweep/exit.ts';
 import { assetsFor } from '../../../src/sweep/results/pages/failure-pages.ts';
 import { reporterNames } from '../../../src/sweep/results/reporter-names.ts';
 import { chosenReporters, Reports } from '../../../src/sweep/results/reports.ts';
-import { sorts } from '../../../src/trial/search/coverage/sorts.ts';
+import { sorts } from '../../../src/trial/coverage/sorts.ts';
 import * as records from '../../report/records.ts';
 import { captured } from '../captured.ts';
 import { identity } from '../merge/blobs.ts';

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { Admin } from '../../../src/kafka/client/admin/admin.ts';
 import { ReplicationThrottle, Throttle } from '../../../src/kafka/replication/throttle/throttle.ts';
 import { isBrokerChange } from '../../../src/kafka-suite/activities/registry.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { checkPlan } from '../../../src/trial/scenario/check-plan.ts';
 import { configured } from '../../../src/trial/scenario/plan.ts';

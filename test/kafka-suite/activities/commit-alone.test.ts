@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { ActivityInput } from '../../../src/kafka-suite/activities/registry.ts';
 import type { Checker } from '../../../src/kafka-suite/checks/contract.ts';
 import { checkLoneCommits } from '../../../src/kafka-suite/checks/groups/lone-commits.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const commit = { kind: 'commit-alone', by: 'c1', topic: 'orders' } as const;

@@ -1,6 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { microsPerSecond } from '../../../src/base/time.ts';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import {
   type ActivityInput,
@@ -11,7 +10,8 @@ import type { Stay } from '../../../src/kafka-suite/history/groups.ts';
 import type { Poll, Send } from '../../../src/kafka-suite/history/history.ts';
 import type { Operation } from '../../../src/kafka-suite/history/operations.ts';
 import type { TraceEntry } from '../../../src/sim/trace.ts';
-import type { TrialOutcome } from '../../../src/trial/run/trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
+import type { TrialOutcome } from '../../../src/trial/run/outcome.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const admin = { by: 'a1' } as const;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { changed } from '../../../src/kafka-suite/activities/kinds/move-partition.ts';
 import type { ActivityInput } from '../../../src/kafka-suite/activities/registry.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 describe('what a partition’s replicas are changed to', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { Checker } from '../../../src/kafka-suite/checks/contract.ts';
 import { checkCommits } from '../../../src/kafka-suite/checks/groups/commits.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 it('a monitor that is told an offset of long ago breaks committed-offset-durable', async () => {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { defaultNodeSettings, type NodeSettings } from '../../../src/kafka/config.ts';
 import { describeImage } from '../../../src/kafka/metadata/describe-image.ts';
 import { MetadataImage } from '../../../src/kafka/metadata/image.ts';
@@ -13,6 +12,7 @@ import type { Report } from '../../../src/kafka-suite/checks/contract.ts';
 import { checkBounded } from '../../../src/kafka-suite/checks/quorum/snapshots.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { kindOf } from '../../../src/trial/faults/registry.ts';
 import { castOf, clusterOf } from '../../../src/trial/scenario/machines.ts';
 import { beyondBudget } from '../../../src/trial/scenario/survives.ts';

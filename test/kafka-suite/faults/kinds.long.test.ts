@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { faultEffectInWords } from '../../../src/report/text/words.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import {
   type FaultInput,
   type FaultKindName,

@@ -8,8 +8,8 @@ import { type OwnProgram, type ScenarioInput, scenario, trial } from '../../../s
 import type { DiskEffects } from '../../../src/sim/disk-faults.ts';
 import { checkTrial } from '../../../src/sweep/systems.ts';
 import { type FaultInput, faultKinds, faultSchema } from '../../../src/trial/faults/registry.ts';
+import type { KafkaRunning } from '../../../src/trial/phases/running.ts';
 import type { FaultReport } from '../../../src/trial/run/result.ts';
-import type { KafkaRunning } from '../../../src/trial/run/running.ts';
 import { kafka } from '../../../src/trial/system.ts';
 
 const bytes = new Uint8Array(600).fill(7);

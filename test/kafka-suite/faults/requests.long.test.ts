@@ -1,10 +1,10 @@
 /** Faults that inject single requests, and the steps of what clients say with coordinators. */
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { sightNames, sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { faultEffectInWords } from '../../../src/report/text/words.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { FaultInput } from '../../../src/trial/faults/registry.ts';
 import { generatePlan } from '../../../src/trial/generate/plan.ts';
 import { survivesAll } from '../../../src/trial/scenario/survives.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { subjectOf, triggerSchema, Watch } from '../../../src/kafka-suite/faults/trigger.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { FaultInput } from '../../../src/trial/faults/registry.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { leads } from '../checks/scenes.ts';

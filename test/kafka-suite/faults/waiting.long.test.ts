@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { partitionFailures } from '../../../src/kafka-suite/faults/partition-errors.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { FaultInput } from '../../../src/trial/faults/registry.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 

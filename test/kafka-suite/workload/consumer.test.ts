@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { Workload } from '../../../src/kafka-suite/config/workload.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 async function pollsWith(fetch: Workload['fetch']): Promise<number> {

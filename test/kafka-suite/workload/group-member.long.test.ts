@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import moreMembers from '../../../scenarios/more-members-than-partitions.ts';
 import { msToMicros } from '../../../src/base/time.ts';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { clientRules } from '../../../src/kafka/client/rules.ts';
 import type {
   GroupHistory,
@@ -9,7 +8,8 @@ import type {
   Stay,
 } from '../../../src/kafka-suite/history/groups.ts';
 import type { History } from '../../../src/kafka-suite/history/history.ts';
-import type { TrialOutcome } from '../../../src/trial/run/trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
+import type { TrialOutcome } from '../../../src/trial/run/outcome.ts';
 import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 

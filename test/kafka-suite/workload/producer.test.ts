@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 it('a producer ends the transaction that its script does not fill', async () => {

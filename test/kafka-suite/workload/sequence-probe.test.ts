@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { scenario } from '../../../src/index.ts';
 import { producerOf } from '../../../src/kafka/log/log-observer.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import { errorName } from '../../../src/kafka/protocol/errors.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 
 const probed = (more: object = {}) =>
   scenario({

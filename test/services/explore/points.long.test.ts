@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { scenario } from '../../../src/index.ts';
 import { postgres } from '../../../src/postgres.ts';
 import { redis } from '../../../src/redis.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { base, billing, paid, passes, run, script } from '../../kafka-services/kit.ts';
 
 const at = (point, action, more) => ({

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { differences, reportOnApache } from '../../../src/trial/apache/differences.ts';
-import { RealNodeFacts } from '../../../src/trial/apache/node-facts.ts';
 import { isChecked } from '../../../src/trial/apache/unchecked.ts';
 import { properties } from '../../../src/trial/checks/registry.ts';
+import { RealNodeFacts } from '../../../src/trial/run/node-facts.ts';
 
 const named = (name) => properties.find((one) => one.name === name);
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import billing from '../../../examples/billing/billing.ts';
 import { scenario, trial } from '../../../src/index.ts';
-import { expectedOn } from '../../../src/trial/apache/versions.ts';
 import { smallOf } from '../../../src/trial/generate/cover.ts';
+import { expectedOn } from '../../../src/trial/scenario/apache-versions.ts';
 
 const base = { name: 'fields', description: 'Fields for Apache Kafka.' };
 

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { runAnyTrial } from '../../../src/sweep/systems.ts';
-import { expectedOn } from '../../../src/trial/apache/versions.ts';
+import { expectedOn } from '../../../src/trial/scenario/apache-versions.ts';
 import type { Scenario } from '../../../src/trial/scenario/scenario.ts';
 
 const script = readFileSync('test/runtimes/apache-kafka.sh', 'utf8');

@@ -7,7 +7,7 @@ import { foldConsequences } from '../../../src/harness/check/fold.ts';
 import { CheckRunner } from '../../../src/harness/check/runner.ts';
 import { findingPage } from '../../../src/report/fix-guide.ts';
 import { knownFindings, watchKnown } from '../../../src/trial/apache/known/registry.ts';
-import { RealNodeFacts } from '../../../src/trial/apache/node-facts.ts';
+import { RealNodeFacts } from '../../../src/trial/run/node-facts.ts';
 import { failureOf, signatureOf } from '../../../src/trial/search/shrink/signature.ts';
 
 /** Steps happen at 10 µs. Each log has ten committed records, and node 1 leads it in epoch 0. */

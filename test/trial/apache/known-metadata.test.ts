@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { Channel } from '../../../src/harness/check/channel.ts';
 import { watchKnown } from '../../../src/trial/apache/known/registry.ts';
-import { RealNodeFacts } from '../../../src/trial/apache/node-facts.ts';
+import { RealNodeFacts } from '../../../src/trial/run/node-facts.ts';
 
 const commits = (kind, observation) => (events) => events.emit(kind, { atUs: 10, observation });
 const sets = (value, name = 'retention.ms') =>

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
-import { compared } from '../../../src/trial/controls/compare.ts';
 import { controlOptions, prefixOf } from '../../../src/trial/controls/control.ts';
-import { rerun } from '../../../src/trial/controls/rerun.ts';
+import { compared } from '../../../src/trial/controls/same-inputs.ts';
+import { rerun } from '../../../src/trial/once/rerun.ts';
 
 it('runs a control on the Apache Kafka of its trial, without the trace or an early end', async () => {
   const inherited = { apache: { version: '4.3.1' }, commands: vi.fn(), strict: false };

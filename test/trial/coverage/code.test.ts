@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { scenario } from '../../../src/index.ts';
 import { withCounters } from '../../../src/node-runtime/source/counters.ts';
 import { Source } from '../../../src/node-runtime/source/source.ts';
 import { coverageTables } from '../../../src/report/coverage.ts';
 import { lcovFile } from '../../../src/report/lcov.ts';
 import { Stability } from '../../../src/sweep/hunt/stability.ts';
-import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
-import { tallyFor } from '../../../src/trial/search/coverage/sorts.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
+import { Coverage } from '../../../src/trial/coverage/coverage.ts';
+import { tallyFor } from '../../../src/trial/coverage/sorts.ts';
 import { base, paid, script } from '../../kafka-services/kit.ts';
 
 it.each([

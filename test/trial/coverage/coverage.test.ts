@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { mark } from '../../../src/base/mark.ts';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
+import { Coverage } from '../../../src/trial/coverage/coverage.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
-import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
 import { appended, leaderMark, leads } from '../../kafka-suite/checks/scenes.ts';
 
 const affected = scenario({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Decisions } from '../../../src/trial/search/coverage/decisions.ts';
+import { Decisions } from '../../../src/trial/coverage/decisions.ts';
 
 const countsOf = (decisions: Decisions): Record<string, number> =>
   Object.fromEntries(decisions.taken.map(({ name, times }) => [name, times]));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
-import { Parting } from '../../../src/trial/search/coverage/parting.ts';
+import { Parting } from '../../../src/trial/coverage/parting.ts';
 
 const where = (node: number) => ({ node, topicId: 't' as never, partition: 'orders-0' });
 

@@ -5,10 +5,10 @@
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
+import { Coverage } from '../../../src/trial/coverage/coverage.ts';
+import type { SortName } from '../../../src/trial/coverage/sorts.ts';
 import type { Scenario } from '../../../src/trial/scenario/scenario.ts';
-import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
-import type { SortName } from '../../../src/trial/search/coverage/sorts.ts';
 
 const folder = resolve(import.meta.dirname, '../../../scenarios');
 

@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { properties } from '../../../src/trial/checks/registry.ts';
+import { Coverage } from '../../../src/trial/coverage/coverage.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
-import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
 
 const src = resolve(import.meta.dirname, '../../../src');
 const code = ['harness', 'services', 'dependencies', 'kafka-suite', 'kafka-services', 'trial']

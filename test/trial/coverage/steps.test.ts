@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
-import { Steps } from '../../../src/trial/search/coverage/steps.ts';
+import { Steps } from '../../../src/trial/coverage/steps.ts';
 import { partition, topicId } from '../../kafka-suite/checks/scenes.ts';
 
 const stepsOf = (...seen: Observation[]): string[] => {

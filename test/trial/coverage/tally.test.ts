@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Reached } from '../../../src/harness/search/coverage/coverage.ts';
 import { Tally } from '../../../src/harness/search/coverage/tally.ts';
 import { propertyNames } from '../../../src/trial/checks/registry.ts';
-import { sorts } from '../../../src/trial/search/coverage/sorts.ts';
+import { sorts } from '../../../src/trial/coverage/sorts.ts';
 
 const trials: readonly Reached[] = [
   [

@@ -1,6 +1,6 @@
 /** What faults leave behind when they have ended, and the calm cannot be blamed for. */
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 it('nothing is owed of the calm while a link that was slow has a fetch on its way', async () => {

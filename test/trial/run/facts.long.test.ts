@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { decide } from '../../../src/harness/run/execute.ts';
 import { flow, scenario, trial } from '../../../src/index.ts';
 import { notCheckedLines } from '../../../src/report/checked-note.ts';
-import { finishTrial } from '../../../src/trial/run/trial.ts';
+import { finishTrial } from '../../../src/trial/run/outcome.ts';
 import { base, billing, id, paid, run, topics } from '../../kafka-services/kit.ts';
 
 const drops = (options?) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 

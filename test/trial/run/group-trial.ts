@@ -1,6 +1,6 @@
 /** A short trial of one group with two members, without faults. */
 
-import { runTrial } from '../../../src/explain/explained-trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 export const leaves = { kind: 'leave-group', by: 'm2', atMs: 500, durationMs: 1_000 };

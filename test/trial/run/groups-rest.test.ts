@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 it('a dead member is waited for as long as an administrator has made its session', async () => {

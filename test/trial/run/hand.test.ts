@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { Move } from '../../../src/harness/run/options.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { Fault } from '../../../src/trial/faults/registry.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 

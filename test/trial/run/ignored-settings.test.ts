@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { scenario } from '../../../src/index.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 
 it('a trial warns once about a setting that has no effect, unless it has its default', async () => {
   const configs = {

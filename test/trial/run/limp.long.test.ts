@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { InvalidInputError } from '../../../src/harness/scenario/input-error.ts';
 import { kafkaControllerRules } from '../../../src/kafka/controller/rules.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { KafkaOptions } from '../../../src/trial/run/experiment.ts';
 import type { TrialResult } from '../../../src/trial/run/result.ts';
 import type { Plan } from '../../../src/trial/scenario/plan.ts';

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import steady from '../../../scenarios/steady.ts';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { InvalidInputError } from '../../../src/harness/scenario/input-error.ts';
 import { recordOf, traceSorts } from '../../../src/harness/trace/record.ts';
 import { swapped } from '../../../src/kafka-suite/bugs/historical-bug.ts';
 import type { TraceEntry } from '../../../src/sim/trace.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
+import { Coverage } from '../../../src/trial/coverage/coverage.ts';
 import type { TrialResult } from '../../../src/trial/run/result.ts';
 import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
-import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
 
 const short = scenario({
   name: 'short',

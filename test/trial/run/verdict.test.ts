@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { verdictOf } from '../../../src/harness/run/verdict.ts';
 import { History, type Send } from '../../../src/kafka-suite/history/history.ts';
-import { whyNothingWasDone } from '../../../src/trial/run/summary.ts';
+import { whyNothingWasDone } from '../../../src/trial/phases/summary.ts';
 
 function send(history: History): Send {
   return history.invokeSend({

@@ -7,14 +7,14 @@ import { describe, expect, it } from 'vitest';
 import firstBatchOvertaken from '../../../scenarios/first-batch-overtaken.ts';
 import leaderCrash from '../../../scenarios/leader-crash.ts';
 import pausedLeader from '../../../scenarios/paused-leader.ts';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import type { NodeRules } from '../../../src/kafka/broker/node-rules.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import { kafkaReplicationRules } from '../../../src/kafka/replication/rules.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { PropertyName } from '../../../src/trial/checks/registry.ts';
+import { Coverage } from '../../../src/trial/coverage/coverage.ts';
 import type { Scenario } from '../../../src/trial/scenario/scenario.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
-import { Coverage } from '../../../src/trial/search/coverage/coverage.ts';
 
 const mostSeeds = 3;
 

@@ -5,10 +5,10 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/explain/explained-trial.ts';
 import { InvalidInputError } from '../../../src/harness/scenario/input-error.ts';
 import { defaultNodeSettings, defaultTopicSettings } from '../../../src/kafka/config.ts';
 import { topicConfigs } from '../../../src/kafka/metadata/topic-configs.ts';
+import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import { faultKindNames } from '../../../src/trial/faults/registry.ts';
 import { type Plan, parsePlan } from '../../../src/trial/scenario/plan.ts';
 import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';

@@ -5,11 +5,11 @@ import { shrink } from '../../../src/harness/search/shrink/shrink.ts';
 import type { ScriptedRecord } from '../../../src/kafka-suite/config/workload.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { generatePlan } from '../../../src/trial/generate/plan.ts';
+import { fits } from '../../../src/trial/once/fits.ts';
 import type { TrialResult } from '../../../src/trial/run/result.ts';
 import { type Plan, parsePlan } from '../../../src/trial/scenario/plan.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { kafkaSearch } from '../../../src/trial/search/rules.ts';
-import { fits } from '../../../src/trial/search/shrink/sound.ts';
 import { storyOf } from '../../../src/trial/search/shrink/story.ts';
 
 /** Nothing runs here: whether a plan fails is asked of a function. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { fits } from '../../../src/trial/once/fits.ts';
 import { scenario } from '../../../src/trial/scenario/validate.ts';
-import { fits } from '../../../src/trial/search/shrink/sound.ts';
 
 const fields = {
   name: 'shaped',

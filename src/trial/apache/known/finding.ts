@@ -8,9 +8,9 @@ import type { Finding } from '../../../kafka-suite/checks/contract.ts';
 import type { KafkaEvents, RpcMessage } from '../../../kafka-suite/model/events.ts';
 import type { PropertyName } from '../../checks/registry.ts';
 import type { Setting } from '../../run/experiment.ts';
+import type { RealNodeFacts } from '../../run/node-facts.ts';
 import type { Plan } from '../../scenario/plan.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import type { RealNodeFacts } from '../node-facts.ts';
 
 export interface Scene extends Pick<Setting, 'cluster' | 'model' | 'view' | 'impairments'> {
   readonly trial: Pick<TrialContext<Scenario, Plan>, 'plan' | 'world'>;

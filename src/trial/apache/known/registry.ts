@@ -1,7 +1,7 @@
 /** Names the known bug of Apache Kafka that has caused a violation. It changes no verdict. */
 
 import type { PropertyName } from '../../checks/registry.ts';
-import type { RealNodeFacts } from '../node-facts.ts';
+import type { RealNodeFacts } from '../../run/node-facts.ts';
 import * as ofGroups from './consumer-groups.ts';
 import type { KnownFinding, Scene } from './finding.ts';
 import * as metadata from './metadata.ts';

@@ -1,7 +1,7 @@
 import { microsToMs } from '../../../base/time.ts';
 import type { ScriptedRecord } from '../../../kafka-suite/config/workload.ts';
 import { probeKey } from '../../../kafka-suite/workload/values.ts';
-import type { TrialOutcome } from '../../run/trial.ts';
+import type { TrialOutcome } from '../../run/outcome.ts';
 
 /** What the producers of a trial sent, as a script that has them send it again. */
 export function sentIn({ history, chaosUs }: Pick<TrialOutcome, 'history' | 'chaosUs'>) {

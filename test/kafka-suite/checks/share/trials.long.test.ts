@@ -3,9 +3,9 @@ import abortedWindow from '../../../../scenarios/apache/aborted-share-window.ts'
 import deletedGap from '../../../../scenarios/apache/deleted-share-gap.ts';
 import lateInitialization from '../../../../scenarios/apache/late-share-initialization.ts';
 import chaos from '../../../../scenarios/share-chaos.ts';
-import { runTrial } from '../../../../src/explain/explained-trial.ts';
 import { scenario } from '../../../../src/index.ts';
 import * as properties from '../../../../src/kafka-suite/checks/share/properties.ts';
+import { runTrial } from '../../../../src/sweep/trial/steps.ts';
 import { whySimulatedOnly } from '../../../../src/trial/apache/limits.ts';
 import { smaller } from '../../../../src/trial/search/shrink/smaller.ts';
 

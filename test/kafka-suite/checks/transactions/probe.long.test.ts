@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../../src/explain/explained-trial.ts';
 import { scenario } from '../../../../src/index.ts';
 import { kafkaTransactionRules } from '../../../../src/kafka/transaction/rules.ts';
+import { runTrial } from '../../../../src/sweep/trial/steps.ts';
 
 const given = scenario({
   name: 'probe',

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../../src/explain/explained-trial.ts';
 import { scenario } from '../../../../src/index.ts';
 import { transactionRules } from '../../../../src/kafka/client/transact/transaction-rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import { kafkaTransactionRules } from '../../../../src/kafka/transaction/rules.ts';
+import { runTrial } from '../../../../src/sweep/trial/steps.ts';
 import type { KafkaOptions } from '../../../../src/trial/run/experiment.ts';
 
 type Kind = 'stall' | 'zombie' | 'abandon' | 'empty' | 'late-commit' | 'bad-record' | 'interrupt';

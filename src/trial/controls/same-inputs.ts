@@ -1,0 +1,78 @@
+/** Adds the facts that only the control of a trial can give. It runs only if they are needed. */
+
+import { lacksOfServices } from '../../services/checks/works.ts';
+import type { TrialStart } from '../once/rerun.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { controlOf } from './control.ts';
+import { guessBehind, hasGuesses, lagsIn, recursIn } from './guesses.ts';
+import { withLifetimeControl } from './lifetime.ts';
+import { withOldRecordsControl } from './old-records.ts';
+
+/** With `explains`, a failure gets a control even if its verdict does not depend on one. */
+export const compared = async (
+  scenario: Scenario,
+  done: FinishedTrial,
+  run: TrialStart['run'],
+  explains = false,
+): Promise<FinishedTrial> => {
+  const same = await withSameInputs(scenario, done, run, explains);
+  if (explains) return same;
+  return withOldRecordsControl(scenario, await withLifetimeControl(scenario, same, run), run);
+};
+
+async function withSameInputs(
+  scenario: Scenario,
+  done: FinishedTrial,
+  run: TrialStart['run'],
+  explains: boolean,
+): Promise<FinishedTrial> {
+  const { services } = done.experiment;
+  if (services === null || done.measured.needsFault !== undefined) return done;
+  const { findings } = services.context;
+  const failures = (): typeof done.trial.checks.violations =>
+    done.trial.checks.violations.filter(
+      (one) => one.services.length > 0 && !scenario.mayBreak.some((name) => name === one.property),
+    );
+  const { check: recovery } = services.recovery;
+  const isOpen = recovery.needsControl || services.handled.some((one) => one.needsControl);
+  if (!isOpen && (failures().length === 0 || !(explains || hasGuesses(scenario)))) return done;
+  const control = await controlOf(scenario, done, run);
+  // A replay from stored responses may have no server for it.
+  if (control instanceof Error) {
+    const unchecked = `the run without faults failed: ${control.message}`;
+    return isOpen ? { ...done, facts: { ...done.facts, unchecked } } : done;
+  }
+  const known = findings.warnings.all.length;
+  for (const [at, check] of services.handled.entries())
+    if (check.needsControl) check.compare(control.experiment.services!.handled[at]);
+  if (recovery.needsControl) recovery.compare(control.experiment.services!.recovery.check);
+  const guessed = new Map(
+    failures().flatMap((one) => {
+      const guess = guessBehind(control, one);
+      return guess === null ? [] : [[one, guess] as const];
+    }),
+  );
+  const counted = failures().filter((one) => !guessed.has(one));
+  const recurs = counted.some((one) => recursIn(control, one));
+  const isUnclear =
+    Boolean(control.facts.unfinished ?? control.facts.unchecked) ||
+    counted.some((one) => lagsIn(control, one));
+  const isKnown = recurs || (counted.length > 0 && !isUnclear);
+  const { facts, measured } = done;
+  return {
+    ...done,
+    facts: {
+      ...facts,
+      violations: [...done.trial.checks.violations],
+      unchecked: facts.unchecked ?? findings.inconclusive[0] ?? null,
+      lacks: facts.lacks ?? lacksOfServices(services.context),
+      guessed,
+    },
+    measured: {
+      ...measured,
+      warnings: [...(measured.warnings ?? []), ...findings.warnings.all.slice(known)],
+      ...(isKnown && { needsFault: !recurs }),
+    },
+  };
+}

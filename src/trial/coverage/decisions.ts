@@ -1,0 +1,119 @@
+/**
+ * Which answers the rules of nodes and clients have given, and how often. A rule that has always
+ * said yes might as well have no other answer: what it guards against did not happen. A hunt that
+ * is told goes where it does.
+ */
+import { kafkaNodeRules, type NodeRules } from '../../kafka/broker/node-rules.ts';
+import { type ClientRules, clientRules as rightClientRules } from '../../kafka/client/rules.ts';
+
+/** Put in place of the right ones, to see whether a trial finds them wrong. */
+export interface RulesOnTrial {
+  readonly rules: Partial<NodeRules>;
+  /** Of producers and consumers; the administrator and the final reader go right. */
+  readonly clientRules: Partial<ClientRules>;
+}
+
+type Rule = (...inputs: unknown[]) => unknown;
+
+interface Decision {
+  /** Such as `controller.isSameBroker: false`. */
+  readonly name: string;
+  times: number;
+}
+
+export class Decisions {
+  readonly #taken: Decision[] = [];
+
+  /** The same rules, whose answers count from now on. */
+  counting({ rules = {}, clientRules = {} }: Partial<RulesOnTrial>): RulesOnTrial {
+    const rooms = Object.entries({ ...kafkaNodeRules, ...rules }).map(([room, own]) => {
+      return [room, this.#counting(room, own)] as const;
+    });
+    return {
+      rules: Object.fromEntries(rooms),
+      clientRules: this.#counting('client', { ...rightClientRules, ...clientRules }),
+    };
+  }
+
+  /** A name may come several times. */
+  get taken(): readonly Readonly<Decision>[] {
+    return this.#taken;
+  }
+
+  #counting<Rules extends object>(room: string, rules: Rules): Rules {
+    const all = Object.entries(rules).map(([name, rule]: [string, Rule]) => {
+      const known = new Map<unknown, Decision>();
+      const decide: Rule = (...inputs) => {
+        const answer = rule.apply(rules, inputs);
+        const key = keyOf(answer, inputs);
+        let decision = known.get(key);
+        if (decision === undefined) {
+          decision = { name: `${room}.${name}: ${inWords(answer, inputs)}`, times: 0 };
+          known.set(key, decision);
+          this.#taken.push(decision);
+        }
+        decision.times++;
+        return answer;
+      };
+      return [name, decide];
+    });
+    return Object.fromEntries(all) as Rules;
+  }
+}
+
+/** Beyond so many, more says nothing. */
+const most = 3;
+
+/** Equal for answers of the same words, or nearly all: rules are asked a million times. */
+function keyOf(answer: unknown, inputs: readonly unknown[]): unknown {
+  if (typeof answer === 'number') return equality(answer, inputs);
+  if (typeof answer !== 'object' || answer === null) return answer;
+  if (Array.isArray(answer)) return Math.min(answer.length, most);
+  let key = 1;
+  for (const name in answer) {
+    const value = (answer as Record<string, unknown>)[name];
+    key = key * 1_024 + (typeof value === 'number' ? equality(value, inputs) % 1_024 : 0);
+  }
+  return key;
+}
+
+/** A bit for each number among the inputs that is the answer. */
+function equality(answer: number, inputs: readonly unknown[]): number {
+  let bits = Math.sign(answer) + 1;
+  let bit = 4;
+  for (const input of inputs) {
+    if (typeof input === 'number') {
+      if (input === answer) bits += bit;
+      bit *= 2;
+    } else if (typeof input === 'object' && input !== null && !Array.isArray(input)) {
+      for (const name in input) {
+        if ((input as Record<string, unknown>)[name] === answer) bits += bit;
+        bit *= 2;
+      }
+    }
+  }
+  return bits;
+}
+
+function inWords(answer: unknown, inputs: readonly unknown[]): string {
+  if (typeof answer === 'number') return equalTo(answer, inputs);
+  // Ids differ from seed to seed.
+  if (typeof answer === 'string') return /^[a-z-]+$/.test(answer) ? answer : 'an id';
+  if (typeof answer !== 'object' || answer === null) return String(answer);
+  if (Array.isArray(answer)) return `${Math.min(answer.length, most)} long`;
+  return Object.entries(answer)
+    .map(([name, value]) => `${name} ${typeof value === 'object' ? '…' : inWords(value, inputs)}`)
+    .join(', ');
+}
+
+/** A number says nothing by itself, but which of its inputs a rule has chosen. */
+function equalTo(answer: number, inputs: readonly unknown[]): string {
+  const equals: string[] = [];
+  for (const [index, input] of inputs.entries()) {
+    if (input === answer) equals.push(`input ${index}`);
+    if (typeof input !== 'object' || input === null || Array.isArray(input)) continue;
+    for (const [name, value] of Object.entries(input)) if (value === answer) equals.push(name);
+  }
+  if (equals.length > 0) return equals.join(' and ');
+  return answer <= 0 ? (answer < 0 ? 'negative' : '0') : 'another number';
+}

@@ -1,0 +1,38 @@
+/** What a real service needed, and a setting of the scenario would give it. */
+
+import { hasWorked } from '../../services/checks/works.ts';
+import type { Experiment, KafkaOptions } from '../run/experiment.ts';
+
+/** How TLS and JWT libraries report that their input was issued after the present date. */
+const notYetValid =
+  /not.?yet.?valid|not valid (yet|before|until)|before issued|ImmatureSignature|jwt not active/i;
+
+/**
+ * By service. Programs probe for many files that they do not need, so a path that was merely looked
+ * for counts only if the service never worked. Call it when the real processes have ended.
+ */
+export function deniedByTrial(
+  { services, commands, scenario }: Experiment,
+  { today }: KafkaOptions,
+): Map<string, string> {
+  const denied = new Map<string, string>();
+  if (!services || !commands) return denied;
+  const byService = Map.groupBy(services.context.processes.all, ({ service }) => service);
+  for (const [service, own] of byService) {
+    const output = own.flatMap((one) => one.output.map(({ text }) => text));
+    const { need, message } = commands.deniedPaths.get(service) ?? {};
+    const counts =
+      need === 'certain' ||
+      (need === 'shared' && scenario.sharedFiles === undefined) ||
+      (need === 'possible' && !own.some(hasWorked));
+    if (counts) denied.set(service, `${message}. Its last output: ${output.at(-1) ?? 'none'}`);
+    const isOnDefaultDate = today !== undefined && scenario.startDate === undefined;
+    const early = isOnDefaultDate && output.find((line) => notYetValid.test(line));
+    if (early)
+      denied.set(
+        service,
+        `${service} printed "${early}", and its clock starts on 2026-01-01: set startDate: '${today}' in the scenario`,
+      );
+  }
+  return denied;
+}

@@ -1,0 +1,38 @@
+/** What a pass does not cover. */
+
+import type { Exercised } from '../../harness/check/ledger.ts';
+import { endsOfExpected } from '../../kafka-services/results/declare.ts';
+import { flowProperties } from '../../services/checks/properties.ts';
+import { instancesOf } from '../../services/machines/schema.ts';
+import { type PropertyName, properties } from '../checks/registry.ts';
+import { hasCluster } from '../scenario/no-cluster.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { isForServices } from '../scenario/service-fields.ts';
+
+/** Those of `promises` do not exist unless the scenario states them. */
+const ofCluster = properties.filter(
+  ({ name, tier }) =>
+    tier === 'guarantee' && name !== 'latency-promised' && name !== 'availability-promised',
+);
+
+/** The guarantees of the scenario's subjects that a trial never exercised while they applied. */
+export function notChecked(
+  scenario: Scenario,
+  exercised: Readonly<Record<string, Exercised>> = {},
+): PropertyName[] {
+  return [
+    ...(instancesOf(scenario).size > 0 ? flowProperties : []),
+    ...(hasCluster(scenario) && !isForServices(scenario) ? ofCluster : []),
+  ].flatMap(({ name }) => (exercised[name]?.guaranteed ? [] : name));
+}
+
+/** The count that every verdict of a scenario with `leftOut` repeats. */
+export function foundIn({ leftOut, expect }: Scenario): {
+  found?: { checked: number; leftOut: string[] };
+} {
+  if (leftOut === undefined) return {};
+  const inputs = expect
+    .flatMap(endsOfExpected)
+    .flatMap(({ isInput, name }) => (isInput ? name : []));
+  return { found: { checked: new Set(inputs).size, leftOut: Object.keys(leftOut) } };
+}

@@ -1,0 +1,62 @@
+/** Warns of a field that had no effect, and of a setting that may explain a failure. */
+
+import type { Facts } from '../../harness/run/verdict.ts';
+import { type Warning, Warnings } from '../../services/checks/warnings.ts';
+import { canUseSnapshots } from '../../services/commands/snapshots.ts';
+import type { Experiment } from '../run/experiment.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { hasTimedClients } from '../scenario/service-fields.ts';
+
+/** Call it when the trial's real processes have ended. */
+export function settingWarnings(experiment: Experiment, facts: Facts): Warning[] {
+  const warnings = new Warnings();
+  const whyReal = whySnapshotsAreIdle(experiment);
+  // Real starts check no less than snapshots, so this is no gap.
+  if (whyReal)
+    warnings.add(
+      'setting-without-effect',
+      'snapshots',
+      `snapshots has no effect, because ${whyReal}`,
+    );
+  for (const [machine, why] of experiment.commands?.snapshots ?? [])
+    if (why)
+      warnings.add('no-snapshot', machine, `each start of ${machine} is slow, because ${why}`);
+  if (facts.violations?.length) noteStrictDisks(warnings, experiment);
+  const isInReason = (service: string, message: string): boolean =>
+    facts.violations?.some(({ services }) => services.includes(service)) === true &&
+    experiment.services!.context.findings.lacks.get(service)?.includes(message) === true;
+  if (facts.violations?.length || facts.unfinished || facts.unchecked)
+    for (const [service, { message }] of experiment.commands?.deniedPaths ?? [])
+      if (!isInReason(service, message)) warnings.add('host-file-hidden', service, message);
+  const counter = experiment.commands?.hostCounter;
+  if (counter) warnings.add('host-counter', counter.about, counter.message);
+  return warnings.all;
+}
+
+/** Null unless the user asked for snapshots, and every service started for real. */
+function whySnapshotsAreIdle({ scenario, given, plan, commands }: Experiment): string | null {
+  const isAsked = (given as Scenario | undefined)?.snapshots;
+  if ((isAsked || plan.snapshots) && hasTimedClients(scenario))
+    return 'activities and workload.script need real starts';
+  if (!isAsked) return null;
+  if (commands?.isRealTime) return 'the trial ran in real time';
+  if (!Object.values(scenario.machines).some(canUseSnapshots))
+    return 'no service has a command that begins with java, or an image with a JVM';
+  if (commands?.sharesJavaFiles && !commands.snapshots?.size)
+    return "a service that shares files, or uses the host's, needs real starts";
+  return null;
+}
+
+function noteStrictDisks(warnings: Warnings, { world, commands }: Experiment): void {
+  for (const { name, disk } of world.machines) {
+    const isOfOldPlan =
+      disk.tree.fileSystem === undefined && commands?.machines[name] !== undefined;
+    if (disk.effects.entriesLost === 0 || !(isOfOldPlan || disk.tree.fileSystem === 'posix'))
+      continue;
+    const lost = `a power loss of ${name} undid changes of a directory that was not synced`;
+    const why = isOfOldPlan
+      ? "This plan has the disk of 0.9.0, where syncing a file does not keep its name: for today's default, set fileSystem: 'ext4' in the scenario"
+      : "With fileSystem: 'posix', syncing a file does not keep its name";
+    warnings.add('directory-not-synced', name, `${lost}. ${why}`);
+  }
+}

@@ -1,0 +1,48 @@
+/** What a Kafka scenario asked for, and its finished trial did not check. */
+
+import { faultWithoutEffect, generalGaps } from '../../harness/run/gaps.ts';
+import type { Gap } from '../../harness/run/result.ts';
+import { builtInWarnings } from '../../services/checks/warning-rules.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
+
+export const gapsOf = (done: FinishedTrial): Gap[] => [
+  ...warnedGaps(done),
+  ...generalGaps(done.trial),
+  ...kindsLeftOut(done),
+];
+
+function warnedGaps({ measured, trial }: FinishedTrial): Gap[] {
+  // A shrunk plan ends early on purpose.
+  const isShortened = trial.scenario.phases.chaosMs < trial.given.phases.chaosMs;
+  return (measured.warnings ?? []).flatMap((warning) => {
+    const { rule: name, message } = warning;
+    const rule = builtInWarnings.get(name);
+    if (rule?.class !== 'not-checked' || (name === 'load-not-sent' && isShortened)) return [];
+    const { outcome, by, acceptedAs } = rule;
+    const subject = by === null ? '' : warning[by];
+    return {
+      name,
+      outcome,
+      ...(subject && { subject }),
+      ...(acceptedAs && { entry: `${acceptedAs}:${subject}` }),
+      message,
+      remedy: rule.remedy(subject),
+    };
+  });
+}
+
+/**
+ * The kinds of `faults.random` that the plan has, and that Apache Kafka's nodes cannot get. A swarm
+ * plans none of them there.
+ */
+const kindsLeftOut = ({ measured, experiment: { scenario } }: FinishedTrial): Gap[] =>
+  (scenario.swarm ? [] : (scenario.faults.random?.kinds ?? []))
+    .map((kind) => kind)
+    .filter((kind) => measured.apacheKafka?.notInjected.includes(kind))
+    .map((kind) => ({
+      name: faultWithoutEffect,
+      outcome: 'fault-not-tested',
+      subject: kind,
+      message: `${kind} cannot be injected into Apache Kafka`,
+      remedy: 'Remove it from faults.random, or run without --kafka',
+    }));

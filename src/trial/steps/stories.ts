@@ -1,0 +1,59 @@
+/** Gives the violations of services their stories. A story that throws becomes a warning. */
+
+import { microsToMs } from '../../base/time.ts';
+import type { Findings } from '../../services/checks/findings.ts';
+import { type Warning, Warnings } from '../../services/checks/warnings.ts';
+import type { TrialResult, ViolationReport } from '../run/result.ts';
+
+/** All that an explanation can say about one violation. */
+export type Account = Pick<ViolationReport, 'about' | 'at' | 'evidence'>;
+
+export interface Explanation {
+  /** By the index of the violation. */
+  readonly accounts?: readonly (Account | undefined)[];
+  readonly warnings?: readonly Warning[];
+  /** What only the further checks of a replay have found. */
+  readonly suspicions?: readonly ViolationReport[];
+}
+
+/** The only way from an explanation into a result. It cannot add or remove a violation. */
+export function explained(
+  result: TrialResult,
+  { accounts = [], warnings = [], suspicions = [] }: Explanation,
+): TrialResult {
+  const violations = result.violations.map((one, index) => {
+    const { about, at, evidence } = accounts[index] ?? one;
+    return { ...one, about, at, evidence };
+  });
+  return {
+    ...result,
+    violations,
+    ...(suspicions.length > 0 && { suspicions: [...(result.suspicions ?? []), ...suspicions] }),
+    ...(warnings.length > 0 && { warnings: [...(result.warnings ?? []), ...warnings] }),
+  };
+}
+
+export function failed(subject: string, what: string, error: unknown): { warnings: Warning[] } {
+  const warnings = new Warnings();
+  warnings.add('story-failed', subject, `${what} failed: ${error}`);
+  return { warnings: warnings.all };
+}
+
+export function storiesOf({ violations }: TrialResult, findings?: Findings): Explanation {
+  const warnings: Warning[] = [];
+  const accounts = violations.map(({ property, about }): Account | undefined => {
+    try {
+      const told = findings?.stories.get(about)?.();
+      if (told === undefined) return undefined;
+      const { service } = { ...about, ...told.about } as { service?: string };
+      const evidence = told.story.proof(service) as unknown as Account['evidence'];
+      const at = microsToMs(told.story.decidedUs);
+      return { about: { ...about, ...told.about } as Account['about'], at, evidence };
+    } catch (error) {
+      const subject = String(about.flow ?? about.service);
+      warnings.push(...failed(subject, `the story of ${about.id ?? property}`, error).warnings);
+      return undefined;
+    }
+  });
+  return { accounts, warnings };
+}

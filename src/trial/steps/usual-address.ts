@@ -1,0 +1,84 @@
+/**
+ * A service on the host's network that never reaches a broker may have `localhost:9092` in its
+ * source. Serving that port makes trials take turns, so it needs an attempt without it first.
+ */
+
+import { projectCache } from '../../base/project-cache.ts';
+import { decide } from '../../harness/run/execute.ts';
+import { endsOfExpected } from '../../kafka-services/results/declare.ts';
+import type { ServiceContext } from '../../services/context.ts';
+import type { ServiceProcess } from '../../services/machines/processes.ts';
+import { addressName } from '../../services/machines/router.ts';
+import { rerun, type TrialStart } from '../once/rerun.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
+import { routesOf } from '../scenario/addresses.ts';
+import { hasCluster } from '../scenario/no-cluster.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+
+const usual = 'localhost:9092';
+const standIn = {
+  name: usual,
+  message: `The simulated brokers were served there after an attempt without it. To save that attempt, add addresses: { cluster: ['${usual}'] }.`,
+};
+
+/** Whether the services needed it in an earlier trial, by their settings. */
+const needed = projectCache<boolean>();
+
+export async function withUsualAddress(trial: TrialStart): Promise<FinishedTrial> {
+  const { scenario, seed, options, run } = trial;
+  const { machines, addresses = {} } = scenario;
+  const key = JSON.stringify(Object.values(machines).filter(({ command }) => command));
+  const isRouted = routesOf(scenario).some(({ address }) => addressName(address) === usual);
+  if (isRouted || !hasCluster(scenario) || needed.get(key) === false)
+    return run(scenario, seed, options);
+  const served = { addresses: { ...addresses, cluster: [...(addresses.cluster ?? []), usual] } };
+  if (needed.get(key)) return withStandIn(await run({ ...scenario, ...served }, seed, options));
+  const first = await run(scenario, seed, options);
+  const suspect = cutOff(first);
+  if (suspect === undefined) return first;
+  const second = await rerun(trial, { scenario: served });
+  if (second instanceof Error) {
+    const { facts } = first;
+    const reason = `${suspect.service} never reached a broker, and may have ${usual} in its source. But ${second.message.replace('addresses: ', '')}. Its last output: ${suspect.output.at(-1)?.text ?? 'none'}`;
+    const lacks = new Map([...(facts.lacks ?? []), [suspect.service, reason]]);
+    const unfinished = [facts.unfinished ?? facts.unchecked ?? [], reason].flat().join('. ');
+    return { ...first, facts: { ...facts, lacks, unfinished } };
+  }
+  needed.set(key, clientsOf(second.experiment.services!.context).includes(suspect.service));
+  return needed.get(key) ? withStandIn(second) : first;
+}
+
+const withStandIn = (done: FinishedTrial): FinishedTrial => ({
+  ...done,
+  measured: { ...done.measured, standIns: [...(done.measured.standIns ?? []), standIn] },
+});
+
+const clientsOf = ({ processes, messaging }: ServiceContext): string[] =>
+  processes.all.flatMap(({ peers, service }) =>
+    [...peers].some(messaging.isServer) ? service : [],
+  );
+
+const usesTopics = ({ expect }: Scenario): boolean =>
+  expect.some((one) => endsOfExpected(one).some(({ kind }) => kind === 'topic'));
+
+/** In a trial whose services did not work: a process of a real service that reached no broker. */
+function cutOff(first: FinishedTrial): ServiceProcess | undefined {
+  const { experiment } = first;
+  if (experiment.services === null) return undefined;
+  const { result } = decide(first);
+  const { context } = experiment.services;
+  const { processes, machines } = context;
+  const hasExited = result.violations.some(({ property }) => property === 'service-runs');
+  const clients = clientsOf(context);
+  const isUnread =
+    (clients.length === 0 && usesTopics(experiment.scenario)) ||
+    result.violations.some(({ about }) => about.cause === 'unread');
+  if (result.verdict === 'pass' || (result.verdict === 'fail' && !hasExited && !isUnread))
+    return undefined;
+  return processes.all.find(
+    ({ service, hasFailed }) =>
+      experiment.commands!.shared.has(service) &&
+      (hasFailed || !(hasExited || machines[service]!.setUp)) &&
+      !clients.includes(service),
+  );
+}
