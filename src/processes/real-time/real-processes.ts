@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import type { Strain } from '../../harness/run/verdict.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Address } from '../../host/network.ts';
+import { noAbilities } from '../../services/commands/abilities.ts';
 import { placeholder, type RealMachine } from '../../services/commands/fields.ts';
 import type {
   CommandMachine,
@@ -55,6 +56,7 @@ export class RealProcesses implements CommandRunner {
   readonly #hiddenPaths = new HiddenPaths();
   readonly deniedPaths = this.#hiddenPaths.found;
   readonly isRealTime = true;
+  readonly can = noAbilities;
   readonly whyInexact: string;
   /** Grows while it waits for a fixed port, as a sign of life. */
   waits = 0;

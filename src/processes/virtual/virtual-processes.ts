@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import { Inconclusive } from '../../harness/system.ts';
+import { allAbilities } from '../../services/commands/abilities.ts';
 import type { RealMachine } from '../../services/commands/fields.ts';
 import { scratchPath, signalNumberOf } from '../../services/commands/fields.ts';
 import type {
@@ -46,6 +47,7 @@ export class VirtualProcesses implements CommandRunner {
   readonly shared = new Set<string>();
   readonly files = new Map<string, InstanceFiles>();
   readonly isRealTime = false;
+  readonly can = allAbilities;
   whyInexact: string | null = null;
   sharesJavaFiles = false;
   toolchain: Toolchain | undefined;

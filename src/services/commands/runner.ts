@@ -6,6 +6,7 @@ import type { Address } from '../../host/network.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { FileRecorder } from '../effects/file-writes.ts';
 import type { OwnMachine } from '../machines/schema.ts';
+import type { Abilities } from './abilities.ts';
 import type { RealMachine } from './fields.ts';
 import type { ResponseMask } from './snapshots.ts';
 import type { StackRequest } from './stacks.ts';
@@ -71,6 +72,7 @@ export interface CommandRunner {
   /** By isolated instance that is no set-up program. */
   readonly files: ReadonlyMap<string, { readonly written: string | undefined }>;
   readonly isRealTime: boolean;
+  readonly can: Abilities;
   /** Why the seed does not determine the trial so far; null if it does. */
   readonly whyInexact: string | null;
   /** On the virtual clock, it is set by `close`. */
