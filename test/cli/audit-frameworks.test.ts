@@ -110,7 +110,7 @@ describe('an audit', () => {
     ],
     ['f', 'spring.kafka.producer.enable-idempotence=false', 'f:1: enable.idempotence is not read'],
     ['f.yml', 'spring:\n  a: "hunter2', 'invalid YAML'],
-    ['f.yml', 'spring: { a: 1 }\nspring: { b: 1 }', 'f.yml:1: a key occurs twice'],
+    ['f.yml', 'spring: { a: 1 }\nspring: { b: 1 }', 'f.yml:2: a key occurs twice'],
     ['f.yml', 'spring: &a { b: *a }', 'f.yml:1: a YAML alias cannot be resolved'],
     ['f.yaml', '---\napiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic', 'f.yaml:2: Strimzi'],
     ['f', 'linger.ms=1\n%prod.mp.messaging.outgoing.a.acks=hunter2', 'f:2: acks is not read'],

@@ -120,6 +120,33 @@ describe('variables', () => {
     ]);
   });
 
+  it('merges the files of COMPOSE_FILE, in their order', () => {
+    const all = variablesOf({
+      '.env': 'COMPOSE_FILE=deploy/a.yml:deploy/b.yml',
+      'deploy/a.yml': { services: { app: { ...app, build: '..', environment: ['A=a', 'B=a'] } } },
+      'deploy/b.yml': { services: { app: { environment: ['B=b'] } } },
+    });
+    expect(all).toMatchObject([{ A: 'a', B: 'b' }]);
+  });
+
+  it('leaves out only the invalid parts of a Compose file, and names them', () => {
+    const ports = ['$UNSET:$UNSET', '81:80'];
+    expect(
+      read({
+        'compose.yml': { include: ['gone.yml'], services: { app: { ...app, ports, scale: 'x' } } },
+        'docker/alerts.yml': '- a',
+        'index.js': kafka,
+      }),
+    ).toMatchObject({
+      services: [{ addresses: ['app:80', 'localhost:81'], replicas: null }],
+      obstacles: [{ problem: expect.stringContaining('gone.yml, which does not exist') }],
+      skipped: [
+        expect.stringContaining('compose.yml:1: services.app.ports.0.target: expected a port'),
+        'compose.yml:1: services.app.scale: expected a number',
+      ],
+    });
+  });
+
   it('lets the first file of dotenv-cli win, and expands references', () => {
     const [env] = variablesOf({
       'package.json': { scripts: { start: 'dotenv -e .env.a -e .env.b -v D=4 -- node index.js' } },

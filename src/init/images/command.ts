@@ -15,11 +15,11 @@ import { linterComments } from '../write/exclusions.ts';
 import { extrasOf, wanted } from '../write/extras.ts';
 import { isolationSteps } from '../write/program-steps.ts';
 import { ScenarioFile, signed } from '../write/scenario-file.ts';
-import { isFolder } from './compose/files.ts';
-import { readCompose } from './compose/project.ts';
 import type { Container, FindImage } from './container.ts';
 import { type Drafting, draftingOf } from './drafting.ts';
+import { isFolder } from './files.ts';
 import { Notes } from './notes.ts';
+import { readCompose } from './project.ts';
 import { summaryOf } from './summary.ts';
 import { draftText } from './text.ts';
 

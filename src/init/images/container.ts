@@ -4,13 +4,12 @@ import { resolve } from '../../base/paths.ts';
 import { readDockerfile } from '../../formats/dockerfile.ts';
 import { type Env, interpolate } from '../../formats/shell.ts';
 import type { ImageSettings } from '../../processes/images/image.ts';
+import { fileEnvOf, type Service } from '../compose/service.ts';
+import { nameOfWord } from '../compose/variables.ts';
 import { attempt, fields, string, unique } from '../read/repository.ts';
 import { isOwnPort } from '../read/variables/guess.ts';
-import { isFolder, textOf } from './compose/files.ts';
-import type { ComposeProject } from './compose/project.ts';
-import type { Service } from './compose/service.ts';
-
-import { nameOfWord } from './compose/variables.ts';
+import { isFolder, textOf } from './files.ts';
+import type { ComposeProject } from './project.ts';
 
 /** Undefined if the image is not at hand. */
 export type FindImage = (reference: string, cwd: string) => ImageSettings | undefined;
@@ -119,11 +118,11 @@ function withoutSecrets({ variables }: ComposeProject, service: Service): Servic
   };
 }
 
-function environmentOf({ variables }: ComposeProject, { fileEnv, environment }: Service): Env {
-  const own = Object.entries(environment ?? {}).flatMap(([key, value]) =>
+function environmentOf({ variables }: ComposeProject, service: Service): Env {
+  const own = Object.entries(service.environment ?? {}).flatMap(([key, value]) =>
     value === null ? [] : [[key, variables.hideKnown(key, value)]],
   );
-  return { ...(fileEnv as Env | undefined), ...Object.fromEntries(own) };
+  return { ...variables.hideAll(fileEnvOf(service)), ...Object.fromEntries(own) };
 }
 
 function hostsOf({ services }: ComposeProject, name: string): string[] {

@@ -4,10 +4,10 @@ import { mostInstances, mostMachines } from '../../services/machines/schema.ts';
 import { usableName } from '../draft.ts';
 import { uniqueNames } from '../read/read-project.ts';
 import { repositoryOf } from '../write/project-files.ts';
-import type { ComposeProject } from './compose/project.ts';
 import { type Container, containerOf, type FindImage } from './container.ts';
 import { type Kind, kindOf } from './kinds.ts';
 import type { Notes } from './notes.ts';
+import type { ComposeProject } from './project.ts';
 import { orderOf, type Role, roles, rolesOf } from './roles.ts';
 import { type Created, createdBy } from './topics.ts';
 

@@ -13,10 +13,10 @@ export const oneNetwork = 'All machines share one simulated network.';
 
 const common: Rules = [
   [
-    /^(image|hostname|container_name|profiles|links|fileEnv|(ports|expose) \* (target|published|protocol))$/,
+    /^(image|hostname|container_name|profiles|links|(ports|expose) \* (target|published|protocol))$/,
     used,
   ],
-  [/^(env_file \* (path|required)|networks \* (aliases|ipv4_address))$/, used],
+  [/^(env_file \* (path|required|values)|networks \* (aliases|ipv4_address))$/, used],
   [/^(extends|(ports|expose|env_file|networks)( \*)?)$/, inside],
   [/(^| )x-[^ ]*$/, extension],
 ];

@@ -2,11 +2,11 @@
 
 import { statSync } from 'node:fs';
 import { posix } from 'node:path';
+import type { Service } from '../compose/service.ts';
 import { attempt, fields, isInside, string } from '../read/repository.ts';
-import { isFolder } from './compose/files.ts';
-import type { Service } from './compose/service.ts';
 import type { Container } from './container.ts';
 import type { Drafting } from './drafting.ts';
+import { isFolder } from './files.ts';
 
 import { databaseOf } from './kinds.ts';
 

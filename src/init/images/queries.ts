@@ -1,8 +1,8 @@
 /** What the settings of containers say about each other, and about their programs. */
 
 import { interpolate } from '../../formats/shell.ts';
+import { wordsIn } from '../compose/service.ts';
 import { unique } from '../read/repository.ts';
-import { wordsIn } from './compose/service.ts';
 import { type Container, isPort } from './container.ts';
 
 /** The ports at which the settings of `others` expect a container. */

@@ -5,8 +5,8 @@ import { join } from '../../base/paths.ts';
 import { commandsIn, type Env, interpolate, quoted } from '../../formats/shell.ts';
 import { topicNameProblem } from '../../kafka/controller/topics/topic-names.ts';
 import { attempt } from '../read/repository.ts';
-import { isFolder, textOf } from './compose/files.ts';
 import type { Container } from './container.ts';
+import { isFolder, textOf } from './files.ts';
 
 export interface Topic {
   readonly name: string;

@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
 import { type ParseError, parse } from 'jsonc-parser';
-import { parseDocument, visit } from 'yaml';
 import { basename, dirname, join, relative } from '../../base/paths.ts';
 import { anyOf } from '../../base/patterns.ts';
+import { parseYaml } from '../../formats/yaml.ts';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
 import type { Obstacle } from './project.ts';
@@ -130,13 +130,14 @@ export class Repository {
   #parse(path: string): unknown {
     const text = this.text(path);
     const isYaml = /\.ya?ml$/.test(path);
-    const { value, errorAt } = attempt(() => (isYaml ? parseYaml(text) : parseJson(text))) ?? {
-      errorAt: 0,
+    const { value, errorLine } = attempt(() =>
+      isYaml ? firstDocument(text) : parseJson(text),
+    ) ?? {
+      errorLine: 1,
     };
-    if (errorAt === undefined) return value;
-    const line = errorAt > 0 ? `:${text.slice(0, errorAt).split('\n').length}` : '';
+    if (errorLine === undefined) return value;
     this.report(
-      `${this.relative(path)}${line} cannot be read as ${isYaml ? 'YAML' : 'JSON'}.`,
+      `${this.relative(path)}:${errorLine} cannot be read as ${isYaml ? 'YAML' : 'JSON'}.`,
       'Fix the file and run init again.',
     );
     return undefined;
@@ -157,27 +158,18 @@ function isBinary(path: string): boolean {
 
 interface Parsed {
   readonly value?: unknown;
-  readonly errorAt: number | undefined;
+  readonly errorLine: number | undefined;
 }
 
 export function parseJson(text: string): Parsed {
   const errors: ParseError[] = [];
   const value: unknown = parse(text, errors, { allowTrailingComma: true, allowEmptyContent: true });
-  return { value, errorAt: errors[0]?.offset };
+  return { value, errorLine: errors[0] && text.slice(0, errors[0].offset).split('\n').length };
 }
 
-function parseYaml(text: string): Parsed {
-  const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'silent' });
-  visit(document, {
-    Scalar(_, node) {
-      // A long id or `007` would lose digits as a number.
-      if (typeof node.value === 'number' && /^(0\d+|-?\d{16,})$/.test(node.source ?? ''))
-        node.value = node.source;
-    },
-  });
-  // Converting to JSON throws for an alias that contains itself.
-  const value: unknown = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 })));
-  return { value, errorAt: document.errors[0]?.pos[0] };
+function firstDocument(text: string): Parsed {
+  const [document] = parseYaml(text, 'typed');
+  return { value: document?.data, errorLine: document?.errors[0]?.line };
 }
 
 /** False without git. The option keeps the repository's configuration from starting a program. */

@@ -33,6 +33,13 @@ services:
   expect(db.image).toBe('postgres:17');
 });
 
+it('drops the variables of an env_file that the override file replaces', async () => {
+  const override = 'services:\n  api:\n    env_file: !override [new.env]';
+  const files = { 'compose.override.yaml': override, 'old.env': 'OLD=1', 'new.env': 'NEW=1' };
+  const { machines } = await draft({ api: { ...app, env_file: 'old.env' } }, files);
+  expect(machines.api.env).toEqual({ NEW: '1' });
+});
+
 it('reads the named files, also of version 1, with the variables of --env', async () => {
   const files = { 'a.yml': { api: { image: 'app:$TAG', links: ['db'] }, db: { image: 'mysql' } } };
   const flags = { images: ['a.yml', 'b.yml'], env: ['TAG=3'] };

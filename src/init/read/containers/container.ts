@@ -2,16 +2,8 @@
 import { resolve } from '../../../base/paths.ts';
 import { type Image, readDockerfile } from '../../../formats/dockerfile.ts';
 import { type Env, quoted } from '../../../formats/shell.ts';
-import {
-  type Fields,
-  fields,
-  isFields,
-  list,
-  type Repository,
-  string,
-  unique,
-} from '../repository.ts';
-import { parseComposeEnv } from '../variables/env-file.ts';
+import { fileEnvOf, type Service } from '../../compose/service.ts';
+import { type Repository, unique } from '../repository.ts';
 
 export interface Container extends Pick<Image, 'runs' | 'copiedFromStages'> {
   readonly name: string;
@@ -38,47 +30,40 @@ export interface Container extends Pick<Image, 'runs' | 'copiedFromStages'> {
   readonly replicas: number | null;
 }
 
-/** `service` is in the form that compose.ts gives it. */
 export function containerOf(
   repository: Repository,
   name: string,
   folder: string,
-  service: Fields,
+  service: Service,
 ): Container {
-  const build = fields(service.build);
-  const context = service.build ? string(build.context) || folder : null;
-  const dockerfile = context && resolve(context, string(build.dockerfile) || 'Dockerfile');
-  const text = string(build.dockerfile_inline) || repository.text(dockerfile ?? '');
-  const hide = (env: Env): Env => repository.secrets.hideAll(env);
-  const args = hide(fields(build.args) as Env);
-  const image = readDockerfile(text, { args, target: string(build.target) });
-  const envFiles = list(service.env_file).map(string);
-  const envText = envFiles.map((file) => repository.text(file)).join('\n');
-  const shell = (value: unknown): string =>
-    Array.isArray(value) ? quoted(value.map(string)) : string(value);
-  const command = service.command ?? (service.entrypoint ? '' : image.command);
-  const aliases = Object.values(fields(service.networks)).flatMap((one) =>
-    list(fields(one).aliases),
-  );
-  const replicas = string(fields(service.deploy).replicas ?? service.scale);
+  const { build, entrypoint, hostname, container_name: containerName } = service;
+  const context = build ? resolve(folder, build.context ?? '') : null;
+  const dockerfile = context && resolve(context, build?.dockerfile || 'Dockerfile');
+  const text = build?.dockerfile_inline || repository.text(dockerfile ?? '');
+  const args = repository.secrets.hideAll(withEmpty(build?.args));
+  const image = readDockerfile(text, { args, target: build?.target ?? '' });
+  const command = shellText(service.command) ?? (entrypoint ? '' : image.command);
+  const aliases = Object.values(service.networks ?? {}).flatMap((one) => one?.aliases ?? []);
+  const replicas = service.deploy?.replicas ?? service.scale;
+  const exposed = image.ports.map((target) => ({ target }));
   return {
     name,
     folder,
-    image: (image.base || string(service.image)).replace(/[:@][^/]*$/, ''),
+    image: (image.base || (service.image ?? '')).replace(/[:@][^/]*$/, ''),
     context,
     dockerfile,
-    command: `${shell(service.entrypoint ?? image.entrypoint)} ${shell(command)}`.trim(),
-    workdir: string(service.working_dir) || image.workdir,
-    env: fields(service.environment) as Env,
-    envFiles,
-    fileEnv: parseComposeEnv(envText, service.interpolation as Env | undefined, hide),
+    command: `${shellText(entrypoint) ?? image.entrypoint} ${command}`.trim(),
+    workdir: service.working_dir || image.workdir,
+    env: withEmpty(service.environment),
+    envFiles: (service.env_file ?? []).map(({ path }) => path),
+    fileEnv: fileEnvOf(service),
     imageEnv: image.env,
-    hosts: unique([name, service.hostname, service.container_name, ...aliases].map(string)).filter(
-      Boolean,
-    ),
-    ports: [...list(service.ports), ...list(service.expose), ...image.ports].flatMap(portOf),
+    hosts: unique([name, hostname, containerName, ...aliases].flatMap((one) => one || [])),
+    ports: [...(service.ports ?? []), ...(service.expose ?? []), ...exposed].flatMap(portOf),
     mounts: [
-      ...(list(service.volumes) as Image['copies']),
+      ...Object.entries(service.volumes ?? {})
+        .filter(([, { source }]) => /^[./]/.test(source ?? ''))
+        .map(([to, { sourcePath }]) => ({ from: sourcePath, to })),
       ...image.copies.map(({ from, ...rest }) => ({
         from: resolve(context ?? folder, `./${from}`),
         ...rest,
@@ -86,17 +71,26 @@ export function containerOf(
     ],
     runs: image.runs,
     copiedFromStages: image.copiedFromStages,
-    dependsOn: list(service.depends_on).map(string),
-    replicas: /^\d+$/.test(replicas) ? Number(replicas) : null,
+    dependsOn: Object.keys(service.depends_on ?? {}),
+    replicas: replicas === undefined ? null : Number(replicas),
   };
 }
+
+/** A variable that would come from the shell is empty. */
+const withEmpty = (env?: Record<string, string | null> | null): Env =>
+  Object.fromEntries(Object.entries(env ?? {}).map(([name, value]) => [name, value ?? '']));
+
+/** Operators stay, because an entry point may pass the command to a shell. */
+const shellText = (words?: readonly string[]): string | undefined =>
+  words?.map((word) => (/^(&&?|\|\|?|;)$/.test(word) ? word : quoted([word]))).join(' ');
 
 const debuggerPort = 9229;
 
 /** `published` is 0 for a port that only other containers reach. */
-function portOf(port: unknown): Container['ports'] {
-  const parts = isFields(port) ? [port.target, port.published] : string(port).split(':').reverse();
-  const [inner = 0, published = 0] = parts.map((part) => Number.parseInt(string(part), 10) || 0);
+function portOf(port: { target: string; published?: unknown }): Container['ports'] {
+  const [inner = 0, published = 0] = [port.target, port.published].map(
+    (part) => Number.parseInt(String(part), 10) || 0,
+  );
   return inner > 0 && inner !== debuggerPort ? [{ inner, published }] : [];
 }
 

@@ -1,7 +1,7 @@
 /** The variables and probes of containers in Kubernetes manifests. Helm templates are not read. */
-import { parseAllDocuments } from 'yaml';
 import type { Env } from '../../../formats/shell.ts';
-import { attempt, type Fields, fields, list, type Repository, string } from '../repository.ts';
+import { parseYaml } from '../../../formats/yaml.ts';
+import { type Fields, fields, list, type Repository, string } from '../repository.ts';
 import { probeOf } from './probe.ts';
 
 export interface Workload {
@@ -58,17 +58,18 @@ export function readWorkloads(repository: Repository): Workload[] {
 function objectsIn(repository: Repository, file: string): Fields[] {
   const text = repository.text(file);
   if (!/^kind:/m.test(text)) return [];
-  const documents = parseAllDocuments(text, { schema: 'failsafe', logLevel: 'silent' });
-  const objects = documents.map((one) => fields(attempt(() => one.toJS({ maxAliasCount: 1000 }))));
-  const isTemplate = text.includes('{{') || objects.some(({ kind }) => kind === 'Template');
-  const isBroken = documents.some(({ errors }) => errors.length > 0);
+  const documents = parseYaml(text, 'text');
+  const valid = documents.filter(({ errors, repeated }) => errors.length + repeated.length === 0);
+  const isTemplate =
+    text.includes('{{') || documents.some(({ data }) => fields(data).kind === 'Template');
+  const isBroken = valid.length < documents.length;
   if ((isTemplate || isBroken) && /^\s*(env|envFrom|data):/m.test(text))
     repository.skipped.add(
       `${repository.relative(file)} ${isTemplate ? 'is a template' : 'is not valid YAML'}`,
     );
   return isTemplate
     ? []
-    : objects
-        .filter((_, at) => documents[at]!.errors.length === 0)
+    : valid
+        .map(({ data }) => fields(data))
         .flatMap((one) => (one.kind === 'List' ? list(one.items).map(fields) : [one]));
 }

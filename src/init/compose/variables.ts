@@ -3,10 +3,10 @@
  * becomes a placeholder, also where the Compose file repeats it, so that a login still works.
  */
 
-import { type Env, interpolate, maxValueLength } from '../../../formats/shell.ts';
-import { parseComposeEnv } from '../../read/variables/env-file.ts';
-import { Secrets } from '../../read/variables/secrets.ts';
-import { badFile, mostBytes, textOf } from './files.ts';
+import { type Env, interpolate, maxValueLength } from '../../formats/shell.ts';
+import { parseComposeEnv } from '../read/variables/env-file.ts';
+import { Secrets } from '../read/variables/secrets.ts';
+import type { Caller } from './caller.ts';
 
 /** What `${NAME}` stands for, with and without secrets. */
 export interface Scope {
@@ -16,16 +16,23 @@ export interface Scope {
 
 /** Each line can refer to all lines above it, so the work grows with the square. */
 const mostLines = 2_000;
+const mostCharacters = 1_048_576;
 
 class KnownSecrets extends Secrets {
   readonly placeholders = new Map<string, string>();
   /** Values that are no secrets, whatever their name. */
   readonly exempt = new Set<string>();
   learns = true;
+  readonly #numbering: Secrets;
+
+  constructor(numbering: Secrets) {
+    super();
+    this.#numbering = numbering;
+  }
 
   override placeholder(secret: string): string {
     if (this.exempt.has(secret)) return secret;
-    if (this.learns) this.placeholders.set(secret, super.placeholder(secret));
+    if (this.learns) this.placeholders.set(secret, this.#numbering.placeholder(secret));
     return this.placeholders.get(secret) ?? secret;
   }
 }
@@ -33,8 +40,14 @@ class KnownSecrets extends Secrets {
 export class Variables {
   /** The names that have neither a value nor a default. */
   readonly unset = new Set<string>();
-  readonly #secrets = new KnownSecrets();
+  readonly #caller: Caller;
+  readonly #secrets: KnownSecrets;
   readonly #hidden = new Map<string, string>();
+
+  constructor(caller: Caller) {
+    this.#caller = caller;
+    this.#secrets = new KnownSecrets(caller.secrets);
+  }
 
   /** From now on, the secrets in `value` are known. */
   hide(name: string, value: string): string {
@@ -58,28 +71,30 @@ export class Variables {
     for (const value of Object.values(env)) this.#secrets.exempt.add(value);
   }
 
-  /** The variables of a file. Throws a UsageError. */
-  read(file: string, outer: Scope): Scope {
-    const text = textOf(file);
+  /** The variables of a file. `written` has its own secrets, but none that it only refers to. */
+  read(file: string, outer: Scope): Scope & { readonly written: Env } {
+    const rejected = (problem: string) => {
+      this.#caller.onInvalid(file, problem);
+      return { real: {}, hidden: {}, written: {} };
+    };
+    const text = this.#caller.text(file);
     if ((text.match(/^[ \t]*[^#\s]/gm) ?? []).length > mostLines)
-      throw badFile(file, `it has more than ${mostLines} lines: remove the unused variables`);
+      return rejected(`it has more than ${mostLines} lines: remove the unused variables`);
     const real = parseComposeEnv(text, outer.real);
     const sizes = Object.values(real).map(({ length }) => length);
     if (
       Math.max(...sizes) >= maxValueLength ||
-      sizes.reduce((sum, one) => sum + one, 0) > mostBytes
+      sizes.reduce((sum, one) => sum + one, 0) > mostCharacters
     )
-      throw badFile(
-        file,
-        'a value has 64 KiB or more, or all have 1 MiB: move them to mounted files',
-      );
-    return { real, hidden: this.#hideAll(parseComposeEnv(text, outer.hidden, this.#hideAll)) };
+      return rejected('a value has 64 KiB or more, or all have 1 MiB: move them to mounted files');
+    const written = parseComposeEnv(text, outer.hidden, this.hideAll);
+    return { real, hidden: this.hideAll(written), written };
   }
 
-  /** Throws a UsageError. */
+  /** Replaces each `${NAME}` in `text`, which is the value of `key` in `file`. */
   fill(text: string, env: Env, file: string, key: string): string {
     if (interpolate(text.replaceAll('$$', ''), {}).includes('${'))
-      throw badFile(
+      this.#caller.onInvalid(
         file,
         `${key}: a \${…} is malformed: correct it, or write $$ for a dollar sign`,
       );
@@ -88,17 +103,22 @@ export class Variables {
       return '';
     });
     if (filled.length >= maxValueLength)
-      throw badFile(file, `${key}: the value has 64 KiB or more: move it to a mounted file`);
+      this.#caller.onInvalid(
+        file,
+        `${key}: the value has 64 KiB or more: move it to a mounted file`,
+      );
     return filled;
   }
 
-  readonly #hideAll = (env: Env): Env =>
+  readonly hideAll = (env: Env): Env =>
     Object.fromEntries(Object.entries(env).map(([name, value]) => [name, this.hide(name, value)]));
 }
 
-/** The name under which a word of a command is checked. */
+/** The name of the variable whose rules for secrets apply to a word of a command. */
 export const nameOfWord = (words: readonly string[], at: number): string =>
   /^--[\w-]*pass\w*$/.test(words[at - 1] ?? '') ? 'PASSWORD' : '';
+
+export const plainScope = (env: Env): Scope => ({ real: env, hidden: env });
 
 /** `over` takes precedence. */
 export const joined = (base: Scope, over: Scope): Scope => ({

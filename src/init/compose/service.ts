@@ -5,10 +5,10 @@
 
 import { posix } from 'node:path';
 import * as z from 'zod';
-import { resolve } from '../../../base/paths.ts';
-import { variablesIn } from '../../../formats/compose.ts';
-import { unquote } from '../../../formats/shell.ts';
-import { isFields } from '../../read/repository.ts';
+import { resolve } from '../../base/paths.ts';
+import { variablesIn } from '../../formats/compose.ts';
+import { type Env, unquote } from '../../formats/shell.ts';
+import { fields, isFields } from '../read/repository.ts';
 
 const text = z.string('expected a text');
 const optional = text.nullish();
@@ -17,6 +17,11 @@ const either = <const T extends readonly z.ZodType[]>(forms: T, what: string): z
 const listOf = <T extends z.ZodType>(item: T): z.ZodArray<T> => z.array(item, 'expected a list');
 const map = <T extends z.ZodRawShape>(shape: T) => z.looseObject(shape, 'expected a map');
 const texts = either([text.transform((one) => [one]), listOf(text)], 'a text or a list of texts');
+
+const variables = either(
+  [listOf(text), z.record(text, text.nullable())],
+  'a list of NAME=value, or a map of texts',
+).transform((given) => Object.fromEntries(variablesIn(given)));
 
 const word = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gs;
 
@@ -70,13 +75,14 @@ const byTarget = <T>(all: T[], targetOf: (one: T) => string): Record<string, T> 
   Object.fromEntries(all.map((one) => [posix.resolve('/', targetOf(one)), one]));
 
 /** Relative paths start at `folder`. */
-export function serviceSchema(folder: string) {
+function serviceSchema(folder: string) {
   const path = text.transform((one) => (/^~|:[/\\]|^git@/.test(one) ? one : resolve(folder, one)));
   const build = map({
     context: path.nullish(),
     dockerfile: optional,
     dockerfile_inline: optional,
     target: optional,
+    args: variables.nullish(),
   });
   const volume = { type: optional, source: optional, target: text, read_only: optional };
   const shape = {
@@ -88,10 +94,7 @@ export function serviceSchema(folder: string) {
     ),
     command,
     entrypoint: command,
-    environment: either(
-      [listOf(text), z.record(text, text.nullable())],
-      'a list of NAME=value, or a map of texts',
-    ).transform((given) => Object.fromEntries(variablesIn(given))),
+    environment: variables,
     env_file: z.preprocess(
       (given) => [given].flat(),
       entries((one) => ({ path: one }), { path, required: optional }),
@@ -140,3 +143,25 @@ export function serviceSchema(folder: string) {
 }
 
 export type Service = z.output<ReturnType<typeof serviceSchema>>;
+
+/** Leaves out each invalid key, or each invalid entry of a list, after a call of `onInvalid`. */
+export function checkedService(
+  given: unknown,
+  folder: string,
+  onInvalid: (path: readonly PropertyKey[], problem: string) => void,
+): Service {
+  const { data, error } = serviceSchema(folder).safeParse(given);
+  if (!error) return data;
+  for (const { path, message } of error.issues) onInvalid(path, message);
+  const rest = Object.entries(fields(given)).flatMap(([key, value]) => {
+    const invalid = error.issues.filter(({ path }) => path[0] === key).map(({ path }) => path[1]);
+    if (invalid.length === 0) return [[key, value]];
+    if (!Array.isArray(value) || invalid.some((at) => typeof at !== 'number')) return [];
+    return [[key, value.filter((_, at) => !invalid.includes(at))]];
+  });
+  return checkedService(Object.fromEntries(rest), folder, onInvalid);
+}
+
+/** The variables of the service's `env_file`. They hold the secrets that those files state. */
+export const fileEnvOf = ({ env_file: files = [] }: Service): Env =>
+  Object.assign({}, ...files.map(({ values }) => values));

@@ -1,6 +1,6 @@
 /** Compose's rules for a later file, and for a service that extends another. */
 
-import { type Fields, isFields } from '../../read/repository.ts';
+import { type Fields, isFields } from '../read/repository.ts';
 
 /** Maps merge by key, and lists are joined, except for commands. */
 export function merge(base: unknown, over: unknown, key = ''): unknown {

@@ -1,14 +1,14 @@
 /** Finds and reads the files of a Compose project. Each function throws a UsageError. */
 
 import { readFileSync, statSync } from 'node:fs';
-import { join, relative } from '../../../base/paths.ts';
-import { isFile } from '../../../node-runtime/loader/package-files.ts';
-import { decodeText, isMisencoded } from '../../../node-runtime/loader/text-encoding.ts';
-import { printable } from '../../../report/printable.ts';
-import { UsageError } from '../../../sweep/exit.ts';
-import { attempt, isIgnored } from '../../read/repository.ts';
+import { join, relative } from '../../base/paths.ts';
+import { isFile } from '../../node-runtime/loader/package-files.ts';
+import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
+import { printable } from '../../report/printable.ts';
+import { UsageError } from '../../sweep/exit.ts';
+import { attempt } from '../read/repository.ts';
 
-export const mostBytes = 1_048_576;
+const mostBytes = 1_048_576;
 
 export const badFile = (file: string, problem: string): UsageError =>
   new UsageError(printable(`--images: ${relative('', file) || '.'}: ${problem}`));
@@ -35,9 +35,6 @@ export function usualFilesIn(folder: string): string[] {
     throw badFile(folder, 'it has no compose.yaml: name the file, as in --images deploy/dev.yml');
   return override === undefined ? [main] : [main, override];
 }
-
-/** Whether git ignores the file, but not its folder. */
-export const isPrivate = (file: string): boolean => isIgnored(file) && !isIgnored(join(file, '..'));
 
 export const isFolder = (path: string): boolean =>
   attempt(() => statSync(path).isDirectory()) ?? false;
