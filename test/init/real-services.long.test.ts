@@ -3,8 +3,6 @@ import { join } from 'node:path';
 import { strToU8, zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
 import { readProject } from '../../src/init/read/read-project.ts';
-import { recordIn, requestsIn } from '../../src/init/samples/handlers.ts';
-import { typesIn } from '../../src/init/samples/types.ts';
 import { projectOf, read } from './fixture.ts';
 
 const servers = { kafka: { image: 'apache/kafka' }, db: { image: 'postgres:17' } };
@@ -295,83 +293,5 @@ describe('Go', () => {
       ...compose({ app: { build: '.' } }),
     });
     expect(obstacles).toEqual([]);
-  });
-});
-
-describe('samples from sources', () => {
-  const requests = (...sources) => requestsIn(typesIn(sources), sources);
-  const order = `package com.shop;
-@Entity public class Order {
-    @Id @GeneratedValue(strategy = IDENTITY) private Long id;
-    private static final long serialVersionUID = 1L;
-    @JsonProperty("customer_name") private String name;
-    @Size(min = 1, message = "a (b)") private List<Line> lines = new ArrayList<>();
-    private Status status;
-    public String name() {
-        String local = name;
-        return local;
-    }
-    public record Line(@NotNull UUID sku, int quantity) {}
-    enum Status { NEW, PAID }
-}`;
-  const body = {
-    customer_name: 'sample',
-    lines: [{ sku: expect.stringMatching(/^[\da-f-]{36}$/), quantity: 1 }],
-    status: 'NEW',
-  };
-
-  it("reads Spring's routes", () => {
-    const controller = `@RestController @RequestMapping("/api/orders")
-public class Orders {
-    @PostMapping(consumes = "application/json")
-    public void create(@Valid @RequestBody Order order) {
-    }
-    @PutMapping(value = "/{id}/pay")
-    public void pay(@PathVariable long id,
-        @RequestParam("amount") int cents, @RequestParam String note) {
-    }
-}`;
-    expect(requests(controller, order)).toEqual([
-      { method: 'POST', path: '/api/orders', body, query: {} },
-      { method: 'PUT', path: '/api/orders/:id/pay', query: { amount: 10, note: 'sample' } },
-    ]);
-  });
-
-  it('reads the record of a listener, with the header that Spring needs', () => {
-    const sources = [order, 'JsonDeserializer', '@KafkaListener(topics = "a") void on(Order o) {}'];
-    expect(recordIn(typesIn(sources), sources, 'a')).toEqual({
-      body,
-      headers: { __TypeId__: 'com.shop.Order' },
-    });
-  });
-
-  it('reads Go routes with each prefix', () => {
-    const source = `type newOrder struct {
-\tID    string \`json:"id"\`
-\tTotal float64 \`json:"total,omitempty"\`
-\tSeen  bool \`json:"-"\`
-}
-func routes() {
-\tr.Group("/v1").POST("/orders", h.Create)
-}
-func (h *Handler) Create(c *gin.Context) {
-\tvar given newOrder
-}`;
-    expect(requests(source)).toEqual(
-      ['/orders', '/v1/orders'].map((path) => ({
-        method: 'POST',
-        path,
-        body: { id: '1', total: 10 },
-      })),
-    );
-  });
-
-  it('reads the keys that Python code uses', () => {
-    const source = `@app.route('/pay/<int:id>', methods=['POST'])
-def pay(id):
-    send(request.json['amount'], request.json.get("email"), os.environ['topic'])`;
-    expect(requests(source)).toEqual([
-      { method: 'POST', path: '/pay/:id', body: { amount: 10, email: 'user@example.com' } },
-    ]);
   });
 });

@@ -1,12 +1,10 @@
-/** The HTTP routes of a real process: from its OpenAPI document, or else from its sources. */
+/** The HTTP routes of a real process: from its OpenAPI document, or else from sample requests. */
 
 import type { DraftService } from '../draft.ts';
 import { fields, parseJson } from '../read/repository.ts';
 import type { Session } from '../run/session.ts';
 import { openApiRequests, type Request } from '../samples/documents.ts';
-import { requestsIn } from '../samples/handlers.ts';
 import { pathOf } from '../samples/samples.ts';
-import { typesIn } from '../samples/types.ts';
 
 const documents = [
   '/openapi.json',
@@ -25,9 +23,9 @@ export async function realRequestsOf(
   address: string,
   documented: readonly Request[],
 ): Promise<Request[] | null> {
-  const sources = session.sourcesOf(service);
   const context =
-    /context-path[=:] *['"]?(\/[\w/-]+)/.exec(sources.join('\n'))?.[1]?.replace(/\/$/, '') ?? '';
+    /context-path[=:] *['"]?(\/[\w/-]+)/.exec(session.sourceOf(service))?.[1]?.replace(/\/$/, '') ??
+    '';
   let served: Request[] = [];
   for (const path of documents) {
     const { response } = await session.request(`http://${address}${context}${path}`, {
@@ -37,10 +35,6 @@ export async function realRequestsOf(
     served = openApiRequests(fields(parseJson(response.body).value));
     if (served.length > 0) break;
   }
-  const declared = requestsIn(typesIn(sources), sources).map((one) => ({
-    ...one,
-    path: context + one.path,
-  }));
   const own = served.map((one) => ({
     ...one,
     method: one.method.toUpperCase(),
@@ -48,7 +42,7 @@ export async function realRequestsOf(
   }));
   const isKnown = ({ method, path }: Request): boolean =>
     own.some((one) => one.method === method && one.path === path);
-  return [...documented, ...declared]
+  return documented
     .filter((one) => own.length === 0 || isKnown(one))
     .concat(own)
     .filter(({ method, path }) => method !== 'GET' || hasEffect.test(path));

@@ -10,10 +10,8 @@ import type { Session } from '../run/session.ts';
 import { errorAfterRecord } from '../run/start-up.ts';
 import type { CapturedRecord } from '../samples/captures.ts';
 import { type Fixture, fixturesFor } from '../samples/fixtures.ts';
-import { recordIn } from '../samples/handlers.ts';
 import type { Samples } from '../samples/samples.ts';
 import { decoded } from '../samples/schema-files.ts';
-import { typesIn } from '../samples/types.ts';
 import { valueFor } from '../samples/values.ts';
 import { captureRecords } from '../steps.ts';
 import { filled, marked, markings, Slot, written } from '../template.ts';
@@ -40,18 +38,15 @@ export async function sendRecords(
   const spelling = (name: string): string => name.toLowerCase().replace(/[^a-z]|s$/g, '');
   const shape = shapes.find(({ name }) => spelling(name).startsWith(spelling(topic)));
   const readers = session.running.filter((one) => session.topicsReadBy(one).includes(topic));
-  const sources = readers.flatMap((one) => (one.command ? session.sourcesOf(one) : []));
-  const declared = recordIn(typesIn(sources), sources, topic);
-  const { headers } = declared ?? {};
+  const hasRealReader = readers.some(({ command }) => command);
   const prefix = index === 0 ? 'o' : `o${index}-`;
   const id = new Slot(`\`${prefix}\${n}\``, (n) => `${prefix}${n}`);
   const templateOf = (body: unknown): object => {
     const value = fields(marked(body, markings[2]!, 800 + index));
     // Only a value of its own shows which writes of a real process a record has caused.
-    const isConstant = declared && written(filled(value, 1)) === written(filled(value, 2));
+    const isConstant = hasRealReader && written(filled(value, 1)) === written(filled(value, 2));
     return {
       key,
-      headers,
       value: fields(body).id === 'o0' || isConstant ? { ...value, id } : value,
     };
   };
@@ -85,7 +80,7 @@ export async function sendRecords(
     await session.wait(1);
     await waitUntil(({ positions, isJoining }) => positions.size > 0 && !isJoining);
   };
-  const start = { body: declared && !shape ? declared.body : { id: 'o0', ...fields(shape?.body) } };
+  const start = { body: { id: 'o0', ...fields(shape?.body) } };
   let learned: { input: InputTemplate } = { input: start };
   const latest = (): string => JSON.stringify(filled(learned.input.body, 0));
   const attempts: Candidate['inputs'][number][] = [];
@@ -130,7 +125,7 @@ export async function sendRecords(
     learned = await learn(session, [start], valueFor, async (reads) => {
       learned = reads;
       const sinceUs = session.now;
-      const record = { key: '100', headers, value: filled(reads.input.body, 0) };
+      const record = { key: '100', value: filled(reads.input.body, 0) };
       const [errors, hasWritten] = await deliver(record);
       attempts.push(inputOf({ ...record, value: filled(reads.input.body, 0) }));
       const statements = experiment.history.observed
@@ -166,8 +161,8 @@ export async function sendRecords(
   const inputs = records.map(inputOf);
   const advice = fixture
     ? `This record comes from ${JSON.stringify(fixture.path)}. Check that it is a usual input.`
-    : sources.length > 0
-      ? 'This record is a guess from the sources. Replace it with a real one.'
+    : hasRealReader
+      ? 'This record is a guess. Replace it with a real one.'
       : 'This record has the fields that the service read. Check their values.';
   const todo = isCaptured ? null : advice;
   return {

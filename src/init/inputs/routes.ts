@@ -23,7 +23,7 @@ const harmful =
 const notForGet = /health|metrics|docs|swagger|start|subscribe|listen|seed/i;
 export const onlyReads = 'it is taken to only read';
 const mostRoutes = 40;
-/** Most are paths with a wrong prefix, which take one request each. */
+/** Each route takes at least one request to a real process. */
 const mostRealRoutes = 300;
 
 const isUsable = ({ method, path }: HttpRoute): boolean =>

@@ -128,12 +128,12 @@ export class Session {
   }
 
   /** The text of the user's files that a service imports. */
-  sourceOf(service: DraftService): string {
-    return getOrCreate(this.#sources, service.entry, () => this.sourcesOf(service).join('\n'));
-  }
-
-  sourcesOf({ entry, files }: DraftService): string[] {
-    return files?.map((file) => this.#repository.text(file)) ?? userFiles(entry).map(codeOf);
+  sourceOf({ entry, files }: DraftService): string {
+    return getOrCreate(this.#sources, entry, () =>
+      (files?.map((file) => this.#repository.text(file)) ?? userFiles(entry).map(codeOf)).join(
+        '\n',
+      ),
+    );
   }
 
   /** Whether the project's code has this word, also in a file that is loaded by its name. */
