@@ -8,7 +8,6 @@ import {
   recordsOfText,
 } from '../../kafka-services/load/file.ts';
 import { type Load, loadSchema, rowsEndOf, targetOf } from '../../kafka-services/load/load.ts';
-import { stringifyExact } from '../../services/load/exact-json.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import type { Scenario } from '../../trial/scenario/scenario.ts';
 import { attempt } from '../read/repository.ts';
@@ -63,7 +62,7 @@ export function laterInputsOf({ file, record, request }: Load): string {
   const all = attempt(() =>
     file
       ? recordsOfFile(file).slice(1, mostLater).join()
-      : stringifyExact(Array.from({ length: mostLater }, make)),
+      : JSON.stringify(Array.from({ length: mostLater }, make)),
   );
   return all ?? '';
 }

@@ -3,7 +3,7 @@
 import { getOrCreate } from '../../base/collections.ts';
 import { readDataFile } from '../../node-runtime/loader/package-files.ts';
 import { checkEncoding } from '../../node-runtime/loader/text-encoding.ts';
-import { Digits, parseExact, stringifyExact } from '../../services/load/exact-json.ts';
+import { Digits, parseExact } from '../../services/load/exact-json.ts';
 import { compact, isObject } from '../../services/load/json-text.ts';
 import { problemIn, valuesIn } from '../../services/load/json-values.ts';
 import { exportedRecord, headersOf, rejectEnvelope, textOfExport } from './exports.ts';
@@ -48,7 +48,7 @@ export function recordsOfText(text: string, areRecords = false): string[] {
     const whole = values.length === 1 ? parseExact(json) : null;
     const isList =
       Array.isArray(whole) && whole.every((one) => isObject(one) && !(one instanceof Digits));
-    return (isList ? whole.map(stringifyExact) : [json]).map((one, index) => {
+    return (isList ? whole.map((one) => JSON.stringify(one)) : [json]).map((one, index) => {
       try {
         const record = recordOfLine(one, false);
         if (areRecords && record.value === one) rejectEnvelope(JSON.parse(one));

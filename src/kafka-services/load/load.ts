@@ -8,7 +8,6 @@ import { headersSchema, methodSchema } from '../../dependencies/registry.ts';
 import { skewSchema } from '../../kafka-suite/config/workload.ts';
 import { urlSchema } from '../../services/flow/calls.ts';
 import { aFunction } from '../../services/flow/flow.ts';
-import { stringifyExact } from '../../services/load/exact-json.ts';
 import type { MakeRow } from '../../services/load/rows.ts';
 import type { FileAddress } from '../../services/machines/schema.ts';
 import type { EncodedRecord } from './encoded-record.ts';
@@ -172,5 +171,5 @@ export function encodeRecord(given: unknown, withSchema?: WithSchema): EncodedRe
 function bytesOf(given: unknown): Uint8Array | null {
   if (given === null || given === undefined) return null;
   if (given instanceof Uint8Array) return Uint8Array.from(given);
-  return new TextEncoder().encode(typeof given === 'string' ? given : stringifyExact(given));
+  return new TextEncoder().encode(typeof given === 'string' ? given : JSON.stringify(given));
 }

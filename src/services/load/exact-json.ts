@@ -1,9 +1,5 @@
 /** JSON whose numbers keep their digits. `JSON.parse` rounds a 64-bit id, and turns 1.10 into 1.1. */
 
-const mark = '\0digits';
-const marked = /\{"\\u0000digits":"([^"]+)"\}/g;
-const token = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/gi;
-
 /** A number that JavaScript would print differently, or an integer that it may have rounded. */
 export class Digits {
   readonly text: string;
@@ -17,7 +13,7 @@ export class Digits {
   }
 
   toJSON(): unknown {
-    return { [mark]: this.text };
+    return JSON.rawJSON(this.text);
   }
 }
 
@@ -26,15 +22,7 @@ const isAltered = (text: string): boolean =>
 
 /** Like `JSON.parse`, with a `Digits` for each number that `keeps` selects. */
 export function parseExact(json: string, keeps: (text: string) => boolean = isAltered): unknown {
-  const plain: unknown = JSON.parse(json);
-  const replaced = json.replace(token, (text) =>
-    text[0] !== '"' && keeps(text) ? JSON.stringify(new Digits(text)) : text,
-  );
-  if (replaced === json) return plain;
-  return JSON.parse(replaced, (_, one) =>
-    one?.[mark] === undefined ? one : new Digits(one[mark]),
+  return JSON.parse(json, (_, value, { source = '' }) =>
+    typeof value === 'number' && keeps(source) ? new Digits(source) : value,
   );
 }
-
-export const stringifyExact = (value: unknown): string =>
-  JSON.stringify(value)?.replace(marked, '$1');

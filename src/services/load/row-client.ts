@@ -2,7 +2,6 @@
 
 import type { ServerLogin } from '../servers/login.ts';
 import type { OwnLine } from '../servers/reader.ts';
-import { stringifyExact } from './exact-json.ts';
 
 /** The values of a row by column, or a document. */
 export type Row = Readonly<Record<string, unknown>>;
@@ -32,4 +31,4 @@ export const columnsOf = (row: Row): [name: string, value: unknown][] =>
 
 /** An object or an array becomes JSON. */
 export const textOf = (value: unknown): string =>
-  typeof value === 'object' ? stringifyExact(value) : String(value);
+  typeof value === 'object' ? JSON.stringify(value) : String(value);

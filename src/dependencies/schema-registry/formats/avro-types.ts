@@ -4,7 +4,7 @@
  */
 import type Avsc from 'avsc';
 import type { Type, types } from 'avsc';
-import { Digits, parseExact, stringifyExact } from '../../../services/load/exact-json.ts';
+import { Digits, parseExact } from '../../../services/load/exact-json.ts';
 import { isObject, type JsonObject } from '../../../services/load/json-text.ts';
 import { ownValue } from './load-values.ts';
 
@@ -75,7 +75,7 @@ export function parseTypes(avsc: typeof Avsc, texts: readonly string[]): Type {
     )
       continue;
     throw new Error(
-      `the default of ${field.name} must be ${field.type}, not ${stringifyExact(value)}`,
+      `the default of ${field.name} must be ${field.type}, not ${JSON.stringify(value)}`,
     );
   }
   return types.at(-1)!;

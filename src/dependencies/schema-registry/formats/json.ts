@@ -1,5 +1,4 @@
 /** JSON Schema. Values are not validated, which is also the default of Confluent's serializers. */
-import { stringifyExact } from '../../../services/load/exact-json.ts';
 import { compact, sortedJson } from '../../../services/load/json-text.ts';
 import type { Imports, ParsedSchema } from './format.ts';
 import { jsonProblems } from './json-compatibility.ts';
@@ -12,7 +11,7 @@ export function jsonFormat(text: string, imports: Imports): ParsedSchema<JsonNod
     text: compact(text),
     identity: (normalize) => (normalize ? sortedJson(JSON.parse(text)) : compact(text)),
     problemsReading: (writer) => jsonProblems(writer.model, model),
-    encode: (value) => new TextEncoder().encode(stringifyExact(value)),
+    encode: (value) => new TextEncoder().encode(JSON.stringify(value)),
     decode(bytes) {
       const json = new TextDecoder().decode(bytes);
       JSON.parse(json);

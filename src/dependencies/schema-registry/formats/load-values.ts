@@ -1,6 +1,6 @@
 /** Inspects the values that a load gives to a schema. */
 
-import { Digits, stringifyExact } from '../../../services/load/exact-json.ts';
+import { Digits } from '../../../services/load/exact-json.ts';
 import { isObject, type JsonObject } from '../../../services/load/json-text.ts';
 
 /** Whether the value can stand for a record, a message or a map. */
@@ -17,7 +17,7 @@ export const entriesOf = (map: object): [string, unknown][] =>
 export function shown(value: unknown): string {
   if (typeof value !== 'object' && typeof value !== 'string') return String(value);
   try {
-    return stringifyExact(value).slice(0, 100);
+    return JSON.stringify(value).slice(0, 100);
   } catch {
     return 'an object with a bigint or a cycle';
   }

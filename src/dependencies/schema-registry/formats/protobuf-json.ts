@@ -7,7 +7,7 @@
 import protobuf, { type Enum, type Field, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
 import { getOrCreate } from '../../../base/collections.ts';
-import { Digits, stringifyExact } from '../../../services/load/exact-json.ts';
+import { Digits } from '../../../services/load/exact-json.ts';
 import type { JsonObject } from '../../../services/load/json-text.ts';
 import type { OnDropped } from '../../../services/load/record-codec.ts';
 import { entriesOf, hasMembers, ownValue, shown } from './load-values.ts';
@@ -61,7 +61,7 @@ function readMessage(type: Type, value: unknown, place: Place): object {
     }
   else if (!forms.has(fullName) || hasMembers(value)) return readFields(type, value, place);
   try {
-    return protojson.fromJson(type, JSON.parse(stringifyExact(value)));
+    return protojson.fromJson(type, JSON.parse(JSON.stringify(value)));
   } catch {
     return reject(place.path, forms.get(fullName)!, value);
   }
