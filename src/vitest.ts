@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
+import { quote } from 'shlex';
 import { describe, it, type TestContext } from 'vitest';
-import { shellWord } from './base/shell-word.ts';
 import { acceptedNote, suspicionLines } from './report/checked-note.ts';
 import { describeFailure } from './report/terminal.ts';
 import { anyTrial } from './sweep/library.ts';
@@ -56,7 +56,7 @@ async function failure(outcome: AnyOutcome, context: TestContext): Promise<Error
   const { file } = context.task;
   const { scenario: name, seed } = outcome.result;
   const plan = await attached(outcome, context);
-  const path = shellWord(relative(process.cwd(), file.filepath).replaceAll(sep, '/'));
+  const path = quote(relative(process.cwd(), file.filepath).replaceAll(sep, '/'));
   const again = `npx vitest run ${path} -t "${namePattern(name, seed)}"`;
   const error = new Error(`${describeFailure(outcome.result, again)}  plan saved to ${plan}`);
   error.name = outcome.result.verdict === 'fail' ? 'TrialFailed' : 'TrialInconclusive';

@@ -1,7 +1,8 @@
 /** What a Dockerfile says about the process of its image. */
 import { posix } from 'node:path';
 import { DockerfileParser } from 'dockerfile-ast';
-import { type Env, interpolate, quoted, unquote, wordsOf } from './shell.ts';
+import * as shlex from 'shlex';
+import { type Env, interpolate, unquote, wordsOf } from './shell.ts';
 
 export interface Image {
   base: string;
@@ -83,13 +84,13 @@ export function readDockerfile(text: string, build: Build = {}): Image {
             });
         break;
       case 'RUN':
-        image.runs.push(array ? quoted(array) : interpolate(rest, known));
+        image.runs.push(array ? shlex.join(array) : interpolate(rest, known));
         break;
       case 'ENTRYPOINT':
-        image.entrypoint = array ? quoted(array) : rest;
+        image.entrypoint = array ? shlex.join(array) : rest;
         break;
       case 'CMD':
-        image.command = array ? quoted(array) : rest;
+        image.command = array ? shlex.join(array) : rest;
     }
   }
   return stages.get(build.target?.toLowerCase() ?? '') ?? image;

@@ -28,10 +28,6 @@ export function commandsIn(text: string): string[][] {
   return commands;
 }
 
-/** Shell text that splits into `words` again. */
-export const quoted = (words: readonly string[]): string =>
-  words.map((word) => `"${word.replace(/["\\]/g, '\\$&')}"`).join(' ');
-
 /** Splits at white space outside quotes. Operators are part of a word, and quotes stay. */
 export const wordsOf = (text: string, sign = '\\'): string[] =>
   text.match(new RegExp(`(?:${inQuotes(sign)}|\\$\\{[^}]*\\}|\\S)+`, 'gs')) ?? [];

@@ -4,8 +4,8 @@
  */
 
 import { existsSync, readFileSync } from 'node:fs';
+import { quote } from 'shlex';
 import { join, relative, resolve } from '../base/paths.ts';
-import { shellWord } from '../base/shell-word.ts';
 import { signsOf } from '../dependencies/registry.ts';
 import { packageAround } from '../node-runtime/loader/resolve.ts';
 import { isUserFile } from '../node-runtime/source/sites.ts';
@@ -78,7 +78,7 @@ export async function initCommand(
     ...(canRun
       ? [`# when try shows that each write is checked, add faults with ten seeds: ${ordeal} run`]
       : []),
-    `${ordeal} try ${shellWord(join(relative('', folder), path))}   # shows what one input does`,
+    `${ordeal} try ${quote(join(relative('', folder), path))}   # shows what one input does`,
   ];
   file.removeUnedited();
   const text = file.textOf(draft);

@@ -1,6 +1,6 @@
 /** The commands that `init` prints as next steps. */
 
-import { shellWord } from '../base/shell-word.ts';
+import { quote } from 'shlex';
 import { commandFor } from '../services/commands/advice.ts';
 import { commandWords, runtime } from '../sweep/self.ts';
 import { Secrets } from './read/variables/secrets.ts';
@@ -22,10 +22,10 @@ export interface InitFlags {
   readonly env?: readonly string[];
 }
 
-export const ordeal = commandWords[runtime].map(shellWord).join(' ');
+export const ordeal = commandWords[runtime].map(quote).join(' ');
 
 export const initWith = (...words: string[]): string =>
-  `${ordeal} init ${words.map(shellWord).join(' ')}`;
+  `${ordeal} init ${words.map(quote).join(' ')}`;
 
 /** Adds the arguments of this `init` to the one with which a remedy ends, unless it replaces them. */
 export function withFlags(remedy: string, folder: string, flags: InitFlags): string {
@@ -38,27 +38,27 @@ export function withFlags(remedy: string, folder: string, flags: InitFlags): str
     if (step.includes(`--env ${name}=`)) return [];
     // A secret is left for the shell to fill in.
     const isSecret = new Secrets().hide(name, value) !== value;
-    return isSecret ? `${shellWord(name)}="$${name.replace(/\W/g, '_')}"` : shellWord(pair);
+    return isSecret ? `${quote(name)}="$${name.replace(/\W/g, '_')}"` : quote(pair);
   });
   return [
     remedy,
     ...(real && !step.includes('--real') ? ['--real'] : []),
     ...(scenarioOnly ? ['--scenario-only'] : []),
     ...Object.entries(once).flatMap(([name, value]) =>
-      value === undefined || step.includes(`--${name} `) ? [] : `--${name} ${shellWord(value)}`,
+      value === undefined || step.includes(`--${name} `) ? [] : `--${name} ${quote(value)}`,
     ),
-    ...sample.map((file) => `--sample ${shellWord(file)}`).filter((one) => !step.includes(one)),
-    ...(flags.schema ?? []).map((one) => `--schema ${shellWord(one)}`),
+    ...sample.map((file) => `--sample ${quote(file)}`).filter((one) => !step.includes(one)),
+    ...(flags.schema ?? []).map((one) => `--schema ${quote(one)}`),
     ...variables.map((one) => `--env ${one}`),
-    ...(folder === '.' ? [] : [shellWord(folder)]),
+    ...(folder === '.' ? [] : [quote(folder)]),
   ].join(' ');
 }
 
 export const asRealProcess = (entry: string, root: string): string =>
-  initWith('--command', commandFor(entry, root).map(shellWord).join(' '));
+  initWith('--command', commandFor(entry, root).map(quote).join(' '));
 
 export const captureRecords = (topic: string): string =>
-  `Give it real records: kcat -C -b "$BROKERS" -t ${shellWord(topic)} -c 20 -e -J > sample.jsonl && ${initWith('--sample', 'sample.jsonl')}`;
+  `Give it real records: kcat -C -b "$BROKERS" -t ${quote(topic)} -c 20 -e -J > sample.jsonl && ${initWith('--sample', 'sample.jsonl')}`;
 
 export const captureRequest = `Save a request that it accepts as sample.har, and run: ${initWith('--sample', 'sample.har')}`;
 

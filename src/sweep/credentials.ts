@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { isInstalled } from '../base/paths.ts';
 import { fileCache } from '../base/project-cache.ts';
 import { filesRead, readText } from '../node-runtime/loader/package-files.ts';
-import { assignmentsIn } from '../node-runtime/process/env-files.ts';
+import { parseDotenv } from '../node-runtime/process/env-files.ts';
 import { Redactor } from '../services/redact.ts';
 import type { AnyScenario } from './systems.ts';
 import { isKafka } from './systems.ts';
@@ -50,7 +50,7 @@ function secretsIn(path: string): ReadonlySet<string> {
   byFile.set(path, finder.secrets);
   finder.text(text);
   if (/\.[cm]?[jt]sx?$/.test(path)) return finder.secrets;
-  finder.data(Object.fromEntries(assignmentsIn(text.replace(/^[ \t-]*([\w.-]+): /gm, '$1='))));
+  finder.data(parseDotenv(text.replace(/^[ \t-]*([\w.-]+): /gm, '$1=')));
   // A mounted secret is a file that holds only its value.
   const name = path.includes('/secrets/') ? 'secret' : basename(path).replace(/\.\w+$/, '');
   if (/^\S+\s*$/.test(text)) finder.data(text.trim(), name);

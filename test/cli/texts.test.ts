@@ -59,7 +59,7 @@ describe('the command that reproduces a run', () => {
       `${command} replay chaos --seed 7 --plan reports/chaos/7/plan.json`,
     );
     expect(reproduceCommand("it's mine.ts", '7', '/a b/plan.json', '/a b')).toBe(
-      `${command} replay 'it'\\''s mine.ts' --seed 7 --plan '/a b/plan.json' --output-dir '/a b'`,
+      `${command} replay 'it'"'"'s mine.ts' --seed 7 --plan '/a b/plan.json' --output-dir '/a b'`,
     );
     expect(reproduceCommand('chaos', '7', null, null)).toBe(`${command} replay chaos --seed 7`);
   });

@@ -2,6 +2,8 @@
 
 import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
+import { LOCKS } from 'package-manager-detector/constants';
+import { lockFilesOf } from '../../base/lock-files.ts';
 import { upFrom } from '../../processes/files/root.ts';
 import { UsageError } from '../../sweep/exit.ts';
 
@@ -13,16 +15,10 @@ export interface Installation {
   readonly targets: readonly string[];
 }
 
-const managers: Readonly<Record<string, string>> = {
-  'pnpm-lock.yaml': 'pnpm',
-  'yarn.lock': 'yarn',
-  'bun.lock': 'bun',
-  'npm-shrinkwrap.json': 'npm',
-  'package-lock.json': 'npm',
-};
+const lockFiles = ['pnpm', 'yarn', 'bun', 'npm'].flatMap(lockFilesOf);
 
 const lockFileIn = (folder: string): string | undefined =>
-  Object.keys(managers).find((name) => fs.existsSync(join(folder, name)));
+  lockFiles.find((name) => fs.existsSync(join(folder, name)));
 
 /** For the project around `cwd`, and for Ordeal if that lies elsewhere. */
 export function installations(cwd: string, ordeal: string): Installation[] {
@@ -31,7 +27,7 @@ export function installations(cwd: string, ordeal: string): Installation[] {
   if (own === undefined)
     throw new UsageError(
       `--in-container: Linux's packages are installed from a lock file, and no folder above ` +
-        `${ordeal} has one of ${Object.keys(managers).join(', ')}: ` +
+        `${ordeal} has one of ${lockFiles.join(', ')}: ` +
         'add Ordeal to the project, as with `npm install --save-dev ordeal`',
     );
   return [...new Set([own, project ?? own])].map((folder) => {
@@ -45,7 +41,7 @@ export function installations(cwd: string, ordeal: string): Installation[] {
 }
 
 function commandFor(folder: string, lockFile: string): string[] {
-  const name = managers[lockFile]!;
+  const name = LOCKS[lockFile]!;
   if (name === 'npm') return ['npm', 'ci', '--no-audit', '--no-fund'];
   const pinned = new RegExp(`^${name}@([\\w.-]+)`).exec(String(manifestOf(folder).packageManager));
   const isBerry = /^__metadata:/m.test(fs.readFileSync(join(folder, lockFile), 'utf8'));

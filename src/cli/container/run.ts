@@ -73,7 +73,7 @@ export async function runInContainer(command: Command, given: readonly string[])
     const onEdit = (path: string): void =>
       sendMessage(join(exchange, 'edits'), pathInContainer(path, isWindows));
     const outputs = outputsOf(flags).map((one) => resolve(one));
-    if (flags.watch) stops.push(watchEdits(cwd, outputs, onEdit));
+    if (flags.watch) stops.push(await watchEdits(cwd, outputs, onEdit));
     removeLater(engine, container.name);
     const ending = await attach(engine, engineArguments(container), container.input);
     return exitCodeOf(container, basename(engine), ending);

@@ -1,3 +1,4 @@
+import { quote } from 'shlex';
 import { UsageError } from '../../sweep/exit.ts';
 
 export interface ServeFlags {
@@ -28,9 +29,6 @@ export function wholeNumber(flag: string, text: string, least: number, most: num
   return number;
 }
 
-const quoted = (word: string): string =>
-  /^[\w./:,@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-
 /** The command that starts one node again. The values of `--set` may be secrets. */
 export function restartCommand(id: number, flags: ServeFlags): string {
   const { brokers, nodeIds, port, host, advertisedHost, data, config, set, env } = flags;
@@ -44,7 +42,7 @@ export function restartCommand(id: number, flags: ServeFlags): string {
     config,
   };
   const words = Object.entries(values).flatMap(([flag, value]) =>
-    value === undefined ? [] : [`--${flag}`, quoted(value)],
+    value === undefined ? [] : [`--${flag}`, quote(value)],
   );
   if (env === false) words.push('--no-env');
   if (set !== undefined) words.push('# and the same --set flags');

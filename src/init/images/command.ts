@@ -1,8 +1,8 @@
 /** `ordeal init --images`: drafts a scenario from a Compose file. It pulls, builds and runs nothing. */
 
 import { existsSync } from 'node:fs';
+import { quote } from 'shlex';
 import { join, relative, resolve } from '../../base/paths.ts';
-import { shellWord } from '../../base/shell-word.ts';
 import { ImageError, type ImageSettings } from '../../processes/images/image.ts';
 import { settingsOfImage } from '../../processes/images/store/open-image.ts';
 import { printable } from '../../report/printable.ts';
@@ -60,7 +60,7 @@ export async function initImages(
     ...imageCommands(drafting, missing, '').map(printable),
     ...(missing.length > 0 ? ['# run init again, so that it reads the ports of those images'] : []),
     `# write the load and the flow at the end of ${path}`,
-    `${ordeal} try ${shellWord(join(relative('', folder), path))}   # shows what one input does`,
+    `${ordeal} try ${quote(join(relative('', folder), path))}   # shows what one input does`,
     `# when try shows that each write is checked, add faults with ten seeds: ${ordeal} run`,
     `${ordeal} docs images`,
   ];
@@ -96,5 +96,5 @@ function imageCommands({ project }: Drafting, all: readonly Container[], from: s
       ? [['compose', ...options, 'build', ...built.map(({ name }) => name)]]
       : []),
     ...unique(pulled.map(({ image }) => image)).map((image) => ['pull', image]),
-  ].map((words) => `docker ${words.map(shellWord).join(' ')}`);
+  ].map((words) => `docker ${words.map(quote).join(' ')}`);
 }

@@ -1,8 +1,9 @@
 /** The topics that a container creates, by its variables, its command and its mounted scripts. */
 
 import { readdirSync } from 'node:fs';
+import * as shlex from 'shlex';
 import { join } from '../../base/paths.ts';
-import { commandsIn, type Env, interpolate, quoted } from '../../formats/shell.ts';
+import { commandsIn, type Env, interpolate } from '../../formats/shell.ts';
 import { topicNameProblem } from '../../kafka/controller/topics/topic-names.ts';
 import { attempt } from '../read/repository.ts';
 import type { Container } from './container.ts';
@@ -62,8 +63,8 @@ export function createdBy(container: Container): Created {
     }
   };
   for (const text of [
-    quoted(words),
-    quoted(service.healthcheck?.test ?? []),
+    shlex.join(words),
+    shlex.join(service.healthcheck?.test ?? []),
     ...scriptsOf(container),
   ])
     run(commandsIn(text.replace(/\n(?=\s*--)/g, ' ')), { ...env }, 0);

@@ -1,7 +1,8 @@
 /** Finds what creates a project's tables: SQL files, or a program that runs before the services. */
+
+import * as shlex from 'shlex';
 import { basename, dirname, isInstalled } from '../../base/paths.ts';
 import { anyOf } from '../../base/patterns.ts';
-import { quoted } from '../../formats/shell.ts';
 import { signs as table } from '../signs.ts';
 import type { Container } from './containers/container.ts';
 import { prismaTables } from './prisma.ts';
@@ -195,7 +196,7 @@ export function setupFor(repository: Repository, service: Program): Program | un
         /migrat|db|typeorm|knex/i.test(name) &&
         !/test|down|undo|revert|rollback|reset|drop|create|make|generate|seed|status/.test(name),
     )
-    .map((name) => quoted(['npm', 'run', name]))
+    .map((name) => shlex.join(['npm', 'run', name]))
     .concat(usual ?? [])
     .flatMap((command) => launchesOf(repository, folder, command))
     .find(({ isSetup, entry }) => isSetup && (usual !== undefined || !isInstalled(entry)));

@@ -1,3 +1,4 @@
+import { LOCKS } from 'package-manager-detector/constants';
 import { dirname, join } from '../../base/paths.ts';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { asRealProcess } from '../steps.ts';
@@ -41,15 +42,8 @@ const languages: readonly [name: string, manifest: RegExp][] = [
 ];
 const processors =
   /debezium\/(connect|server)|[-/]connect(-base)?$|ksql(db)?-server|(^|\/)(flink|spark)$/;
-const installers = {
-  'pnpm-lock.yaml': 'pnpm',
-  'pnpm-workspace.yaml': 'pnpm',
-  'package-lock.json': 'npm',
-  'yarn.lock': 'yarn',
-  'bun.lock': 'bun',
-  'bun.lockb': 'bun',
-  'deno.lock': 'deno',
-};
+/** The order in a project that has several lock files. */
+const preferredInstallers = ['pnpm', 'npm', 'yarn'] as const;
 
 export function checkProgram(repository: Repository, program: Program): void {
   const { name, code } = program;
@@ -95,8 +89,10 @@ function checkInstalled(
         .find(
           (one) => repository.manifest(one).workspaces || isFile(join(one, 'pnpm-workspace.yaml')),
         ) ?? folder;
-    const installer =
-      Object.entries(installers).find(([file]) => isFile(join(home, file)))?.[1] ?? 'npm';
+    const used = Object.entries(LOCKS).flatMap(([file, name]) =>
+      isFile(join(home, file)) ? name : [],
+    );
+    const installer = preferredInstallers.find((one) => used.includes(one)) ?? used[0] ?? 'npm';
     const place = home === repository.root ? "the project's root" : repository.relative(home);
     const install = `Run \`${installer} install\` in ${place}.`;
     if (isSetup && repository.obstacles.some(({ remedy }) => remedy === install)) continue;

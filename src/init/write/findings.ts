@@ -1,8 +1,8 @@
 /** What `init` prints about a project. */
 
+import { quote } from 'shlex';
 import { getOrCreate } from '../../base/collections.ts';
 import { relative } from '../../base/paths.ts';
-import { shellWord } from '../../base/shell-word.ts';
 import { firstFew } from '../../report/format.ts';
 import { printableLines } from '../../report/printable.ts';
 import { type Draft, type DraftService, isLeftOut, usableName } from '../draft.ts';
@@ -100,7 +100,7 @@ function remedyFor(draft: Draft, service: DraftService): string {
   const until = isLeftOut(draft, service) ? 'The scenario runs without it. ' : '';
   const missing = /ENOENT.* '([^']*\.env[^/']*)'/.exec(problem)?.[1];
   const example = missing && templatesOf(missing)[0];
-  const word = (path: string): string => shellWord(relative(draft.project.root, path));
+  const word = (path: string): string => quote(relative(draft.project.root, path));
   if (example)
     return `${until}Create the file: cp ${word(example)} ${word(missing)} && ${ordeal} init`;
   const named = unset.find((name) => problem.includes(name));

@@ -1,6 +1,7 @@
 /** The steps of the generated workflow that install a project in a fresh checkout. */
 import { existsSync, readFileSync } from 'node:fs';
 import { parse } from 'jsonc-parser';
+import { lockFilesOf } from '../../base/lock-files.ts';
 import { dirname, join, relative, resolve } from '../../base/paths.ts';
 
 interface Installer {
@@ -93,26 +94,20 @@ function installerOf(folder: string): Installer | null {
         '--no-immutable',
       )
     : withFlags('npx --yes yarn@1 install', '--frozen-lockfile');
-  const all: [name: string, files: string[], Installer][] = [
-    ['npm', ['package-lock.json', 'npm-shrinkwrap.json'], withFlags('npm', 'ci', 'install')],
-    ['pnpm', ['pnpm-lock.yaml'], withFlags(pnpm, '--frozen-lockfile', '--no-frozen-lockfile')],
-    ['yarn', ['yarn.lock'], yarn],
-    [
-      'bun',
-      ['bun.lock', 'bun.lockb'],
-      { setup: 'oven-sh/setup-bun@v2', ...withFlags('bun install', '--frozen-lockfile') },
-    ],
-    [
-      'deno',
-      ['deno.lock'],
-      {
-        setup: 'denoland/setup-deno@v2',
-        ...withFlags('deno install --node-modules-dir=auto', '--frozen'),
-      },
-    ],
-  ];
-  const found = all.filter(([, files]) => files.some((file) => existsSync(join(folder, file))));
-  return (found.find(([name]) => name === declared) ?? found[0])?.[2] ?? null;
+  const all: Record<string, Installer> = {
+    npm: withFlags('npm', 'ci', 'install'),
+    pnpm: withFlags(pnpm, '--frozen-lockfile', '--no-frozen-lockfile'),
+    yarn,
+    bun: { setup: 'oven-sh/setup-bun@v2', ...withFlags('bun install', '--frozen-lockfile') },
+    deno: {
+      setup: 'denoland/setup-deno@v2',
+      ...withFlags('deno install --node-modules-dir=auto', '--frozen'),
+    },
+  };
+  const found = Object.entries(all).filter(([name]) =>
+    lockFilesOf(name).some((file) => existsSync(join(folder, file))),
+  );
+  return (found.find(([name]) => name === declared) ?? found[0])?.[1] ?? null;
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The syntax of `java.util.Properties`. */
+import { parseLines } from 'dot-properties';
 
 export interface Parsed {
   readonly name: string;
@@ -31,18 +32,9 @@ export function logicalLine(
 /** The name is empty if the line has only one word, which may be a stray part of a secret. */
 export function parseProperty(lines: readonly string[], at: number): Parsed {
   const { text, length } = logicalLine(lines, at);
-  const end = text.search(/(?<!\\)[\s=:]/);
-  const rest = end < 0 ? '' : text.slice(end).trim();
-  const name = rest === '' ? '' : unescaped(text.slice(0, end));
-  return { name, value: unescaped(rest.replace(/^[=:]/, '')).trim(), length };
+  const [name = '', value = ''] = parseLines(text)[0] ?? [];
+  return { name: /[\s=:]/.test(text.trim()) ? name.trim() : '', value: value.trim(), length };
 }
-
-const escapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
-
-const unescaped = (text: string): string =>
-  text.replace(/\\(?:u([0-9a-fA-F]{4})|(.))/g, (_, code: string | undefined, other: string) =>
-    code === undefined ? (escapes[other] ?? other) : String.fromCharCode(Number.parseInt(code, 16)),
-  );
 
 export interface FileSetting extends Omit<Parsed, 'length'> {
   /** Starts at 1. */

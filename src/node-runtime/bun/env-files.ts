@@ -1,6 +1,6 @@
 /** The `.env` files that Bun loads before a program starts. */
 import type { ModuleContext } from '../modules/context.ts';
-import { assignmentsIn } from '../process/env-files.ts';
+import { parseDotenv } from '../process/env-files.ts';
 
 type Variables = Record<string, string>;
 
@@ -12,7 +12,8 @@ export function loadEnvFiles({ module, process: { env } }: ModuleContext): void 
   const mode = /^(production|test)$/.exec(env.BUN_ENV ?? env.NODE_ENV ?? '')?.[0] ?? 'development';
   const local = mode === 'test' ? [] : ['.env.local'];
   const loaded = ['.env', `.env.${mode}`, ...local, `.env.${mode}.local`]
-    .flatMap((name) => (existsSync(name) ? assignmentsIn(readFileSync(name, 'utf8')) : []))
+    .filter((name) => existsSync(name))
+    .flatMap((name) => Object.entries(parseDotenv(readFileSync(name, 'utf8'))))
     .filter(([key]) => env[key] === undefined);
   // All files are read first, so a value may refer to a later line or file.
   Object.assign(env, Object.fromEntries(loaded));

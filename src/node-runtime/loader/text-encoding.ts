@@ -8,18 +8,21 @@ const invalid = '\udcff';
  * tolerate them in a comment.
  */
 export function decodeText(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  if (bytes.length > 0 && bytes.length % 2 === 0 && (isBigEndian || isLittleEndian)) {
-    const copy = Buffer.from(bytes);
-    return (isBigEndian ? copy.swap16() : copy).toString('utf16le').replace(/^\ufeff/, '');
-  }
+  const encoding = encodingOf(bytes);
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    return new TextDecoder().decode(bytes).replaceAll('\ufffd', invalid);
+    return new TextDecoder(encoding).decode(bytes).replaceAll('\ufffd', invalid);
   }
+}
+
+/** Libraries follow only a byte order mark. Without one, an ASCII character shows UTF-16. */
+function encodingOf(bytes: Uint8Array): string {
+  const [first, second] = bytes;
+  if (bytes.length % 2 === 1) return 'utf-8';
+  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
+  return 'utf-8';
 }
 
 export const isMisencoded = (text: string): boolean => /[\0\p{Cs}]/u.test(text);

@@ -1,22 +1,10 @@
 /** Variables from dotenv files. The runtimes' own `parseEnv` functions disagree on edge cases. */
+import { parse } from 'dotenv';
 import { absolutePath, isFile, readBytes } from '../loader/package-files.ts';
 import { checkEncoding, decodeText } from '../loader/text-encoding.ts';
 
-const assignment =
-  /^[ \t]*(?:export[ \t]+)?([\w.-]+)(?:[ \t]*=|:[ \t])[ \t]*(?:"((?:\\[\s\S]|[^"\\])*)"|'([^']*)'|`([^`]*)`|([^#\n]*))/gm;
-
-/** Names and values in the order of the text. References to variables are not expanded. */
-export function assignmentsIn(text: string): [name: string, value: string][] {
-  return [
-    ...text
-      .replace(/^\ufeff/, '')
-      .replace(/\r\n?/g, '\n')
-      .matchAll(assignment),
-  ].map(([, name = '', double, single, backtick, bare = '']) => {
-    const unescaped = double?.replaceAll('\\n', '\n').replaceAll('\\r', '\r');
-    return [name, unescaped ?? single ?? backtick ?? bare.trim()];
-  });
-}
+/** References to variables are not expanded. The usual parser is quadratic in blank lines. */
+export const parseDotenv = (text: string): Record<string, string> => parse(text, { fast: true });
 
 const nodeAssignment =
   /^[ \t]*(?:export +)?([^ \t\n#=][^\n=]*?)[ \t]*=[ \t]*(?:"([^"]*)"|'([^']*)'|`([^`]*)`|([^#\n]*))/gm;
@@ -39,7 +27,7 @@ export function readEnvFiles(files: readonly (string | URL)[]): Record<string, s
     files.map(absolutePath).flatMap((path) => {
       if (!isFile(path))
         throw new Error(`envFiles: ${path} is not a file. Create it, or remove it from the list.`);
-      const variables = assignmentsIn(decodeText(readBytes(path)));
+      const variables = Object.entries(parseDotenv(decodeText(readBytes(path))));
       for (const [name, value] of variables) checkEncoding(value, `envFiles: ${name} in ${path}`);
       return variables;
     }),

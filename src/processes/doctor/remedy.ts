@@ -1,6 +1,7 @@
 /** The remedy for a failed probe. `ordeal doctor` and the messages of runs all take it from here. */
 
 import { relative } from 'node:path';
+import { quote } from 'shlex';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { useContainer } from '../container/host.ts';
 import { layerFolder, untried } from '../layer-folder.ts';
@@ -23,8 +24,7 @@ export function containerFlags(engine: 'docker' | 'podman'): string {
   // The engine reads the profile outside the container, where only a relative path is the same.
   const near = relative('.', seccompProfile());
   const path = near.startsWith('..') ? seccompProfile() : near;
-  const quoted = /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
-  return containerWords(engine, quoted).join(' ');
+  return containerWords(engine, quote(path)).join(' ');
 }
 
 /** Each setting with the values that forbid user namespaces, and a value that allows them. */

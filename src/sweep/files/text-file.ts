@@ -1,21 +1,14 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { decodeText } from '../../node-runtime/loader/text-encoding.ts';
 
 export const mebibyte = 1024 * 1024;
 
 /**
- * Reads a file or a pipe as UTF-8 or, as Windows PowerShell writes it, UTF-16. Throws what the file
+ * Reads a file or a pipe as UTF-8 or UTF-16, without its byte order mark. Throws what the file
  * system throws, or a RangeError if there are more than `mostBytes`.
  */
 export function readTextFile(path: string, mostBytes: number): string {
-  const bytes = readAtMost(path, mostBytes);
-  const [first, second] = bytes;
-  if (bytes.length % 2 === 0) {
-    if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0))
-      return bytes.toString('utf16le');
-    if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0))
-      return bytes.swap16().toString('utf16le');
-  }
-  return bytes.toString('utf8');
+  return decodeText(readAtMost(path, mostBytes)).toWellFormed();
 }
 
 function readAtMost(path: string, mostBytes: number): Buffer {

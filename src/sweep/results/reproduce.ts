@@ -1,9 +1,9 @@
 import { sep } from 'node:path';
-import { shellWord } from '../../base/shell-word.ts';
+import { quote } from 'shlex';
 import { commandWords, runtime } from '../self.ts';
 
 /** Windows accepts forward slashes, which need no quotes in any of its shells. */
-const pastedWord = (word: string): string => shellWord(word.replaceAll(sep, '/'));
+const pastedWord = (word: string): string => quote(word.replaceAll(sep, '/'));
 
 /**
  * The command that runs a seed again, with its plan if that was kept; `scenario` and

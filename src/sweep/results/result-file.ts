@@ -81,7 +81,7 @@ export function readSweepResults(path: string): StoredSweep {
 function read<T>(path: string, of: string, mostBytes: number, convert: (json: unknown) => T): T {
   let json: { version?: unknown; ordealVersion?: unknown } | null = null;
   try {
-    json = JSON.parse(readTextFile(path, mostBytes).replace(/^\ufeff/, ''));
+    json = JSON.parse(readTextFile(path, mostBytes));
     return convert(json);
   } catch (error) {
     if (error instanceof NewerFormatError || error instanceof RangeError)

@@ -1,7 +1,7 @@
 /** Reports the files below a folder that are saved, added or removed. */
 
-import { type FSWatcher, fstatSync, lstatSync, readdirSync, watch } from 'node:fs';
-import { basename, join } from 'node:path';
+import { fstatSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { containerHost, exchangeFolder } from '../../processes/container/host.ts';
 import { receiveMessages } from '../../processes/container/messages.ts';
 
@@ -19,51 +19,31 @@ export const outputsOf = (flags: {
 ];
 
 /**
- * Returns a function that stops it. It watches folders, because an editor may replace a file, and
- * Node's recursive mode on Linux would then lose that file. `outputs` are absolute paths to ignore.
+ * Resolves, once it sees every edit, with a function that stops it. `outputs` are absolute paths to
+ * ignore.
  */
-export function watchEdits(
+export async function watchEdits(
   root: string,
   outputs: readonly string[],
   onEdit: (path: string) => void,
-): () => void {
+): Promise<() => void> {
   // File events may not cross a shared folder, so the host watches.
   if (containerHost)
     return receiveMessages(`${exchangeFolder}/edits`, (text) => onEdit(JSON.parse(text)));
-  const watchers = new Map<string, FSWatcher>();
-  const counts = (path: string): boolean =>
-    !ignored.test(basename(path)) && !outputs.includes(path);
-  const add = (folder: string): void => {
-    watchers.get(folder)?.close();
-    const watcher = watch(folder, (_, name) => name && notice(join(folder, name)));
-    watchers.set(
-      folder,
-      watcher.on('error', () => watcher.close()),
-    );
-    for (const entry of readdirSync(folder, { withFileTypes: true })) {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory() && counts(path)) ifPresent(() => add(path));
-    }
-  };
+  const { watch } = await import('chokidar');
+  // The command's own output may be redirected into a file of the project.
   const printed = [1, 2].map((descriptor) => fstatSync(descriptor));
-  const notice = (path: string): void => {
-    if (!counts(path)) return;
-    const found = ifPresent(() => lstatSync(path));
-    if (found?.isDirectory()) ifPresent(() => add(path));
+  const watcher = watch(root, {
+    ignored: (path) =>
+      resolve(path) !== root && (ignored.test(basename(path)) || outputs.includes(resolve(path))),
+    ignoreInitial: true,
+    ignorePermissionErrors: true,
+    followSymlinks: false,
+    alwaysStat: true,
+  }).on('all', (_, path, found) => {
     if (!printed.some(({ dev, ino }) => dev === found?.dev && ino === found.ino)) onEdit(path);
-  };
-  add(root);
-  return () => {
-    for (const watcher of watchers.values()) watcher.close();
-  };
-}
-
-/** A file can vanish at any moment, or belong to another user. */
-function ifPresent<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (/^(ENOENT|ENOTDIR|EACCES|EPERM)$/.test((error as { code: string }).code)) return undefined;
-    throw error;
-  }
+  });
+  watcher.on('error', (error) => process.stderr.write(`ordeal: --watch: ${error}\n`));
+  await new Promise<void>((ready) => watcher.once('ready', ready));
+  return () => void watcher.close();
 }

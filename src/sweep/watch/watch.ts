@@ -38,7 +38,7 @@ export async function watching(
 ): Promise<number> {
   const [edited, kept] = [new Set<string>(), new Set<WorkerProcess>()];
   let onEdit = (_: string): void => {};
-  const stop = watchEdits(
+  const stop = await watchEdits(
     process.cwd(),
     outputs.map((one) => resolve(one)),
     (path) => {

@@ -1,6 +1,6 @@
 /** The command and the `server.properties` of an Apache Kafka node, from a node's configuration. */
 
-import { shellWord } from '../../base/shell-word.ts';
+import { quote } from 'shlex';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { NewTopic } from '../../kafka/client/admin/admin.ts';
 import type { NodeConfig } from '../../kafka/config.ts';
@@ -73,7 +73,7 @@ const singleNode = [
 
 /** Archives the classes that a node loads, so that each start costs less. */
 function archiving(apache: ApacheKafka): Job {
-  const line = (words: string[]): string => `java ${words.slice(1).map(shellWord).join(' ')}`;
+  const line = (words: string[]): string => `java ${words.slice(1).map(quote).join(' ')}`;
   const node = [
     ...jvmOf(apache),
     '-XX:ArchiveClassesAtExit={{scratch}}/all.jsa',

@@ -1,7 +1,9 @@
 /** A compose service together with its Dockerfile. */
+
+import * as shlex from 'shlex';
 import { resolve } from '../../../base/paths.ts';
 import { type Image, readDockerfile } from '../../../formats/dockerfile.ts';
-import { type Env, quoted } from '../../../formats/shell.ts';
+import type { Env } from '../../../formats/shell.ts';
 import { fileEnvOf, type Service } from '../../compose/service.ts';
 import { type Repository, unique } from '../repository.ts';
 
@@ -82,7 +84,7 @@ const withEmpty = (env?: Record<string, string | null> | null): Env =>
 
 /** Operators stay, because an entry point may pass the command to a shell. */
 const shellText = (words?: readonly string[]): string | undefined =>
-  words?.map((word) => (/^(&&?|\|\|?|;)$/.test(word) ? word : quoted([word]))).join(' ');
+  words?.map((word) => (/^(&&?|\|\|?|;)$/.test(word) ? word : shlex.quote(word))).join(' ');
 
 const debuggerPort = 9229;
 

@@ -1,7 +1,9 @@
 /** Follows a shell command through scripts and wrappers to the programs that it starts. */
+
+import * as shlex from 'shlex';
 import { basename, join, relative, resolve } from '../../../base/paths.ts';
 import { anyOf } from '../../../base/patterns.ts';
-import { commandsIn, type Env, interpolate, quoted } from '../../../formats/shell.ts';
+import { commandsIn, type Env, interpolate } from '../../../formats/shell.ts';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
 import { type Fields, fields, type Repository, string } from '../repository.ts';
 import { envFileFor } from '../variables/env-file.ts';
@@ -144,7 +146,7 @@ function follow(words: readonly string[], shell: Shell): Launch[] {
   }
   if (/^(ba|a|z)?sh$/.test(name)) {
     const { values, rest } = splitOptions(args, /^-\w*c$/);
-    return followText(values(/c$/)[0] ?? quoted(rest), shell);
+    return followText(values(/c$/)[0] ?? shlex.join(rest), shell);
   }
   if (/^(concurrently|npm-run-all|run-[ps])$/.test(name))
     return args.flatMap((one) => followPart(one, name === 'concurrently', shell));
@@ -164,7 +166,7 @@ function follow(words: readonly string[], shell: Shell): Launch[] {
   if (/\.[cm]?[jt]s$/.test(first) || /^#!.*node/.test(text))
     return launch(sourceOf(cwd, first), args, shell);
   const started = followText(
-    text.replace(/"?\$@"?/g, () => quoted(args)),
+    text.replace(/"?\$@"?/g, () => shlex.join(args)),
     shell,
   );
   return started.length > 0 ? started : followWrapped(args, shell);
@@ -230,7 +232,7 @@ function followManager(name: string, args: readonly string[], shell: Shell): Lau
   if (/^(build|install|clean)\b/.test(script)) return [];
   if (Object.hasOwn(scripts, script))
     return followText(
-      `${string(scripts[`pre${script}`])}\n${string(scripts[script])} ${quoted(rest)}`,
+      `${string(scripts[`pre${script}`])}\n${string(scripts[script])} ${shlex.join(rest)}`,
       { ...shell, cwd },
     );
   return runner.test(name)
@@ -272,7 +274,7 @@ function followRunner(name: string, words: readonly string[], outer: Shell): Lau
       .map(([key, value]) => `${key}=${string(value)}`)
       .reduce(assign, shell);
     const exec = values(/^(-x|--exec)$/)[0] ?? (string(config.exec) || 'node');
-    const started = followText(`${exec} ${quoted(rest)}`, shell);
+    const started = followText(`${exec} ${shlex.join(rest)}`, shell);
     return started.length > 0 ? started : launch(mainOf(repository, cwd), [], shell);
   }
   const [file, ...args] = rest;

@@ -1,6 +1,7 @@
 /** The command-line tools whose migrations are programs. */
+
+import * as shlex from 'shlex';
 import { basename, join, relative } from '../../../base/paths.ts';
-import { quoted } from '../../../formats/shell.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
 import { foldersAbove } from '../../../node-runtime/runtimes/markers.ts';
 import type { Repository } from '../repository.ts';
@@ -84,7 +85,7 @@ export function usualMigrationCommand(repository: Repository, folder: string): s
   const tool = tools.find(({ migration }) => find(/\/migrations?\/[^/]+\.[cm]?[jt]s$/, migration));
   if (tool === undefined) return undefined;
   const config = tool.config && find(tool.config.path, tool.config.text);
-  return quoted([
+  return shlex.join([
     tool.package,
     tool.applies,
     ...(config ? [tool.config!.option, relative(folder, config)] : []),

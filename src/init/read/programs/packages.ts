@@ -1,9 +1,9 @@
 /** The programs of a package, checked without a compose file. */
 
+import * as shlex from 'shlex';
 import { basename, dirname, join } from '../../../base/paths.ts';
 import { anyOf } from '../../../base/patterns.ts';
 import { readDockerfile } from '../../../formats/dockerfile.ts';
-import { quoted } from '../../../formats/shell.ts';
 import { signs } from '../../signs.ts';
 import { fields, type Repository } from '../repository.ts';
 import { dependenciesOf, importsClient, listens, readCode } from './code.ts';
@@ -53,7 +53,7 @@ export function launchesIn(repository: Repository, folder: string): Launch[] {
 
   const image = readDockerfile(repository.text(join(folder, 'Dockerfile')));
   const run = (script: string): Launch[] =>
-    launchesOf(repository, folder, quoted(['npm', 'run', script]));
+    launchesOf(repository, folder, shlex.join(['npm', 'run', script]));
   const started =
     [
       launchesOf(repository, folder, `${image.entrypoint} ${image.command}`, image.env),

@@ -2,8 +2,8 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
+import { quote } from 'shlex';
 import { basename, dirname, join, relative } from '../../../base/paths.ts';
-import { shellWord } from '../../../base/shell-word.ts';
 import { commandsIn } from '../../../formats/shell.ts';
 import { attempt, isInside, type Repository, unique } from '../repository.ts';
 import type { Language, RealLaunch } from './language.ts';
@@ -84,7 +84,7 @@ function programOf(
   const parts = (hasSiblings ? entry.slice(0, -3) : dirname(entry)).split('/');
   const name = parts.findLast((part) => !/^(cmd|main|src|app)$/.test(part))!;
   const binary = binaryOf(repository, module, entry, posix.join(modulePath, target));
-  const command = `go build -o ${shellWord(binary ? relative(module, binary) : `bin/${name}`)} ./${target}`;
+  const command = `go build -o ${quote(binary ? relative(module, binary) : `bin/${name}`)} ./${target}`;
   return {
     entry,
     name,

@@ -1,7 +1,7 @@
 /** Python programs. Each runs with the nearest virtual environment, or else from the PATH. */
 
+import { quote } from 'shlex';
 import { basename, dirname, join, relative } from '../../../base/paths.ts';
-import { shellWord } from '../../../base/shell-word.ts';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
 import { findProgram } from '../../../processes/launch.ts';
 import { isInside, type Repository, unique } from '../repository.ts';
@@ -140,7 +140,7 @@ function launchOf(
     command: [program === undefined ? name : commandPath(cwd, program), ...args],
     build: {
       command: installed
-        ? command.replaceAll('.venv', () => shellWord(relative(home, join(installed, '../..'))))
+        ? command.replaceAll('.venv', () => quote(relative(home, join(installed, '../..'))))
         : command,
       folder: home,
       isDone: installed !== undefined || isOnPath,

@@ -3,15 +3,11 @@
 import { basename, dirname, join } from '../../../base/paths.ts';
 import { type Env, interpolate } from '../../../formats/shell.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
-import { assignmentsIn } from '../../../node-runtime/process/env-files.ts';
 
 const examples = ['example', 'sample', 'template', 'dist', 'defaults'];
 const composeAssignment =
   /^[ \t]*(?:export[ \t]+)?([\w.[\]-]+)[ \t]*[=:][ \t]*(?:"((?:\\[\s\S]|[^"\\])*)"|'((?:\\'|[^'])*)'|(.*))/gm;
 const escapes: Env = { n: '\n', r: '\r', t: '\t', $: '$$' };
-
-/** As the dotenv package and a scenario's `envFiles` do. */
-export const parseEnvFile = (text: string): Env => Object.fromEntries(assignmentsIn(text));
 
 /** As Compose does. A reference finds `outer` first, and then the lines above it. */
 export function parseComposeEnv(text: string, outer: Env = {}, hide = (env: Env): Env => env): Env {

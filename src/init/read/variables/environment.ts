@@ -1,9 +1,10 @@
 /** The variables that a project's files give a program. */
 import { basename, dirname, join } from '../../../base/paths.ts';
 import { type Env, interpolate } from '../../../formats/shell.ts';
+import { parseDotenv } from '../../../node-runtime/process/env-files.ts';
 import type { Program } from '../programs/programs.ts';
 import { isInside, type Repository, unique } from '../repository.ts';
-import { envFileFor, isExample, isPlaceholder, parseEnvFile, templatesOf } from './env-file.ts';
+import { envFileFor, isExample, isPlaceholder, templatesOf } from './env-file.ts';
 
 export interface Environment {
   /** A later file overrides an earlier one. */
@@ -29,7 +30,7 @@ const isBroken = (value: string): boolean =>
 export function environmentOf(repository: Repository, program: Program): Environment {
   const { container, cwd, entry, imageEnv } = program;
   const read = (files: readonly string[]): Env =>
-    Object.assign({}, ...files.map((file) => parseEnvFile(repository.text(file))));
+    Object.assign({}, ...files.map((file) => parseDotenv(repository.text(file))));
   const nearest = [...repository.upFrom(program.isSetup ? cwd : dirname(entry)), cwd]
     .filter((folder) => container === null || isInside(folder, cwd))
     .flatMap((folder) => envFileFor(join(folder, '.env')) ?? []);

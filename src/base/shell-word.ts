@@ -1,4 +1,0 @@
-/** Quotes text, if necessary, so that a POSIX shell reads it as one word. */
-export function shellWord(word: string): string {
-  return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
