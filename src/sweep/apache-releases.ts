@@ -1,7 +1,8 @@
 /** `--kafka 4.4.0`: gets the jars of a release through the user's Maven, once. */
 
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { addEntry } from '../node-runtime/loader/disk-cache.ts';
 import { cachePath } from '../processes/workspace.ts';
 import { printable } from '../report/printable.ts';
 import { UsageError } from './exit.ts';
@@ -32,12 +33,9 @@ export function fetchedRelease(given: string): string {
       `--kafka: mvn is not on the PATH, and the project has no mvnw: install Maven to get Apache Kafka ${version}, or give the folder of a distribution`,
     );
   writeSync(2, `Getting Apache Kafka ${version} with Maven, once…\n`);
-  let draft: string | undefined;
+  const artifacts = [`org.apache.kafka:kafka_2.13:${version}`, 'org.slf4j:slf4j-simple:1.7.36'];
   try {
-    mkdirSync(dirname(folder), { recursive: true });
-    draft = mkdtempSync(`${folder}-`);
-    const artifacts = [`org.apache.kafka:kafka_2.13:${version}`, 'org.slf4j:slf4j-simple:1.7.36'];
-    renameSync(fetchJars(maven, artifacts, draft), folder);
+    addEntry(folder, (aside) => fetchJars(maven, artifacts, aside));
   } catch (error) {
     const { message } = error as Error;
     // Another command may have been first.
@@ -45,8 +43,6 @@ export function fetchedRelease(given: string): string {
       throw new UsageError(
         `--kafka: Maven did not get Apache Kafka ${version} (${printable(message)}): ${remedyFor(message, version)}, or give the folder of a distribution`,
       );
-  } finally {
-    if (draft) rmSync(draft, { recursive: true, force: true });
   }
   return folder;
 }

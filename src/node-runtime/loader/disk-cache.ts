@@ -1,6 +1,7 @@
 /**
- * Keeps bytes that are expensive to compute on the real disk, between runs. A trial is the same
- * with and without the cache, so every failure to read or write it is ignored.
+ * Keeps what is expensive to compute on the real disk, between runs. Every cache publishes its
+ * entries through this file. An entry is made under another name and then renamed, so processes
+ * that share a cache never see half of one.
  */
 import { type Channel, channel } from 'node:diagnostics_channel';
 import fs from 'node:fs';
@@ -9,7 +10,17 @@ import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
 
-const { accessSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync, writeSync } = fs;
+const {
+  accessSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} = fs;
 const packages = join(createRequire(import.meta.url).resolve('acorn/package.json'), '../..');
 
 /** The path of an entry in `node_modules/.cache/ordeal`. Null if there is no `node_modules`. */
@@ -58,17 +69,48 @@ export function announceEntry(path: string, message: string): void {
   }
 }
 
+/** A trial is the same with and without these bytes, so a failure to write them is ignored. */
 export function writeCached(path: string, bytes: Uint8Array): void {
   try {
     const checksum = Buffer.alloc(4);
     checksum.writeUInt32BE(crc32c(bytes) >>> 0);
-    mkdirSync(dirname(path), { recursive: true });
-    // Workers write the same entry at the same time.
-    const temporary = `${path}.${process.pid}`;
-    writeFileSync(temporary, Buffer.concat([checksum, bytes]));
-    renameSync(temporary, path);
+    addFileEntry(path, Buffer.concat([checksum, bytes]));
     rmSync(`${path}.announced`, { force: true });
   } catch {
     // A read-only installation computes the bytes in each run.
+  }
+}
+
+export function addFileEntry(path: string, bytes: Uint8Array, mode = 0o666): void {
+  addEntry(path, (aside) => {
+    writeFileSync(join(aside, 'file'), bytes, { mode });
+    return join(aside, 'file');
+  });
+}
+
+/**
+ * `make` gets an empty folder, and returns the file or folder in it that becomes the entry. `remove`
+ * then deletes the rest. Throws what `make` or the file system throws.
+ */
+export function addEntry(
+  path: string,
+  make: (aside: string) => string,
+  remove = (aside: string): void => rmSync(aside, { recursive: true, force: true }),
+): void {
+  mkdirSync(dirname(path), { recursive: true });
+  const aside = mkdtempSync(`${path}.`);
+  try {
+    publishEntry(make(aside), path);
+  } finally {
+    remove(aside);
+  }
+}
+
+/** Replaces a file. A folder that another process has published meanwhile stays. */
+export function publishEntry(draft: string, path: string): void {
+  try {
+    renameSync(draft, path);
+  } catch (error) {
+    if (!existsSync(path)) throw error;
   }
 }

@@ -8,7 +8,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
-import { userCacheFolder } from '../../node-runtime/loader/disk-cache.ts';
+import { publishEntry, userCacheFolder } from '../../node-runtime/loader/disk-cache.ts';
 import type { Step } from './step.ts';
 
 const usualMostBytes = 2 ** 31;
@@ -80,7 +80,7 @@ export class SnapshotCache {
   add(draft: string, name: string): string | null {
     return attempt(() => {
       const path = join(this.folder!, `${name}.${checksumOf(draft)}`);
-      fs.renameSync(draft, path);
+      publishEntry(draft, path);
       verified.set(path, stateOf(path));
       this.#evict(this.folder!);
       return path;

@@ -1,8 +1,9 @@
 /** Runs a job once under the supervisor, so its result is the same whenever it is made again. */
 
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { addEntry } from '../../node-runtime/loader/disk-cache.ts';
 import { scratchPath } from '../../services/commands/fields.ts';
 import type { Job } from '../../services/commands/runner.ts';
 import { imageOf } from '../images/opened.ts';
@@ -35,19 +36,9 @@ export function cachedOutput(job: Job, inputs: readonly string[]): string | null
   const parent = job.image ? dirname(imageOf(job)!.root) : cachePath('');
   const path = join(parent, family, hashOf(versions));
   if (fs.existsSync(path)) return path;
-  // A process id can recur in another container, or after a kill.
-  const draft = `${path}.${randomUUID()}`;
   fs.writeSync(2, `${job.description}, once…\n`);
   try {
-    fs.mkdirSync(draft, { recursive: true });
-    for (const [name, text] of Object.entries(job.files))
-      fs.writeFileSync(join(draft, name), fill(text));
-    run(job, draft);
-    for (const name of Object.keys(job.files)) fs.rmSync(join(draft, name));
-    for (const name of fs.readdirSync(draft, { recursive: true, encoding: 'utf8' }))
-      fs.utimesSync(join(draft, name), wallMs / 1000, wallMs / 1000);
-    // Another worker may have been first.
-    if (!fs.existsSync(path)) fs.renameSync(draft, path);
+    addEntry(path, (aside) => outputOf(job, join(aside, 'output')));
     // Each build of a service would otherwise leave an archive.
     for (const name of fs.readdirSync(dirname(path)))
       if (!name.startsWith(basename(path)))
@@ -55,8 +46,19 @@ export function cachedOutput(job: Job, inputs: readonly string[]): string | null
   } catch (error) {
     fs.writeSync(2, `That failed, so each trial takes longer: ${(error as Error).message}\n`);
   }
-  fs.rmSync(draft, { recursive: true, force: true });
   return fs.existsSync(path) ? path : null;
+}
+
+/** Returns `folder`, with only the files that the job has written. */
+function outputOf(job: Job, folder: string): string {
+  fs.mkdirSync(folder);
+  for (const [name, text] of Object.entries(job.files))
+    fs.writeFileSync(join(folder, name), fill(text));
+  run(job, folder);
+  for (const name of Object.keys(job.files)) fs.rmSync(join(folder, name));
+  for (const name of fs.readdirSync(folder, { recursive: true, encoding: 'utf8' }))
+    fs.utimesSync(join(folder, name), wallMs / 1000, wallMs / 1000);
+  return folder;
 }
 
 function run({ command, env = {}, mounts, image, seed, stopsAfterUs }: Job, folder: string): void {

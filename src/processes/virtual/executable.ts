@@ -1,9 +1,10 @@
 /** Finds the supervisor's program: the one in the package, or else one that it compiles once. */
 
 import { spawnSync } from 'node:child_process';
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { addFileEntry } from '../../node-runtime/loader/disk-cache.ts';
 import { findProgram } from '../launch.ts';
 import { cachePath, packageFile } from '../package-paths.ts';
 import { architecture } from './architecture.ts';
@@ -44,10 +45,7 @@ function find(): string {
   if (fs.existsSync(path)) return path;
   if (isPacked) {
     // Some package managers drop the permission to execute.
-    fs.mkdirSync(dirname(path), { recursive: true });
-    const draft = `${path}.${randomUUID()}`;
-    fs.writeFileSync(draft, fs.readFileSync(packed), { mode: 0o755 });
-    fs.renameSync(draft, path);
+    addFileEntry(path, fs.readFileSync(packed), 0o755);
     return path;
   }
   const lack = `this package of Ordeal has no supervisor for ${own}`;

@@ -9,11 +9,13 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { hashOfText } from '../../base/digest.ts';
+import { addEntry } from '../../node-runtime/loader/disk-cache.ts';
 import { scratchPath } from '../../services/commands/fields.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import { asks, fileCallIn, reportsPaths } from '../disk/messages.ts';
 import type { InstanceFiles } from '../files/instance-files.ts';
 import { empty, isReadable, isWithin } from '../files/root.ts';
+import { removeTree } from '../images/store/tree.ts';
 import { findTool } from '../launch.ts';
 import { cachePath } from '../workspace.ts';
 import { supervisorPath } from './executable.ts';
@@ -121,28 +123,25 @@ export function storeEntry(
   inputs: readonly string[][],
   flags: readonly string[] = [],
 ): void {
-  let draft: string | undefined;
-  try {
-    fs.mkdirSync(dirname(entry), { recursive: true });
+  const make = (aside: string): string => {
     const old = fs
       .readdirSync(dirname(entry))
       .map((name) => join(dirname(entry), name))
+      .filter((one) => one !== aside)
       .sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs)
       .filter((one, at) => at >= mostEntries || one === entry);
-    draft = fs.mkdtempSync(`${entry}.`);
     // A worker that is copying an entry notices that it has moved, but not that a file is gone.
-    for (const [at, one] of old.entries()) fs.renameSync(one, join(draft, `old-${at}`));
-    fs.mkdirSync(join(draft, 'new'));
-    fs.writeFileSync(join(draft, 'new/inputs.json'), JSON.stringify(inputs));
-    if (copy(scratch, join(draft, 'new/scratch'), flags)) fs.renameSync(join(draft, 'new'), entry);
+    for (const [at, one] of old.entries()) fs.renameSync(one, join(aside, `old-${at}`));
+    const made = join(aside, 'new');
+    fs.mkdirSync(made);
+    fs.writeFileSync(join(made, 'inputs.json'), JSON.stringify(inputs));
+    if (!copy(scratch, join(made, 'scratch'), flags)) throw new Error('cp failed');
+    return made;
+  };
+  try {
+    // A server may leave folders that are read-only.
+    addEntry(entry, make, removeTree);
   } catch {
-    // The cache is read-only, or another worker was first.
+    // The cache is read-only or full, so the next trial prepares the server again.
   }
-  if (draft) removeAll(draft);
-}
-
-/** A server may leave folders that are read-only. */
-function removeAll(folder: string): void {
-  spawnSync(findTool('chmod') ?? 'chmod', ['-R', 'u+rwX', folder]);
-  fs.rmSync(folder, { recursive: true, force: true });
 }

@@ -7,7 +7,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { userCacheFolder } from '../../../node-runtime/loader/disk-cache.ts';
+import { publishEntry, userCacheFolder } from '../../../node-runtime/loader/disk-cache.ts';
 import { type Image, ImageError } from '../image.ts';
 import { type Description, hashOf } from './configuration.ts';
 import { isOpenAs, lock } from './locks.ts';
@@ -83,7 +83,7 @@ export function addImage(
   const stored: Stored = { version, id, settings, bytes, witness: witnessOf(made) };
   fs.writeFileSync(join(made, 'image.json'), JSON.stringify(stored));
   evict(cache, draft, most - bytes);
-  fs.renameSync(made, folder);
+  publishEntry(made, folder);
   return useImage(cache, id)!;
 }
 

@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { projectCache } from '../../../base/project-cache.ts';
+import { addFileEntry } from '../../../node-runtime/loader/disk-cache.ts';
 import { useContainer } from '../../container/host.ts';
 import { findProgram } from '../../launch.ts';
 import { type Image, ImageError, type ImageSettings } from '../image.ts';
@@ -93,8 +94,7 @@ function openArchive(path: string): Image {
         showProgress(`Unpacking ${path} into ${cache}`);
         flatten(path, found, draft, root);
       });
-    fs.writeFileSync(join(draft, 'note'), state + image.id);
-    fs.renameSync(join(draft, 'note'), note);
+    addFileEntry(note, Buffer.from(state + image.id));
     return image;
   };
   return useNoted() ?? withDraft(cache, (draft) => useNoted() ?? unpack(draft));
