@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { parse as parseJson } from 'jsonc-parser';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
+import { clearProjectCaches } from '../../src/base/project-cache.ts';
 import { draftOf } from '../../src/init/draft.ts';
 import { init, initCommand } from '../../src/init/init.ts';
 import { readProject } from '../../src/init/read/read-project.ts';
@@ -189,6 +190,7 @@ it('installs Ordeal globally unless a package around the project can install it'
     'npm install in a',
   ]);
   execFileSync('git', ['init', '-q', dirname(project)]);
+  clearProjectCaches();
   expect([...workflowFiles(project, []).values()][0]).not.toContain('--global');
 });
 

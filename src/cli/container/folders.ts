@@ -1,8 +1,10 @@
 /** Chooses the folders of the host that the container sees. */
 
-import { existsSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve, sep } from 'node:path';
+import { nativePath } from '../../base/paths.ts';
+import { projectRoot } from '../../node-runtime/project-root.ts';
 import { isFolder, upFrom } from '../../processes/files/root.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { packageRoot } from '../../sweep/self.ts';
@@ -38,10 +40,10 @@ export const outermost = (folders: readonly string[]): string[] =>
 
 const isPackages = (folder: string): boolean => folder.endsWith(`${sep}node_modules`);
 
-/** The repository or else the outermost package, and each node_modules that Node would search. */
-function projectAround(folder: string): string[] {
-  const above = upFrom(folder);
-  const has = (name: string) => (one: string) => existsSync(join(one, name));
-  const top = above.find(has('.git')) ?? above.findLast(has('package.json')) ?? folder;
-  return [top, ...above.map((one) => join(one, 'node_modules')).filter(isFolder)];
-}
+/** The project's root, and each node_modules that Node would search. */
+const projectAround = (folder: string): string[] => [
+  nativePath(projectRoot(folder)),
+  ...upFrom(folder)
+    .map((one) => join(one, 'node_modules'))
+    .filter(isFolder),
+];

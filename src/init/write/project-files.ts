@@ -2,6 +2,7 @@
 
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, nativePath, relative, resolve } from '../../base/paths.ts';
+import { gitRoot } from '../../node-runtime/project-root.ts';
 import { firstFileIn, foldersAbove } from '../../node-runtime/runtimes/markers.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { isElsewhere, packageRoot } from '../../sweep/self.ts';
@@ -18,10 +19,9 @@ export type StepsOf = (prefix: string) => string[];
 export const template = (path: string): string =>
   readFileSync(nativePath(join(packageRoot, 'templates', path)), 'utf8');
 
+/** The folder for `.github`. A project that Git ignores is no part of the repository around it. */
 export function repositoryOf(project: string): string {
-  const above = foldersAbove(resolve(project, 'package.json')).find((one) =>
-    existsSync(join(one, '.git')),
-  );
+  const above = gitRoot(resolve(project));
   return above === undefined || isIgnored(resolve(project)) ? resolve(project) : above;
 }
 

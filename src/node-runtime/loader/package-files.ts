@@ -6,6 +6,7 @@
  */
 
 import fs, { type Stats } from 'node:fs';
+import { homedir } from 'node:os';
 import { nativePath, portablePath } from '../../base/paths.ts';
 import { fileCache } from '../../base/project-cache.ts';
 
@@ -81,6 +82,15 @@ export function namesIn(directory: string): readonly string[] {
 /** The path without symbolic links, by which a module is known. */
 export function realPath(path: string): string {
   return getOrCreate(realPaths, path, () => portablePath(realpathSync(nativePath(path))));
+}
+
+/** Without links. Empty if the user has none. */
+export function homeFolder(): string {
+  try {
+    return realPath(homedir());
+  } catch {
+    return '';
+  }
 }
 
 /** A path that leads through a file, or may not be read, names nothing. */

@@ -17,6 +17,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { userCachePath } from '../../node-runtime/loader/disk-cache.ts';
 import { addressOf } from '../../node-runtime/modules/addresses.ts';
+import { projectRoot } from '../../node-runtime/project-root.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
 import { cwdOf, mapTexts, pathsOf } from '../launch.ts';
@@ -338,7 +339,7 @@ function homeOf(): string | undefined {
 }
 
 /**
- * The repository around `cwd`, or else its outermost package. It has each `../` of the settings.
+ * The root of the project around `cwd`, widened so that it has each `../` of the settings.
  * It is HOME only if `cwd` is, although HOME may have a repository or a package.json.
  */
 function projectOf(cwd: string, launches: readonly Launch[], home = '/'): string | undefined {
@@ -346,8 +347,7 @@ function projectOf(cwd: string, launches: readonly Launch[], home = '/'): string
   const folders = upFrom(cwd).filter(
     (one) => canBeCovered(one) && !(isBelowHome && isWithin(home, one)),
   );
-  const has = (name: string) => (folder: string) => existsSync(join(folder, name));
-  const top = folders.find(has('.git')) ?? folders.findLast(has('package.json')) ?? cwd;
+  const top = projectRoot(cwd, (one) => folders.includes(one));
   const outside = JSON.stringify(launches).match(/(\.\.\/)+/g) ?? [];
   const needed = [relative(cwd, top), ...outside].map((path) => resolve(cwd, path));
   const whole = folders.find((folder) => needed.every((path) => isWithin(path, folder)));

@@ -3,12 +3,13 @@
  * the root is also the upper layer, so it has all that the instance has written.
  */
 
-import { chmodSync, existsSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { addressOf } from '../../node-runtime/modules/addresses.ts';
+import { projectRoot } from '../../node-runtime/project-root.ts';
 import type { OwnMachine } from '../../services/machines/schema.ts';
 import { protectKernel } from '../files/host-protection.ts';
-import { empty, isWithin, Root, resolved, upFrom } from '../files/root.ts';
+import { empty, isWithin, Root, resolved } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';
 import { loopback } from '../ports.ts';
 import type { Workspace } from '../workspace.ts';
@@ -48,7 +49,7 @@ export class ImageFiles {
   /** Inside the root. */
   readonly cwd: string;
   readonly hostCwd: string;
-  /** The repository around `hostCwd`, which has the sources. */
+  /** The root of the project around `hostCwd`, which has the sources. */
   readonly project: string;
   /** By path inside, the source of an entry of `mounts`. The outer paths come first. */
   readonly sources: ReadonlyMap<string, string>;
@@ -57,7 +58,7 @@ export class ImageFiles {
     this.image = image;
     this.cwd = settings.workdir ?? '/';
     this.hostCwd = resolved(cwdOf(settings));
-    this.project = upFrom(this.hostCwd).find((one) => existsSync(`${one}/.git`)) ?? this.hostCwd;
+    this.project = projectRoot(this.hostCwd);
     const mounts = Object.entries(settings.mounts ?? {}).map(
       ([at, cwd]) => [this.#inside(at), resolved(cwdOf({ cwd }, this.hostCwd))] as const,
     );

@@ -11,7 +11,7 @@ import { posix } from 'node:path';
 import { portablePath } from '../../../base/paths.ts';
 import type { Disk } from '../../../host/disk.ts';
 import { isDirectory, isFile, namesIn, readBytes } from '../../loader/package-files.ts';
-import { isWithin, repositoryOf } from '../../process/project.ts';
+import { isWithin, projectRoot } from '../../project-root.ts';
 
 /** Holds an empty file for each project path that was removed, so that it stays removed. */
 const removals = '.ordeal-removed';
@@ -27,7 +27,7 @@ export class ProjectFiles {
   constructor(disk: Disk, root: string, packages: ReadonlySet<string>) {
     this.#disk = disk;
     this.#root = root;
-    this.#repository = repositoryOf(root);
+    this.#repository = projectRoot(root);
     this.#packages = packages;
   }
 
