@@ -248,6 +248,8 @@ function allowed(file: string, target: string): boolean {
 }
 
 function wingOf(file: string): string {
+  // Only a live node reads a data directory, and its upgrade needs the broker's own files.
+  if (file.startsWith('src/stored/data-directory/')) return 'live';
   const parts = file.split('/');
   return parts.length > 2 ? parts[1]! : '';
 }

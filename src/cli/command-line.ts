@@ -4,8 +4,8 @@
  */
 
 import { Command, CommanderError, Option } from 'commander';
-import { NewerFormatError } from '../base/format-version.ts';
 import { traceSorts } from '../harness/trace/record.ts';
+import { NewerFormatError } from '../stored/version.ts';
 import { packageVersion } from '../sweep/about.ts';
 import { exitCode, UsageError } from '../sweep/exit.ts';
 import { reporterNames } from '../sweep/results/reporter-names.ts';

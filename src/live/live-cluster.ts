@@ -13,9 +13,9 @@ import {
   transactionPartition,
 } from '../kafka-suite/faults/targets/group-roles.ts';
 import { realHost } from '../real/host.ts';
+import { storeNodes } from './cluster-file.ts';
 import { StateOfCluster } from './cluster-state.ts';
 import { type Condition, missing } from './condition.ts';
-import { storeNodes } from './data/cluster-file.ts';
 import type { FaultContext } from './faults/context.ts';
 import { Injections } from './injections.ts';
 import { Keeper } from './keeper.ts';

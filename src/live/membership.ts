@@ -7,7 +7,7 @@ import type { NodeId } from '../base/ids.ts';
 import type { Admin } from '../kafka/client/admin/admin.ts';
 import { planDrain, planJoin, type ReplicaPlacement } from '../kafka/client/admin/replica-plans.ts';
 import type { ClusterView } from '../kafka-suite/model/cluster-view.ts';
-import { mostSlot } from './data/cluster-file.ts';
+import { mostSlot } from './cluster-file.ts';
 import {
   brokerIds,
   type Layout,

@@ -1,3 +1,4 @@
+import { blobVersion } from '../stored/blob.ts';
 import {
   documentReporter,
   type Reporter,
@@ -6,9 +7,6 @@ import {
   type SweepEnd,
   type SweepStart,
 } from './reporter.ts';
-
-/** Version 3 added `start.identity`, `end.problems` and `mutedRuns`. */
-export const blobVersion = 3;
 
 /** All that reporters are told of a sweep, so that any of them can be told it later. */
 export interface Blob {

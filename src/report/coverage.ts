@@ -60,7 +60,7 @@ const plainTable = (title: string, rows: readonly Row[]): string =>
 
 const outcomes = ['affected', 'missed', 'skipped'] as const;
 
-/** `crash on controller: hit` and the like, a row for each kind and target. */
+/** `crash on controller: affected` and the like, a row for each kind and target. */
 function faultTable(title: string, rows: readonly Row[]): string {
   const byPair = new Map<string, Map<string, Row>>();
   for (const row of rows) {

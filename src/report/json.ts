@@ -1,3 +1,4 @@
+import { resultVersion } from '../stored/result.ts';
 import type { RunRecord, ViolationReport } from '../trial/run/result.ts';
 import { checkedOf } from './checked.ts';
 import { hasSuspicions } from './checked-note.ts';
@@ -5,9 +6,6 @@ import { outcomeOf, problemsOf } from './outcome.ts';
 import type { Reporter, Reproduce } from './reporter.ts';
 import { documentReporter } from './reporter.ts';
 import { evidenceLine, faultEffectInWords, targetInWords, violationInWords } from './text/words.ts';
-
-/** The format of `result.json`, `results.json` and the JSON reporter. */
-export const resultVersion = 3;
 
 /**
  * One JSON document, written at the end, as `docs/results.schema.json` has it: `runs`, with what to

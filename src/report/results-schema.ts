@@ -1,6 +1,6 @@
 /**
  * What `results.json` and the JSON reporter hold, for programs that read them. Published as JSON
- * Schema in `docs/results.schema.json`. Later versions add fields and take none away.
+ * Schema in `docs/results.schema.json`. A field is renamed or removed only with a new `formatVersion`.
  */
 import * as z from 'zod';
 import { toolchainSchema } from '../services/commands/toolchain.ts';

@@ -51,6 +51,62 @@ export const faultNameOf = (stored: string): string => faultNames.get(stored) ??
 
 export const propertyNameOf = (stored: string): string => propertyNames.get(stored) ?? stored;
 
+const anyName = new RegExp(
+  `(?<![\\w-])(${[...faultNames.keys(), ...propertyNames.keys()].join('|')})(?![\\w-])`,
+  'g',
+);
+
+/** Converts each name in a text that Ordeal has composed, such as `lost-answer on who asked`. */
+export const namesIn = (stored: string): string =>
+  stored.replace(anyName, (name) => propertyNameOf(faultNameOf(name)));
+
+/** Fields and values of scenarios, faults and checks. Programs had them, and no stored file. */
+const programNames = new Map([
+  ['judge', 'checks'],
+  ['drawn', 'random'],
+  ['whole', 'healthy'],
+  ['isWhole', 'isHealthy'],
+  ['seen', 'event'],
+  ['answers', 'responses'],
+  ['error-answer', 'error-response'],
+  ['cut', 'disconnect'],
+  ['pledge', 'appliesWhen'],
+  ['statements', 'onResponse'],
+  ['demands', 'onRequest'],
+  ['receipts', 'onReceive'],
+  ['strike', 'inject'],
+  ['draw', 'generate'],
+  ['words', 'messages'],
+  ['does', 'description'],
+  ['notDrawn', 'notGenerated'],
+]);
+
+const upgradeStep = (old: string, name: string): string => `write "${name}" in place of "${old}"`;
+
+/** Adds the upgrade step to an error that rejects an old name. */
+export function withUpgradeStep(problem: string): string {
+  const rejected = /(?:, not |keys?: |^|: )"([\w -]+)"(?=$|[,;]| is not| matches nothing)/.exec(
+    problem,
+  );
+  const old = rejected?.[1] ?? '';
+  const name = programNames.get(old) ?? faultNames.get(old) ?? propertyNames.get(old);
+  return name === undefined ? problem : `${problem} (since 0.11.0, ${upgradeStep(old, name)})`;
+}
+
+const oldMembers = {
+  'a property': ['pledge'],
+  'an invariant': ['statements', 'demands', 'receipts'],
+  'a fault kind': ['strike', 'draw', 'words', 'does', 'seen', 'notDrawn'],
+};
+
+/** Throws a TypeError for an old member, which would otherwise be ignored. */
+export function refuseOldMembers(given: object, of: keyof typeof oldMembers): void {
+  const old = oldMembers[of].find((name) => name in given);
+  if (old === undefined) return;
+  const name = old === 'seen' ? 'story' : programNames.get(old)!;
+  throw new TypeError(`${of} has no member "${old}" since 0.11.0: ${upgradeStep(old, name)}`);
+}
+
 const labels = new Map([...faultNames].map(([old, name]) => [name, old]));
 
 /** The spelling of a fault's kind or target in digests. */

@@ -38,7 +38,7 @@ describe('a bug of the billing example', () => {
   const shapes = new Map();
 
   it.each([
-    ['commit-first', 'flow-at-least-once', [crash('commit', 2)], rejoins],
+    ['commit-first', 'flow-at-least-once', [crash('offset-commit', 2)], rejoins],
     ['no-outbox', 'flow-at-least-once', [crash('fetch', 3)], rejoins],
     ['swallowed-error', 'flow-at-least-once', [leaderDown]],
     [

@@ -10,10 +10,10 @@ import { offsetFetchApi } from '../../src/kafka/protocol/apis/09-offset-fetch.ts
 import { describeConfigsApi } from '../../src/kafka/protocol/apis/32-describe-configs.ts';
 import { describeProducersApi } from '../../src/kafka/protocol/apis/61-describe-producers.ts';
 import { listTransactionsApi } from '../../src/kafka/protocol/apis/66-list-transactions.ts';
-import { upgradeDirectory } from '../../src/live/data/upgrade.ts';
 import { nodeConfig } from '../../src/live/layout.ts';
 import type { Machine } from '../../src/sim/machine.ts';
 import type { World } from '../../src/sim/world.ts';
+import { upgradeDirectory } from '../../src/stored/data-directory/upgrade.ts';
 import type { TestCluster } from '../kafka/broker/cluster.ts';
 import { Files } from '../kafka/broker/damage.ts';
 import { boot, plainWorld } from '../sim/support.ts';

@@ -6,8 +6,8 @@ import type { NodeId } from '../../src/base/ids.ts';
 import type { Disk } from '../../src/host/disk.ts';
 import { kafkaNode } from '../../src/kafka/broker/node.ts';
 import type { NodeConfig } from '../../src/kafka/config.ts';
-import { afterUpgrade } from '../../src/live/data/upgrade.ts';
 import { wallEpochMs } from '../../src/sim/clock.ts';
+import { afterUpgrade } from '../../src/stored/data-directory/upgrade.ts';
 import { TestCluster } from '../kafka/broker/cluster.ts';
 
 export interface Released {

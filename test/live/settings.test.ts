@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { restartCommand, type ServeFlags } from '../../src/cli/serve/flags.ts';
 import { prepare } from '../../src/cli/serve/prepare.ts';
 import { isBeyondLoopback } from '../../src/live/addresses.ts';
-import { withIds } from '../../src/live/data/cluster-file.ts';
+import { withIds } from '../../src/live/cluster-file.ts';
 import { clientAddress, type Layout, nodeConfig, openListeners } from '../../src/live/layout.ts';
 import { freePorts } from '../../src/live/ports.ts';
 import { chooseIds, configure } from '../../src/live/settings/configure.ts';

@@ -60,7 +60,7 @@ it("replays 0.9.0's plan in which a power loss removes a file whose directory wa
   const words = ['replay', 'scenarios/unsynced-directory.mjs', '--seed', '1', '--plan', plan];
   const { status, stdout, stderr } = upgraded('6bb45ef1').ordeal(words);
   expect([status, stdout], stderr).toEqual([1, expect.stringMatching(/order-\d+ never reached/)]);
-  expect(stdout).toMatch(/directory-not-synced.*set fileSystem: 'ext4'/);
+  expect(stdout).toMatch(/directory-not-synced.*With fileSystem: 'posix'/);
 });
 
 it("passes the seed of that plan on today's disk", () => {

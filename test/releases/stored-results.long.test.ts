@@ -90,8 +90,7 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
       const { code } = await captured('shrink', failed, '--runs', '1', '-j', '1');
       expect(code).toBe(0);
       expect(json(`${failed}/plan.min.json`)).toMatchObject({
-        // A plan that names its release gains `disksOf`.
-        version: json(`${failed}/plan.json`).ordealVersion ? 5 : 3,
+        version: 6,
         ordealVersion: manifest.version,
         faults: [{ kind: 'crash' }],
       });

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DisksUnderFault } from '../../src/harness/faults/controls/disks.ts';
 import type { Disk } from '../../src/host/disk.ts';
-import { addMachineWithDisk } from '../../src/services/machines/file-system.ts';
 import { boot, elapse, plainWorld } from './support.ts';
 
 const block = 4096;
@@ -105,12 +104,4 @@ describe('a full disk of a simulated process', () => {
     }
     expect(outcomes).toEqual(new Set(['true 0', 'false 3']));
   });
-});
-
-it.each([
-  [undefined, 'others'],
-  ['0.9.0', 'none'],
-])("gives a service's freed blocks, in a plan with the disks of %s, to %s", (disksOf, reuse) => {
-  const trial = { world: plainWorld(), plan: { disksOf }, scenario: {} };
-  expect(addMachineWithDisk(trial, 'a', false).disk.faults.reuse).toBe(reuse);
 });

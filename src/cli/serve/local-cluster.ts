@@ -14,10 +14,10 @@ import {
   type WantedIdentity,
   withIds,
   writeClusterFile,
-} from '../../live/data/cluster-file.ts';
-import { formatFileName } from '../../live/data/format.ts';
+} from '../../live/cluster-file.ts';
 import { type Layout, machineOf, nodeIds, openListeners } from '../../live/layout.ts';
 import { bindProblem, bindProblemText } from '../../live/ports.ts';
+import { formatFileName } from '../../stored/data-directory/format.ts';
 import { UsageError } from '../../sweep/exit.ts';
 
 export interface LocalCluster extends Layout {

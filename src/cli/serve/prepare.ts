@@ -6,7 +6,7 @@ import { readSettingsFile } from '../../audit/files/read.ts';
 import type { NodeId } from '../../base/ids.ts';
 import { identityFileName } from '../../kafka/broker/lifecycle/identity.ts';
 import { allInterfaces, isHost } from '../../live/addresses.ts';
-import { withIds } from '../../live/data/cluster-file.ts';
+import { withIds } from '../../live/cluster-file.ts';
 import { nodeIds, openListeners } from '../../live/layout.ts';
 import { withNodeSecret } from '../../live/security/node-secret.ts';
 import { chooseIds, configure } from '../../live/settings/configure.ts';

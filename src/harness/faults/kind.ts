@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import type { RandomStream } from '../../host/random.ts';
 import type { Machine } from '../../sim/machine.ts';
+import { refuseOldMembers } from '../../stored/names.ts';
 import type { BaseFaultContext } from './context.ts';
 import type { BaseFault, baseFields } from './fields.ts';
 import type { Harm } from './harm.ts';
@@ -128,6 +129,7 @@ export function baseKind<
   Fault = FaultOf<Name, F>,
   Context = BaseFaultContext,
 >(kind: KindInput<Name, F, NoInfer<Fault>, NoInfer<Context>>): Kind<Name, F, Fault, Context> {
+  refuseOldMembers(kind, 'a fault kind');
   const { description = kind.name, generate = () => ({}), inject, messages = {} } = kind;
   if (typeof inject !== 'function')
     throw new TypeError(`fault kind "${kind.name}": inject must be a function`);

@@ -1,5 +1,6 @@
 /** Errors in a scenario or plan. */
 import type * as z from 'zod';
+import { withUpgradeStep } from '../../stored/names.ts';
 
 /** An invalid scenario or plan. The message names each invalid field. */
 export class InvalidInputError extends Error {
@@ -15,7 +16,7 @@ export function explain(error: Pick<z.ZodError, 'issues'>, input: unknown): stri
         input,
       );
       const told = given === undefined || typeof given === 'object' ? '' : `, not ${shown(given)}`;
-      return `${issueInWords(issue)}${told}`;
+      return withUpgradeStep(`${issueInWords(issue)}${told}`);
     })
     .join('; ');
 }

@@ -1,10 +1,10 @@
 /** A plan is everything that a seed generates, as plain data that is saved, edited and shrunk. */
 import * as z from 'zod';
 import { fieldLocator, parseEditedJson } from '../../base/edited-json.ts';
-import { readFormatVersion } from '../../base/format-version.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { PointSetting } from '../../sim/points.ts';
 import { planVersion, upgradedPlan } from '../../stored/plan.ts';
+import { readFormatVersion } from '../../stored/version.ts';
 import type { BaseFault } from '../faults/fields.ts';
 import { explain, InvalidInputError } from './input-error.ts';
 import type { BaseScenario } from './scenario.ts';
@@ -30,8 +30,6 @@ export interface BasePlan extends z.output<z.ZodObject<typeof planFields>> {
   limp?: string[] | undefined;
   /** Delay points that are active during chaos. */
   points?: BasePoint[] | undefined;
-  /** The release whose disks the plan runs on, unless it or its scenario sets `fileSystem`. */
-  disksOf?: '0.8.0' | '0.9.0' | undefined;
 }
 
 export interface BasePoint {
@@ -90,8 +88,7 @@ export function readPlanJson(
       digest,
       ...plan
     } = parsed.data as unknown as BasePlan & Recorded & { version?: number };
-    const disksOf = 'disksOf' in schema.shape ? oldDisksOf(plan, ordealVersion) : undefined;
-    return { plan: disksOf ? { ...plan, disksOf } : plan, recorded: { ordealVersion, digest } };
+    return { plan, recorded: { ordealVersion, digest } };
   }
   const { issues } = parsed.error;
   const problems = issues.slice(0, mostProblems).map((issue) => {
@@ -100,12 +97,6 @@ export function readPlanJson(
   });
   if (issues.length > mostProblems) problems.push(`and ${issues.length - mostProblems} more`);
   throw new InvalidInputError(`plan ${source}: ${problems.join('; ')}`);
-}
-
-/** Disks follow ext4 since 0.10.0. Any fault counts, because a custom kind can cut the power. */
-function oldDisksOf({ faults }: BasePlan, ordealVersion = ''): BasePlan['disksOf'] {
-  if (faults.length === 0 || !/^0\.\d\./.test(ordealVersion)) return undefined;
-  return ordealVersion.startsWith('0.9.') ? '0.9.0' : '0.8.0';
 }
 
 /** Reads the text of a saved or hand-edited plan. Errors name each wrong field and its line. */

@@ -6,12 +6,13 @@
 import * as z from 'zod';
 import { diskErrorCodes } from '../../host/disk.ts';
 import { diskCalls, eventKindNames, processChanges, type TraceEntry } from '../../sim/trace.ts';
+import { traceVersion } from '../../stored/trace.ts';
 
-export const traceVersion = 1;
+export { traceVersion };
 
 export const traceHeaderSchema = z.strictObject({
   is: z.literal('trace'),
-  version: z.literal(traceVersion),
+  version: z.int().min(1).max(traceVersion),
   scenario: z.string(),
   seed: z.string(),
 });

@@ -5,6 +5,7 @@ import type { EventHandlers, Subscriber } from '../../harness/check/channel.ts';
 import type { Check } from '../../harness/check/check.ts';
 import type { NodeSettings } from '../../kafka/config.ts';
 import type { KafkaPoint } from '../../kafka/points.ts';
+import { refuseOldMembers } from '../../stored/names.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { ClusterModel } from '../model/cluster-model.ts';
 import type { KafkaEvents } from '../model/events.ts';
@@ -119,6 +120,7 @@ export const checker =
 type Handler = (event: never) => void;
 
 function subscriberOf(one: Invariant): Subscriber<KafkaEvents> {
+  refuseOldMembers(one, 'an invariant');
   const byStep: Readonly<Record<string, object | undefined>> = {
     response: one.onResponse,
     request: one.onRequest,

@@ -1,6 +1,8 @@
 /** A property of Kafka applies only where the configuration gives its guarantee. */
+
 import type { About, BaseProperty } from '../../harness/check/property.ts';
 import type { MarkName } from '../../kafka/marks.ts';
+import { refuseOldMembers } from '../../stored/names.ts';
 import type { Applicability } from '../config/guarantees.ts';
 
 /** What a violation is about. Reports build its story around these. */
@@ -34,6 +36,7 @@ export type PropertyDefinition<Case extends About, Name extends string> = Omit<
 export function property<const Name extends string, Case extends About>(
   definition: PropertyDefinition<Case, Name>,
 ): Property<Case, Name> {
+  refuseOldMembers(definition, 'a property');
   return { risk: 'a trial runs', appliesWhen: 'always', ...definition };
 }
 

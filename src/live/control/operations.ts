@@ -6,7 +6,7 @@
 
 import * as z from 'zod';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
-import { planVersion } from '../../stored/plan.ts';
+import { planVersion, upgradedPlan } from '../../stored/plan.ts';
 import { brokerName, conditionSchema } from '../condition.ts';
 import { liveFaultSchema, simulationOnly } from '../faults/registry.ts';
 import { reportSchema } from '../injections.ts';
@@ -92,10 +92,16 @@ export const operations = {
     method: 'POST',
     path: '/plans',
     does: "Schedules the faults of a plan, such as one saved from a trial. Each is injected `atMs` from now, or when its trigger fires. The plan's workload is ignored",
-    input: z.looseObject({
-      version: z.int().max(planVersion, 'this plan has a newer format: upgrade Ordeal').optional(),
-      faults: z.array(liveFaultSchema).min(1).max(10_000),
-    }),
+    input: z.preprocess(
+      upgradedPlan,
+      z.looseObject({
+        version: z
+          .int()
+          .max(planVersion, 'this plan has a newer format: upgrade Ordeal')
+          .optional(),
+        faults: z.array(liveFaultSchema).min(1).max(10_000),
+      }),
+    ),
     output: reports,
     run: ({ faults }, cluster) => cluster.injections.play(faults),
   }),

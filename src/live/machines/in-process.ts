@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../base/ids.ts';
 import type { Program } from '../../host/host.ts';
 import { RealMachine } from '../../real/machine.ts';
-import { afterUpgrade } from '../data/upgrade.ts';
+import { afterUpgrade } from '../../stored/data-directory/upgrade.ts';
 import { type Layout, machineOf, nodeConfig } from '../layout.ts';
 import { NodeMeter, type NodeSample } from '../metrics/node-meter.ts';
 import { Disturbances } from '../node/disturbances.ts';

@@ -3,7 +3,7 @@
 import type { NodeId, Uuid } from '../../base/ids.ts';
 import type { ListenerConfig } from '../../kafka/listeners.ts';
 import { addressText, isBeyondLoopback, loopback } from '../addresses.ts';
-import type { ClusterFile } from '../data/cluster-file.ts';
+import type { ClusterFile } from '../cluster-file.ts';
 import { foundingIds, type Layout, listenersOf, openListeners } from '../layout.ts';
 import { authenticates, readSecurity, type SecuritySettings } from '../security/settings.ts';
 import { type GivenSettings, SettingError } from './given.ts';

@@ -14,7 +14,7 @@ import {
   readClusterFile,
   withIds,
   writeClusterFile,
-} from '../data/cluster-file.ts';
+} from '../cluster-file.ts';
 import { type Layout, localNodes, machineOf, nodeIds, openListeners } from '../layout.ts';
 import { bindProblem, bindProblemText, freePorts } from '../ports.ts';
 import { withNodeSecret } from '../security/node-secret.ts';

@@ -54,13 +54,13 @@ export async function startOwnMachines(
   const started: Instance[] = [];
   let [waitedUs, isFirst] = [0 as Micros, true];
   for (const service of startOrderOf(scenario).filter((one) => own.has(one))) {
-    const { setUp, command, dependsOn = [] } = scenario.machines[service]!;
+    const { setUp, dependsOn = [] } = scenario.machines[service]!;
     const awaited = started.filter((one) => dependsOn.includes(one.service));
     await awaitStarted(trial, awaited);
     if (!setUp && (isFirst || awaited.length > 0)) waitedUs += await awaitSnapshotTime(trial);
     isFirst &&= setUp === true;
     for (const [index, name] of own.get(service)!.entries()) {
-      const machine = addMachineWithDisk(trial, name, command !== undefined);
+      const machine = addMachineWithDisk(trial, name);
       const instance = new Instance({ trial, services, surroundings, service, machine });
       await instance.start(index + 1);
       if (setUp) await awaitSetUp(trial, services.context, name);

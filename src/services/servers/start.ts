@@ -18,10 +18,7 @@ export async function startServer(
   defaultEnv: Readonly<Record<string, string>>,
 ): Promise<RunningDependency> {
   const { name, context } = own;
-  const [machine, settings] = [
-    addMachineWithDisk(trial, name, true),
-    trial.scenario.machines[name]!,
-  ];
+  const [machine, settings] = [addMachineWithDisk(trial, name), trial.scenario.machines[name]!];
   const { processes } = trial.history;
   const { program, settle, ...command } = await trial.commands!.add({
     machine,

@@ -1,12 +1,13 @@
 /** `explore.json`: the result of an exploration, or of one of its shards. */
 import * as z from 'zod';
 import { parseEditedJson } from '../../base/edited-json.ts';
-import { readFormatVersion } from '../../base/format-version.ts';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
 import type { ExplorationReport } from '../../report/exploration.ts';
 import { type Column, columns, keyOfRow } from '../../services/explore/experiments.ts';
 import { pointSchema } from '../../services/explore/point.ts';
 import { outcomes, type Row, worseOf } from '../../services/explore/table.ts';
+import { propertyNameOf } from '../../stored/names.ts';
+import { readFormatVersion } from '../../stored/version.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import type { Shard } from '../seeds.ts';
@@ -28,7 +29,13 @@ const schema = z.object({
   complete: z.boolean().optional(),
   shard: z.object({ index: z.int().min(1), count: z.int().min(1).max(100_000) }),
   ...{ trials: z.int(), pairs: z.int(), problems: z.array(z.string()) },
-  failures: z.array(z.object({ property: z.string(), faults: z.string(), reproduce: z.string() })),
+  failures: z.array(
+    z.object({
+      property: z.string().transform(propertyNameOf),
+      faults: z.string(),
+      reproduce: z.string(),
+    }),
+  ),
   rows: z.array(
     z.object({
       service: z.string(),

@@ -1,11 +1,11 @@
 /** Corpora on disk: a folder with a file for each scenario, a plan in each of its lines. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { readPlanText } from '../../harness/scenario/plan.ts';
 import { planVersion } from '../../stored/plan.ts';
+import { NewerFormatError, readFormatVersion } from '../../stored/version.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';

@@ -2,9 +2,10 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import { type Blob, blobVersion } from '../../report/blob.ts';
+import type { Blob } from '../../report/blob.ts';
 import { runKey } from '../../report/reporter.ts';
+import { blobVersion, upgradedBlob } from '../../stored/blob.ts';
+import { NewerFormatError, readFormatVersion } from '../../stored/version.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited, readStart } from '../files/read-limited.ts';
@@ -60,8 +61,9 @@ export function readBlobs(folder: string): { blobs: BlobFile[]; unreadable: stri
     try {
       const stored: unknown = JSON.parse(readLimited(file, mostMiB).trimStart());
       readFormatVersion(stored, file, blobVersion);
-      blobSchema.parse(stored);
-      blobs.push({ file, blob: upgraded(stored as Blob) });
+      const blob = upgradedBlob(stored, runKey);
+      blobSchema.parse(blob);
+      blobs.push({ file, blob: blob as Blob });
     } catch (error) {
       if (error instanceof NewerFormatError) throw error;
       unreadable.push(`${file} is unreadable: ${problemOf(error).slice(0, 300)}`);
@@ -84,17 +86,4 @@ function filesBelow(folder: string): string[] {
 function mayBeBlob(file: string): boolean {
   const start = readStart(file).replace(/\s/g, '');
   return start.startsWith(marker) || marker.startsWith(start);
-}
-
-/** Version 2 only counts muted trials. They are known if a scenario has no other failure. */
-function upgraded(blob: Blob): Blob {
-  if (blob.version > 2) return blob;
-  const { records, failures } = blob.end;
-  const unmuted = new Set(failures.flatMap((one) => (one.status === 'muted' ? [] : one.scenario)));
-  const withRuns = failures.map((one) => {
-    if (unmuted.has(one.scenario)) return one;
-    const failed = records.filter((run) => run.scenario === one.scenario && run.verdict === 'fail');
-    return { ...one, mutedRuns: failed.map(runKey) };
-  });
-  return { ...blob, end: { ...blob.end, failures: withRuns } };
 }

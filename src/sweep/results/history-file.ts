@@ -1,4 +1,4 @@
-import { readFormatVersion } from '../../base/format-version.ts';
+import { readFormatVersion } from '../../stored/version.ts';
 
 /** The format of `history.jsonl.gz`. Formats 1 and 2 have the same lines, but no header line. */
 export const historyVersion = 3;

@@ -4,7 +4,6 @@
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { NewerFormatError } from '../../base/format-version.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { printable } from '../../report/printable.ts';
 import { evidenceLine, faultInWords, violationInWords } from '../../report/text/words.ts';
@@ -14,6 +13,7 @@ import {
   someOf,
   type Toolchain,
 } from '../../services/commands/toolchain.ts';
+import { NewerFormatError } from '../../stored/version.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';

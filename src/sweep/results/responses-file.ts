@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
-import { readFormatVersion } from '../../base/format-version.ts';
 import type { ServerRunner } from '../../services/lock-step/real-server.ts';
+import { readFormatVersion } from '../../stored/version.ts';
 import type { Redact } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';

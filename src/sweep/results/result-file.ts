@@ -4,12 +4,13 @@
  */
 
 import * as z from 'zod';
-import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import { resultVersion, withTexts } from '../../report/json.ts';
+import { withTexts } from '../../report/json.ts';
 import { givenProblems } from '../../report/outcome.ts';
 import { printable } from '../../report/printable.ts';
 import type { SweepEnd, SweepProblem } from '../../report/reporter.ts';
 import { checkedSchema } from '../../report/results-schema.ts';
+import { resultVersion, upgradedRecord, upgradedSweep } from '../../stored/result.ts';
+import { NewerFormatError, readFormatVersion } from '../../stored/version.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
@@ -41,8 +42,9 @@ export type StoredResult = z.output<typeof headerSchema> & { readonly record: Ru
 /** Throws a UsageError. */
 export function readResult(path: string): StoredResult {
   return read(path, 'trial', mostResultBytes, (json) => {
-    readFormatVersion(json, path, resultVersion);
-    return { ...headerSchema.parse(json), record: storedRecordOf(json) };
+    const isNewest = readFormatVersion(json, path, resultVersion) === resultVersion;
+    const record = storedRecordOf(isNewest ? json : upgradedRecord(json));
+    return { ...headerSchema.parse(json), record };
   });
 }
 
@@ -73,7 +75,9 @@ export function readSweepResults(path: string): StoredSweep {
     // Here `version` has always been the version of the package.
     const { formatVersion: version } = Object(json) as { formatVersion?: unknown };
     if (version !== undefined) readFormatVersion({ version }, path, resultVersion);
-    const { runs, ...sweep } = sweepSchema.parse(json);
+    const { runs, ...sweep } = sweepSchema.parse(
+      version === resultVersion ? json : upgradedSweep(json),
+    );
     return { ...sweep, records: runs.map(storedRecordOf) };
   });
 }

@@ -1,5 +1,5 @@
 /**
- * Converts a stored run of any format to a RunRecord. Format 1 has the effects of faults and the
+ * Validates a stored run, and fills in what earlier releases did not record. Format 1 has the
  * evidence of violations only as text, which the record then carries unchanged.
  */
 import * as z from 'zod';
@@ -8,13 +8,6 @@ import { needsStrict, propertyOf } from '../../trial/checks/registry.ts';
 import type { FaultReport } from '../../trial/run/result.ts';
 import { injectionsOf, type RunRecord, type ViolationReport } from '../../trial/run/result.ts';
 
-const firstFault = z.object({
-  kind: z.string(),
-  at: z.number(),
-  target: z.string(),
-  effect: z.string(),
-});
-
 const firstViolation = z.object({
   property: z.string(),
   message: z.string(),
@@ -22,7 +15,7 @@ const firstViolation = z.object({
   evidence: z.array(z.string()),
 });
 
-const fault = z.looseObject({ kind: z.string(), struck: z.array(z.unknown()) });
+const fault = z.looseObject({ kind: z.string(), affected: z.array(z.unknown()) });
 const violation = z.looseObject({ property: z.string(), about: z.looseObject({}) });
 
 const runSchema = z.looseObject({
@@ -36,16 +29,14 @@ const runSchema = z.looseObject({
   wallMs: z.number(),
   operations: z.looseObject({ acknowledged: z.number() }),
   points: z.record(z.string(), z.number()).default({}),
-  faults: z.array(z.union([fault, firstFault])),
+  faults: z.array(fault),
   violations: z.array(z.union([violation, firstViolation])),
 });
 
 /** Throws a ZodError for anything that is not a run. */
 export function storedRecordOf(json: unknown): RunRecord {
   const run = runSchema.parse(json);
-  const faults = run.faults.map((one, id) =>
-    'struck' in one ? (one as unknown as FaultReport) : faultOf(one, id),
-  );
+  const faults = run.faults as unknown as FaultReport[];
   const violations = run.violations.map((one) => ('about' in one ? one : violationOf(one)));
   // Every trial of a release without `notChecked` was strict.
   const wasStrict =
@@ -53,28 +44,12 @@ export function storedRecordOf(json: unknown): RunRecord {
     run.verdict === 'fail' &&
     violations.some(({ property }) => needsStrict(property));
   return {
-    strikes: injectionsOf(faults),
+    injections: injectionsOf(faults),
     ...(wasStrict && { strict: true }),
     ...run,
     faults,
     violations,
   } as unknown as RunRecord;
-}
-
-/** The target of format 1 is `b1` or `controller (b1)`. */
-function faultOf(stored: z.output<typeof firstFault>, id: number): FaultReport {
-  const [, target = stored.target, machine = target] = /^(.*) \((.*)\)$/.exec(stored.target) ?? [];
-  const tookEffect = !stored.effect.startsWith('none: ');
-  return {
-    id,
-    kind: stored.kind as FaultReport['kind'],
-    at: stored.at,
-    target,
-    affected: [{ machine, effect: { described: Number(tookEffect) } }],
-    skipped: tookEffect ? null : stored.effect.slice('none: '.length),
-    tookEffect,
-    words: { described: stored.effect },
-  };
 }
 
 function violationOf(stored: z.output<typeof firstViolation>): ViolationReport {

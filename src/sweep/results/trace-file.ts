@@ -1,7 +1,6 @@
 /** The file of a trace: JSON records, one a line, behind a header; written, and read again. */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { ZodType } from 'zod';
-import { readFormatVersion } from '../../base/format-version.ts';
 import { explain } from '../../harness/scenario/input-error.ts';
 import {
   factOf,
@@ -12,9 +11,11 @@ import {
   traceRecordSchema,
   traceVersion,
 } from '../../harness/trace/record.ts';
-import { isTabSeparated, TabSeparatedTrace } from '../../harness/trace/tab-separated.ts';
 import { printable } from '../../report/printable.ts';
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
+import { isTabSeparated, TabSeparatedTrace } from '../../stored/tab-separated-trace.ts';
+import { upgradedTraceLine } from '../../stored/trace.ts';
+import { readFormatVersion } from '../../stored/version.ts';
 import type { Redact } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { fileLines, type LineLimits, mebibyte } from '../files/file-lines.ts';
@@ -129,17 +130,18 @@ function* eachLine<T>(
   read: (line: string) => T | null,
 ): Generator<T> {
   let number = 0;
+  let version: number | undefined;
   let old: TabSeparatedTrace | null = null;
   const convert = (line: string): T | null => {
     if (number === 1 && isTabSeparated(line)) old = new TabSeparatedTrace();
     if (old !== null) {
       const record = old.recordOf(line);
       if (record === null) throw new Error('expected event, seconds, machine and text');
-      return read(JSON.stringify(record));
+      return read(upgradedTraceLine(JSON.stringify(record)));
     }
-    if (number > 1) return read(line);
+    if (number > 1) return read(version === traceVersion ? line : upgradedTraceLine(line));
     const header: unknown = JSON.parse(line);
-    readFormatVersion(header, 'the trace', traceVersion);
+    version = readFormatVersion(header, 'the trace', traceVersion);
     validated(traceHeaderSchema, header);
     return null;
   };

@@ -6,7 +6,8 @@
 import { appendFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { readFormatVersion } from '../../base/format-version.ts';
+import { upgradedResponse } from '../../stored/result.ts';
+import { readFormatVersion } from '../../stored/version.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
@@ -17,8 +18,8 @@ import { withAllCounts } from './brief.ts';
 import { recordSchema } from './record-schema.ts';
 import type { SelectionFlags } from './settings.ts';
 
-/** Stored as `formatVersion`, because `version` is that of Ordeal. Version 1 added `code`. */
-const formatVersion = 1;
+/** Stored as `formatVersion`, because `version` is that of Ordeal. Version 1 added `code`, and version 2 has today's names. */
+const formatVersion = 2;
 const mostMiB = 256;
 
 const headerSchema = z.object({
@@ -65,8 +66,12 @@ export function readJournal(directory: string): Unfinished {
   const header = headerSchema.safeParse(parsed(first!));
   if (!header.success)
     throw new UsageError(`--resume: ${file} is damaged: delete it and start again`);
+  const isOld = Object(parsed(first!)).formatVersion !== formatVersion;
   // The process may have been killed within its last line. A trial without a valid line runs again.
-  const results = lines.map(parsed).filter((line) => resultSchema.safeParse(line).success);
+  const results = lines
+    .map(parsed)
+    .map((line) => (isOld ? upgradedResponse(line) : line))
+    .filter((line) => resultSchema.safeParse(line).success);
   const { version, commit, names, flags } = header.data;
   // A seed means the same run only within one version.
   const code = version === packageVersion() ? header.data.code : {};

@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import type { Files } from '../../report/blob.ts';
-import { resultVersion } from '../../report/json.ts';
 import { problemsOf } from '../../report/outcome.ts';
 import { runKey, type SweepEnd, type SweepStart } from '../../report/reporter.ts';
+import { resultVersion } from '../../stored/result.ts';
+import { NewerFormatError, readFormatVersion } from '../../stored/version.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited } from '../files/read-limited.ts';

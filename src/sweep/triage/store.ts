@@ -7,9 +7,10 @@ import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { type Toolchain, toolchainSchema } from '../../services/commands/toolchain.ts';
+import { noteVersion, upgradedNote } from '../../stored/store.ts';
+import { NewerFormatError, readFormatVersion } from '../../stored/version.ts';
 import { isOfFlow } from '../../trial/search/shrink/signature.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited } from '../files/read-limited.ts';
@@ -17,12 +18,6 @@ import { writeAside } from '../files/write-aside.ts';
 import { planText } from '../results/plan-file.ts';
 import { responsesFile } from '../results/responses-file.ts';
 
-/**
- * Version 1 added `violated`. In version 2, the shape of a flow's failure has only proven causes.
- * Version 3 added `faultsDigest`, and version 4 `toolchain`. Version 5 added `subjects`, and
- * version 6 `loadDigest` and `gaps`.
- */
-const noteVersion = 6;
 const mostNoteMiB = 1;
 export const mostPlanMiB = 32;
 export const storedPlanName = /^plan-[0-9a-f]+\.json$/;
@@ -179,9 +174,7 @@ export function notesIn(folder: string, onDamage: (problem: string) => void): No
 function parseNote(content: string, file: string): Note {
   const { version, ...note } = JSON.parse(content);
   if (version !== undefined) readFormatVersion({ version }, file, noteVersion);
-  // Before version 4, most losses of a real process had no other cause.
-  const isOld = note.is === 'seen' && (version ?? 0) < (/^\S+: dropped$/.test(note.shape) ? 4 : 2);
-  return noteSchema.parse(isOld ? { ...note, hasOldShape: true } : note);
+  return noteSchema.parse(upgradedNote(note, version));
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));

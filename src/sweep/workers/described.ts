@@ -5,6 +5,7 @@ import { isFaultKind } from '../../harness/faults/kind.ts';
 import { recordsOfFile } from '../../kafka-services/load/file.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { hasImages, instancesOf, servicesIn } from '../../services/machines/schema.ts';
+import { hashedFaults } from '../../stored/store.ts';
 import { whySimulatedOnly } from '../../trial/apache/limits.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import { scenarioDigest } from '../code-digest.ts';
@@ -81,7 +82,7 @@ export async function describeScenario(
     isKafka: isKafka(scenario) && hasCluster(scenario),
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
     ...(isKafka(scenario) && scenario.swarm && { swarm: true }),
-    faults: digestOf(scenario.faults),
+    faults: digestOf(scenario.faults, hashedFaults),
     load: loadOf(scenario),
     hasServices: isKafka(scenario) && Object.keys(servicesIn(scenario)).length > 0,
     ...(isKafka(scenario) && hasImages(scenario) && { hasImages: true }),
@@ -111,9 +112,9 @@ function loadOf(scenario: AnyScenario): string {
 }
 
 /** A custom fault kind counts by its name. */
-function digestOf(value: unknown): string {
+function digestOf(value: unknown, spell = (json: string): string => json): string {
   const text = JSON.stringify(value, (_, one) => (isFaultKind(one) ? one.name : one));
-  return createHash('sha256').update(text).digest('hex').slice(0, 12);
+  return createHash('sha256').update(spell(text)).digest('hex').slice(0, 12);
 }
 
 function bringsCode(scenario: AnyScenario): boolean {

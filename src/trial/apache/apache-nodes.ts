@@ -65,7 +65,7 @@ export class ApacheNodes {
     const senders = new Senders();
     const directories = new Map<NodeId, string[]>();
     for (const { machine: name, config } of cluster.nodes) {
-      const machine = addMachineWithDisk(this.#experiment, name, true, 'all');
+      const machine = addMachineWithDisk(this.#experiment, name, 'all');
       const log: string[] = [];
       this.logs.set(name, log);
       const { program, settle } = await commands!.add({

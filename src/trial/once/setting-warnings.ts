@@ -47,16 +47,11 @@ function whySnapshotsAreIdle({ scenario, given, plan, commands }: Experiment): s
   return null;
 }
 
-function noteStrictDisks(warnings: Warnings, { world, commands }: Experiment): void {
+function noteStrictDisks(warnings: Warnings, { world }: Experiment): void {
   for (const { name, disk } of world.machines) {
-    const isOfOldPlan =
-      disk.tree.fileSystem === undefined && commands?.machines[name] !== undefined;
-    if (disk.effects.entriesLost === 0 || !(isOfOldPlan || disk.tree.fileSystem === 'posix'))
-      continue;
+    if (disk.effects.entriesLost === 0 || disk.tree.fileSystem !== 'posix') continue;
     const lost = `a power loss of ${name} undid changes of a directory that was not synced`;
-    const why = isOfOldPlan
-      ? "This plan has the disk of 0.9.0, where syncing a file does not keep its name: for today's default, set fileSystem: 'ext4' in the scenario"
-      : "With fileSystem: 'posix', syncing a file does not keep its name";
+    const why = "With fileSystem: 'posix', syncing a file does not keep its name";
     warnings.add('directory-not-synced', name, `${lost}. ${why}`);
   }
 }

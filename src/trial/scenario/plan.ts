@@ -34,8 +34,6 @@ export const planSchema = z.strictObject({
   phases: phasesSchema.optional(),
   network: networkSchema.optional(),
   ...environmentFields,
-  /** The release whose disk rules apply. Ordeal sets it when it reads an older plan. */
-  disksOf: z.enum(['0.8.0', '0.9.0']).optional(),
   workload: workloadSchema,
   faults: z.array(faultSchema).max(mostFaults),
   /** Scripted client operations. */

@@ -1,6 +1,8 @@
 /** Validates a scenario for Kafka. */
 
 import { explain, invalidScenario } from '../../harness/scenario/input-error.ts';
+import { withUpgradeStep } from '../../stored/names.ts';
+import { upgradedRegression } from '../../stored/plan.ts';
 import { kafkaFieldProblems } from './needs-kafka.ts';
 import { isSame, type ServiceScenarioInput, withoutKafka } from './no-cluster.ts';
 import { relationProblems } from './relations.ts';
@@ -17,13 +19,15 @@ export function scenario(input: ScenarioInput | ServiceScenarioInput): Scenario 
   const refused = lacksCluster ? kafkaFieldProblems(input) : [];
   if (refused.length > 0) throw invalidScenario(input, refused);
   const given = lacksCluster ? { ...input, cluster: undefined, topics: undefined } : input;
-  const parsed = scenarioSchema.safeParse(withServiceDefaults(given as ScenarioInput));
+  const parsed = scenarioSchema.safeParse(
+    withServiceDefaults(upgradedRegression(given) as ScenarioInput),
+  );
   if (parsed.success && lacksCluster) {
     Object.assign(parsed.data, structuredClone(withoutKafka));
     if (parsed.data.plan) parsed.data.plan.workload ??= withoutKafka.workload;
   }
   const problems = parsed.success
-    ? relationProblems(parsed.data)
+    ? relationProblems(parsed.data).map(withUpgradeStep)
     : explain(parsed.error, input).split('; ');
   if (problems.length > 0) throw invalidScenario(input, problems);
   return parsed.data!;

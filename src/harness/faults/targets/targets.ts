@@ -1,6 +1,7 @@
 /** Reads the `target` of a fault. */
 
 import { memoize } from '../../../base/memoize.ts';
+import { withUpgradeStep } from '../../../stored/names.ts';
 import { listMachines, type Topology } from '../topology.ts';
 import { client } from './single.ts';
 import type { BaseCast, BaseStage, BaseTarget } from './target.ts';
@@ -40,7 +41,9 @@ export function targetsOf<S extends BaseStage, C extends BaseCast>(
       if (readings(target).some(({ kind, name }) => kind.names(cast).includes(name))) return null;
       const machines = listMachines([...cast.topology.nodes, ...cast.topology.clients]);
       const roles = kinds.map(({ form }) => form).filter((form) => !form.startsWith('<'));
-      return `"${target}" matches nothing in this cluster. Use a machine (${machines}) or a role (${roles.join(', ')})`;
+      return withUpgradeStep(
+        `"${target}" matches nothing in this cluster. Use a machine (${machines}) or a role (${roles.join(', ')})`,
+      );
     },
     formOf(target, { clients }) {
       if (clients.includes(target)) return client.form;

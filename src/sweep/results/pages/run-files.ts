@@ -1,6 +1,7 @@
 /** Reads what a replay has stored, for reports and exports. */
-import { NewerFormatError } from '../../../base/format-version.ts';
+
 import type { HistoryLine } from '../../../report/export/jepsen.ts';
+import { NewerFormatError } from '../../../stored/version.ts';
 import { UsageError } from '../../exit.ts';
 import { gzipLines, type LineLimits, mebibyte, sizeText } from '../../files/file-lines.ts';
 import { problemOf } from '../../files/problem.ts';

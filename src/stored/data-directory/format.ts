@@ -11,10 +11,11 @@
  *
  * 4: the internal topics may hold share groups. A directory of format 3 is valid as it is.
  */
-import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
+
 import type { Disk } from '../../host/disk.ts';
 import { writeText } from '../../kafka/log/durable-file.ts';
 import { RefusalError } from '../../kafka/refusal.ts';
+import { NewerFormatError, readFormatVersion } from '../version.ts';
 
 export const dataFormatVersion = 4;
 export const formatFileName = 'format.json';

@@ -1,16 +1,16 @@
 /**
  * Reads the traces of commit 2ca8315d (`trace.tsv`). They have no header, and each line is an event
- * number, seconds, a machine and text, separated by tabs. The text is converted to the record that
- * it stands for. That release traced no requests, disk calls or phases.
+ * number, seconds, a machine and text, separated by tabs. The text is converted to the record of
+ * version 1 that it stands for. That release traced no requests, disk calls or phases.
  */
-import type { TraceRecord, TraceRecordFact } from './record.ts';
+import type { Json } from './json.ts';
 
 const lineShape = /^(\d{1,15})\t(\d{1,9})\.(\d{6})\t([^\t]*)\t(.*)$/s;
 
 export const isTabSeparated = (line: string): boolean => lineShape.test(line);
 
 export class TabSeparatedTrace {
-  #last: TraceRecord | null = null;
+  #last: Json | null = null;
   /** The machine on which the current event runs. */
   #machine = '';
   #faults = 0;
@@ -18,7 +18,7 @@ export class TabSeparatedTrace {
   readonly #inForce = new Map<string, { id: number; target: string }[]>();
 
   /** Null if the line has another shape. Throws a SyntaxError for a damaged observation. */
-  recordOf(line: string): TraceRecord | null {
+  recordOf(line: string): Json | null {
     const last = this.#last;
     const parts = lineShape.exec(line);
     // Line breaks in a log message were written as they were.
@@ -29,12 +29,13 @@ export class TabSeparatedTrace {
     if (begins) this.#machine = machine;
     const fact = this.#factOf(text, begins);
     const atUs = Number(parts[2]) * 1_000_000 + Number(parts[3]);
-    const observer = fact.is === 'observation' && (this.#machine || `b${fact.observation.node}`);
+    const observer =
+      fact.is === 'observation' && (this.#machine || `b${(fact.observation as Json).node}`);
     this.#last = { event, atUs, machine: observer || machine, ...fact };
     return this.#last;
   }
 
-  #factOf(text: string, beginsEvent: boolean): TraceRecordFact {
+  #factOf(text: string, beginsEvent: boolean): Json {
     if (text.startsWith('observed {'))
       return { is: 'observation', observation: JSON.parse(text.slice('observed '.length)) };
     if (text === 'starts') return { is: 'process', change: 'start' };
@@ -51,7 +52,7 @@ export class TabSeparatedTrace {
   }
 
   /** Faults are numbered in the order in which they started. */
-  #faultOf(label: string, detail: string): TraceRecordFact | null {
+  #faultOf(label: string, detail: string): Json | null {
     if (!label.startsWith('fault') || detail.length > 1_000) return null;
     const started = label === 'fault' && /^(\S+) on (.+) \((.*)\) for (\d+) ms$/.exec(detail);
     if (started) {
@@ -59,7 +60,7 @@ export class TabSeparatedTrace {
       const [id, key] = [this.#faults++, `${kind} on ${struck}`];
       this.#inForce.set(key, [...(this.#inForce.get(key) ?? []).slice(-100), { id, target }]);
       const [machines, durationMs] = [struck.split(', '), Number(started[4])];
-      return { is: 'fault', step: 'begins', id, kind, target, machines, durationMs };
+      return { is: 'fault', step: 'strikes', id, kind, target, machines, durationMs };
     }
     const ended = label === 'fault ends' && this.#inForce.get(detail)?.shift();
     if (ended) {
@@ -69,6 +70,6 @@ export class TabSeparatedTrace {
     const skipped = label === 'fault withheld' && /^(\S+) on (.+?): (.*)$/.exec(detail);
     if (!skipped) return null;
     const [kind, target, withheld] = [skipped[1]!, skipped[2]!, skipped[3]!];
-    return { is: 'fault', step: 'skipped', id: this.#faults++, kind, target, skipped: withheld };
+    return { is: 'fault', step: 'withheld', id: this.#faults++, kind, target, withheld };
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NewerFormatError, readFormatVersion } from '../../src/base/format-version.ts';
+import { NewerFormatError, readFormatVersion } from '../../src/stored/version.ts';
 
 test('returns a supported version, and undefined for data without one', () => {
   expect(readFormatVersion({ version: 2 }, 'a.json', 2)).toBe(2);

@@ -3,13 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import type { NodeId } from '../../base/ids.ts';
-import { issueInWords } from '../../harness/scenario/input-error.ts';
-import { RefusalError } from '../../kafka/refusal.ts';
-import { replaceFileSync } from '../../real/replace-file.ts';
-import { foundingIds } from '../layout.ts';
-import { formatFileName, parseDataFormat } from './format.ts';
+import type { NodeId } from '../base/ids.ts';
+import { issueInWords } from '../harness/scenario/input-error.ts';
+import { RefusalError } from '../kafka/refusal.ts';
+import { replaceFileSync } from '../real/replace-file.ts';
+import { formatFileName, parseDataFormat } from '../stored/data-directory/format.ts';
+import { NewerFormatError, readFormatVersion } from '../stored/version.ts';
+import { foundingIds } from './layout.ts';
 
 export const clusterFileName = 'cluster.json';
 /** Version 2 added `nodes`. A file without a version may also lack `logDirectories`. */
