@@ -33,7 +33,6 @@ export type { RealMachine } from './services/commands/fields.ts';
 export type {
   Dependency,
   DependencyTrial,
-  DependencyTrialMembers,
   DependencyWrite,
   RunningDependency,
 } from './services/dependency.ts';

@@ -5,7 +5,6 @@ import { topicOf } from '../kafka-suite/model/incarnations.ts';
 import { MessageRow } from '../services/effects/table/rows.ts';
 import { addRow } from '../services/effects/table/table.ts';
 import type { Messaging } from '../services/messaging.ts';
-import { formerMessaging } from '../services/story/flows/former.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
 import { messagesOf } from './messages.ts';
@@ -67,6 +66,5 @@ export function kafkaMessaging(
     tellUnfinished: (story, of) => tellUnfinished(context, story, processes.of(of)!),
     tellEviction: (...rest) => tellEviction(context, ...rest),
     ...messagesOf(context),
-    ...formerMessaging(context),
   };
 }

@@ -9,9 +9,8 @@ import type { Program } from '../host/host.ts';
 import type { RandomStream } from '../host/random.ts';
 import type { ResponseMask } from './commands/snapshots.ts';
 import type { ServiceContext } from './context.ts';
-import type { EventOrigin, Exchange } from './effects/effects.ts';
+import type { EventOrigin } from './effects/effects.ts';
 import type { Protocol } from './effects/protocol.ts';
-import type { Call } from './effects/table/call.ts';
 import type { MixedFault } from './faults/disturbance.ts';
 import type { EndSource } from './flow/end.ts';
 import type { DeclaredEnd } from './flow/ends.ts';
@@ -46,12 +45,6 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   protocol?(): Protocol;
   /** Set by Ordeal's own dependencies, for a service that starts from a snapshot. */
   responseMask?(): ResponseMask;
-  /** Reads what services asked of the machine `server`, for stories. Default: HTTP. */
-  calls?(
-    server: string,
-    connections: readonly (readonly Exchange[])[],
-    context: ServiceContext,
-  ): Call[];
   /**
    * It calls `trial.wrote`, so a flow can end in it. Without this and without `protocol`, its
    * writes are the HTTP requests that it accepts.
@@ -98,14 +91,7 @@ export interface DependencyWrite {
 }
 
 /** What a dependency can do in its trial. */
-export interface DependencyTrial<Context extends ServiceContext = ServiceContext>
-  extends DependencyTrialMembers<Context> {
-  /** Records a write when it has taken effect. `peer` is that of the accepted connection. */
-  wrote(peer: string, write: DependencyWrite): void;
-}
-
-/** The members of `DependencyTrial`, with an optional `wrote`. */
-export interface DependencyTrialMembers<Context extends ServiceContext> {
+export interface DependencyTrial<Context extends ServiceContext = ServiceContext> {
   /** Its machine. */
   readonly name: string;
   readonly context: Context;
@@ -115,7 +101,8 @@ export interface DependencyTrialMembers<Context extends ServiceContext> {
   readonly queries: readonly WatchedQuery[];
   /** The process and source line that last wrote to an accepted connection. */
   originOf(peer: string): EventOrigin;
-  wrote?(peer: string, write: DependencyWrite): void;
+  /** Records a write when it has taken effect. `peer` is that of the accepted connection. */
+  wrote(peer: string, write: DependencyWrite): void;
   /** The wall time at which the trial starts, in milliseconds since 1970. */
   readonly startMs?: number;
   /** The machine's wall time in milliseconds, as a database is to store it now. */

@@ -3,13 +3,13 @@
 import type { Micros } from '../base/ids.ts';
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
 import type { EventOrigin } from './effects/effects.ts';
-import type { FailedWrite, Item, Matching, Tellable } from './flow/end.ts';
+import type { FailedWrite, Tellable } from './flow/end.ts';
 import type { FlowRecord } from './flow/flow.ts';
 import type { ServiceProcess } from './machines/processes.ts';
 import type { StoryStep } from './story/steps.ts';
 import type { Story } from './story/story.ts';
 
-export interface Messaging extends FormerMessaging {
+export interface Messaging {
   isServer(machine: string): boolean;
   /** Processes that have one of these ids in common depend on each other. */
   sharedIds(of: ServiceProcess): string[];
@@ -41,15 +41,15 @@ export interface Messaging extends FormerMessaging {
   /** Adds how a service came to read on without the message, and returns why. */
   tellMissed(story: Story, message: Position, service: string): Missed;
   /** Whether, after the message was written, the service read its partition at or before it. */
-  wasReadFor?(message: Position, service: string): boolean;
+  wasReadFor(message: Position, service: string): boolean;
   /** Adds where the next process of the service began, after the message. */
   tellResumed(story: Story, message: Position, service: string): void;
   /** Adds the settings of a service that can lose what it writes to these topics. */
   tellSettings(story: Story, service: string, topics: readonly string[]): void;
   /** Whether commits since `atUs` cover all that the process had been delivered by then. */
-  hasCommittedSince?(of: ServiceProcess, atUs: Micros): boolean;
+  hasCommittedSince(of: ServiceProcess, atUs: Micros): boolean;
   /** Adds that the process of this write has produced only without idempotence, if it has. */
-  tellIdempotence?(story: Story, write: EventOrigin): void;
+  tellIdempotence(story: Story, write: EventOrigin): void;
 }
 
 export interface Waits {
@@ -112,23 +112,3 @@ export type Missed =
   | 'shared-group'
   | 'share-reset'
   | 'delivery-limit';
-
-/** @deprecated Ordeal no longer calls these. A custom dependency can reach them. */
-export interface FormerMessaging {
-  /** The messages that passed an id on between the ends of a flow. */
-  relays(given: Matching, input: Item, id: string): Item[];
-  /** The service that should have handled a message. */
-  readerOf(given: Matching, message: Item): string;
-  /** Adds what happened to a lost input, and returns the cause. */
-  explainLoss(given: Matching, loss: Loss): string;
-}
-
-interface Loss {
-  readonly story: Story;
-  readonly id: string;
-  readonly place: Item;
-  readonly service: string;
-  readonly missing: StoryStep;
-  readonly failed: FailedWrite | undefined;
-  handlings(): readonly { readonly record: Item; readonly next: Item }[];
-}

@@ -81,7 +81,7 @@ function emptyContext(world: World): Omit<ServiceContext, 'messaging'> {
   };
 }
 
-const noMessages: Required<Messaging> = {
+const noMessages: Messaging = {
   isServer: () => false,
   sharedIds: () => [],
   hasCommittedSince: () => false,
@@ -103,7 +103,4 @@ const noMessages: Required<Messaging> = {
   tellResumed() {},
   tellSettings() {},
   tellIdempotence() {},
-  relays: () => [],
-  readerOf: () => '',
-  explainLoss: () => 'dropped',
 };

@@ -65,11 +65,3 @@ it('is cut off from its service by the default mix, also beside a cluster', asyn
     expect.objectContaining({ message: expect.stringContaining('status 503') }),
   );
 });
-
-it('still gives a dependency the origin of a peer through the observer', async () => {
-  const { dependency } = welcome.machines.mail;
-  const create = (given) =>
-    dependency.create({ ...given, originOf: (peer) => given.context.observer.originOfPeer(peer) });
-  const { result } = await trial(withMail({ mail: { dependency: { ...dependency, create } } }));
-  expect(result.verdict).toBe('pass');
-});

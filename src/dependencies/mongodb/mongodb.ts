@@ -1,7 +1,5 @@
 /** `mongodb()`: a real mongod in lock-step, as a machine of a scenario. */
 import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
-import { decodedBy } from '../../services/effects/decoding/adapters.ts';
-import { storedCalls } from '../../services/effects/table/table.ts';
 import type { ServerProgram } from '../../services/lock-step/real-server.ts';
 import { type ServerLogin, userInfo } from '../../services/servers/login.ts';
 import { wallEpochMs } from '../../sim/clock.ts';
@@ -73,7 +71,7 @@ export function mongodb(options: MongodbOptions = {}): DependencyMachine {
     isDurable: true,
     watches: 'collection',
     reportsWrites: true,
-    ...decodedBy(() => new MongodbDecoder(), storedCalls),
+    protocol: () => new MongodbDecoder(),
     failingOperations: failingCommands,
     env: (host, login) => envOf(urlOf(host, login)),
     // A real process cannot resolve the name that the replica set advertises.

@@ -1,7 +1,5 @@
 /** `mysql()`: a real MySQL or MariaDB server in lock-step, as a machine of a scenario. */
 import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
-import { decodedBy } from '../../services/effects/decoding/adapters.ts';
-import { storedCalls } from '../../services/effects/table/table.ts';
 import type { ServerLaunch, ServerProgram } from '../../services/lock-step/real-server.ts';
 import { userInfo } from '../../services/servers/login.ts';
 import { failingStatements } from '../sql/statements.ts';
@@ -67,7 +65,7 @@ export function mysql(options: MysqlOptions = {}): DependencyMachine {
     isDurable: true,
     watches: 'sql',
     delays: [300, 1_500].map((holdMs) => ({ kind: 'slow-commit', holdMs, durationMs: 4_000 })),
-    ...decodedBy(() => new MysqlDecoder(), storedCalls),
+    protocol: () => new MysqlDecoder(),
     failingOperations: (context, service) => failingStatements(context, service, 'mysql'),
     env: (host, { user = 'root', password = 'root', database = defaultDatabase } = {}) => ({
       DATABASE_URL: `mysql://${userInfo(user, password)}${pathOf(host, database)}`,

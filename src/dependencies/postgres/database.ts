@@ -45,10 +45,6 @@ export class Database implements RunningDependency {
     port: number,
   ): Promise<Database> {
     const field = `machines.${trial.name}`;
-    if (settings.hasMaxWait) {
-      const message = `${field}.maxWaitMs is no longer needed, because transactions overlap: remove it`;
-      trial.context.findings.warnings.add('setting-without-effect', trial.name, message);
-    }
     try {
       return new Database(trial, settings, await imageOf(settings, trial.startMs), port);
     } catch (error) {

@@ -17,8 +17,6 @@ export interface DatabaseOptions {
 export interface PostgresOptions extends DatabaseOptions {
   /** Databases with their own tables, by name. Any other name leads to the default database. */
   readonly databases?: Readonly<Record<string, DatabaseOptions>>;
-  /** @deprecated It has no effect, because transactions overlap. */
-  readonly maxWaitMs?: number;
 }
 
 export interface PostgresSettings {
@@ -27,7 +25,6 @@ export interface PostgresSettings {
   readonly listed: readonly string[];
   /** By database. */
   readonly invariants: ReadonlyMap<string, readonly SqlInvariant[]>;
-  readonly hasMaxWait: boolean;
 }
 
 const mostDatabases = 16;
@@ -55,11 +52,12 @@ const schema = database.extend({
       'expected names of 1 to 63 characters',
     )
     .default({}),
-  maxWaitMs: z.int().min(100).max(3_600_000).optional(),
 });
 
 /** Throws InvalidInputError. */
 export function settingsOf(options: PostgresOptions): PostgresSettings {
+  if (options && 'maxWaitMs' in options)
+    throw new InvalidInputError('postgres(): remove maxWaitMs, because transactions overlap');
   const { data, error } = schema.safeParse(options);
   if (error)
     throw new InvalidInputError(`postgres(): ${error.issues.map(issueInWords).join('; ')}`);
@@ -70,7 +68,7 @@ export function settingsOf(options: PostgresOptions): PostgresSettings {
     const invariants = new Map([...given].map(([name, one]) => [name, one.invariants]));
     if (listed.length > mostDatabases)
       throw new Error(`databases: more than ${mostDatabases}: keep those that the services use`);
-    return { scripts, listed, invariants, hasMaxWait: data.maxWaitMs !== undefined };
+    return { scripts, listed, invariants };
   } catch (problem) {
     throw new InvalidInputError(`postgres(): ${(problem as Error).message}`);
   }

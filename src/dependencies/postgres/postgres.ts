@@ -1,8 +1,6 @@
 /** `postgres()`: PostgreSQL as a machine of a scenario. */
 
 import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
-import { decodedBy } from '../../services/effects/decoding/adapters.ts';
-import { storedCalls } from '../../services/effects/table/table.ts';
 import { userInfo } from '../../services/servers/login.ts';
 import type { RealOptions, RealServerMachine } from '../../services/servers/real-option.ts';
 import { failingStatements } from '../sql/statements.ts';
@@ -38,7 +36,7 @@ export function postgres(
     isDurable: true,
     watches: 'sql',
     delays: [300, 1_500].map((holdMs) => ({ kind: 'slow-commit', holdMs, durationMs: 4_000 })),
-    ...decodedBy(postgresProtocol, storedCalls),
+    protocol: postgresProtocol,
     responseMask: () => new CancelKeys(),
     failingOperations: (context, service) => failingStatements(context, service, 'postgres'),
     env: (host, { user = 'postgres', password = 'postgres', database = 'postgres' } = {}) => ({

@@ -9,7 +9,6 @@ import type {
   DependencyTrial,
   RunningDependency,
 } from '../../services/dependency.ts';
-import { decodedBy } from '../../services/effects/decoding/adapters.ts';
 import { intercepted, type Stage } from '../../services/effects/intercept.ts';
 import type { Write } from '../../services/effects/writes.ts';
 import { type ServerLogin, userInfo } from '../../services/servers/login.ts';
@@ -40,7 +39,7 @@ const dependency: Dependency = {
   env: (host, login) => ({ REDIS_URL: urlOf(host, login) }),
   commandEnv: (host, login) => ({ SPRING_DATA_REDIS_URL: urlOf(host, login) }),
   faults: [{ kind: 'warm-restart', durationMs: 8_000 }],
-  ...decodedBy(() => new RedisDecoder()),
+  protocol: () => new RedisDecoder(),
   reportsWrites: true,
   create,
   attach: async (trial, access) =>

@@ -3,7 +3,7 @@
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { ServiceContext } from '../../services/context.ts';
-import { finalTableOf } from '../../services/effects/table/table.ts';
+import { tableOf } from '../../services/effects/table/table.ts';
 import { withSource } from '../../services/story/story.ts';
 import type { ViolationReport } from '../../trial/run/result.ts';
 import { ProjectLines, pathIn } from './project-lines.ts';
@@ -60,7 +60,7 @@ function lacksSend({ about }: ViolationReport, steps: Steps, context: ServiceCon
   return (
     /^(dropped|send-failed|(ended|released)-before-output)$/.test(String(about.cause)) &&
     context.machines[String(about.service)]?.command !== undefined &&
-    finalTableOf(context).some(({ message }) => message?.record.topic === about.to) &&
+    tableOf(context).some(({ message }) => message?.record.topic === about.to) &&
     !steps.some(isAtSend)
   );
 }

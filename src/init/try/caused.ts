@@ -6,7 +6,7 @@ import type { KafkaServices } from '../../kafka-services/services.ts';
 import { flowRecordOf } from '../../kafka-services/topic-end.ts';
 import { doneFor } from '../../services/effects/effects.ts';
 import { type EffectRow, isAttempt, isKept } from '../../services/effects/table/row.ts';
-import { finalTableOf } from '../../services/effects/table/table.ts';
+import { tableOf } from '../../services/effects/table/table.ts';
 import { hasWord, mentions } from '../../services/effects/table/words.ts';
 import { FlowCheck } from '../../services/flow/check.ts';
 import type { Item } from '../../services/flow/end.ts';
@@ -101,7 +101,7 @@ export function causedBy(services: KafkaServices, input: SentInput): Caused[] {
   const names = (text: string): boolean =>
     ids.some((id) => (/^\d+$/.test(id) ? mentions : hasWord)(text, id));
   const flows = services.flows.filter((one) => one instanceof FlowCheck);
-  const rows = finalTableOf(context)
+  const rows = tableOf(context)
     .filter(({ origin }) => origin.atUs >= input.atUs && context.processes.of(origin))
     .filter((row) => !isSecondRow(row))
     .sort((a, b) => a.origin.atUs - b.origin.atUs);

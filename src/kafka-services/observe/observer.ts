@@ -12,7 +12,7 @@ import { errorCode } from '../../kafka/protocol/errors.ts';
 import type { Said } from '../../kafka/rpc/tap.ts';
 import type { ShareSettings } from '../../kafka/share/settings.ts';
 import type { ClusterLogs } from '../../kafka-suite/model/partition-logs.ts';
-import { Effects, type EventOrigin, recorded } from '../../services/effects/effects.ts';
+import { Effects, recorded } from '../../services/effects/effects.ts';
 import type { RecordCodec } from '../../services/load/record-codec.ts';
 import { ServiceProcesses } from '../../services/machines/processes.ts';
 import type { Machine } from '../../sim/machine.ts';
@@ -126,11 +126,6 @@ export class Observer {
         }
       }
     }
-  }
-
-  /** @deprecated Use `originOf` of the dependency's trial. */
-  originOfPeer(peer: string): EventOrigin {
-    return this.effects.originOfPeer(peer);
   }
 
   /** The process of a service at the other end of a broker's connection. */

@@ -114,11 +114,6 @@ export class KafkaProcess extends ServiceProcess {
   causeOfRequest(localPort: number, correlationId: number): Cause | undefined {
     return this.#requestCauses.get(`${localPort}/${correlationId}`);
   }
-
-  /** @deprecated Use `causeOfRequest`. */
-  siteOfRequest(localPort: number, correlationId: number): SourceSite | undefined {
-    return this.causeOfRequest(localPort, correlationId)?.site ?? undefined;
-  }
 }
 
 /** Size, API key, API version and correlation id. */

@@ -59,11 +59,6 @@ export class CodeLog {
     return this.#writes.get(localPort)?.at(-1);
   }
 
-  /** @deprecated Use `lastWrite`. */
-  siteOfLastWrite(localPort: number): SourceSite | null {
-    return this.lastWrite(localPort)?.site ?? null;
-  }
-
   get lastCause(): Cause {
     return { site: this.lastCall?.site ?? null, work: this.lastWork };
   }

@@ -1,13 +1,11 @@
 /**
  * Counts the bytes that processes exchange with servers outside the messaging system, which bounds
- * the memory of their calls. It keeps the bytes only for a real server, and for a dependency that
- * reads its calls itself. They are what the process saw: with injected errors, and without lost
- * responses.
+ * the memory of their calls. It keeps the bytes only for a real server. They are what the process
+ * saw: with injected errors, and without lost responses.
  */
 
 import type { ServiceContext } from '../context.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
-import { hasOwnCalls } from './decoding/adapters.ts';
 import { type Exchange, recorded } from './effects.ts';
 import type { HostSubscriber } from './intercept.ts';
 
@@ -29,8 +27,7 @@ export function recordingTraffic(client: ServiceProcess, context: ServiceContext
   return {
     connect({ host: server }) {
       if (context.messaging.isServer(server) || traffic.bytesLeft < 0) return undefined;
-      const declared = context.declared.get(server);
-      const keepsBytes = declared?.isCommand || hasOwnCalls(declared);
+      const keepsBytes = context.declared.get(server)?.isCommand;
       const exchanges: Exchange[] = [];
       if (keepsBytes) traffic.connections.push({ server, exchanges });
       return (next, connection) => ({

@@ -82,7 +82,7 @@ export function hasPromised(
     (one.response?.status ?? 500) < 300 &&
     processes.of(one) === writer;
   return (
-    messaging.hasCommittedSince?.(writer, sinceUs) ||
+    messaging.hasCommittedSince(writer, sinceUs) ||
     effects.of<LoadRequest>('request').some(isAccepted)
   );
 }

@@ -52,8 +52,6 @@ export abstract class ServiceProcess {
   readonly responses = new Map<string, Micros>();
   /** The last message of its output that reads like an error. */
   loggedError: { readonly atUs: Micros; readonly text: string } | null = null;
-  /** @deprecated It is never set: each request that a decoder reads is a fault point. */
-  pointVisits?: Map<string, number>;
   rejections?: RejectedSend[];
   /** The time until each of its long timers fires. Only the simulated runtime knows them. */
   timersUs?: () => Micros[];

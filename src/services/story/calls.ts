@@ -4,7 +4,7 @@ import type { Micros } from '../../base/ids.ts';
 import type { ServiceContext } from '../context.ts';
 import type { Call } from '../effects/table/call.ts';
 import type { EffectRow, ServiceCall } from '../effects/table/row.ts';
-import { finalTableOf, hasAllCalls, tableOf } from '../effects/table/table.ts';
+import { hasAllCalls, tableOf } from '../effects/table/table.ts';
 import { byMention, hasWord } from '../effects/table/words.ts';
 import { oncePer } from '../flow/end.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
@@ -17,7 +17,7 @@ const callsAmong = (context: ServiceContext, rows: readonly EffectRow[]): Servic
 
 /** It keeps its result, so call it only when the trial has ended. */
 export const callsIn = oncePer((context: ServiceContext) => {
-  const all = callsAmong(context, finalTableOf(context));
+  const all = callsAmong(context, tableOf(context));
   return { all, mentioning: byMention(all, ({ request, reply }) => `${request}\n${reply ?? ''}`) };
 });
 

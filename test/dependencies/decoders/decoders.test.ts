@@ -2,10 +2,9 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { postgresProtocol } from '../../../src/dependencies/postgres/protocol.ts';
 import { encode } from '../../../src/dependencies/redis/real/resp.ts';
-import { redis } from '../../../src/redis.ts';
 import { cases, testSeed } from '../../seed.ts';
 import { examples } from './examples.ts';
-import { bytesOf, decoders, everySplit, read, split } from './kit.ts';
+import { bytesOf, decoders, everySplit, read, readers, split } from './kit.ts';
 
 describe.each(Object.entries(examples))('the decoder of %s', (protocol, { chunks, pairs }) => {
   it('pairs each request with its reply, however the bytes are split', () => {
@@ -114,9 +113,12 @@ it('reads a Redis list that starts with "message" as pushed only after a subscri
   ]);
 });
 
-it('gives the public `calls` plain objects, which a custom dependency can spread', () => {
-  const origin = { machine: 'app', incarnation: 1, atUs: 1 };
-  const exchange = { origin, sent: 'RPUSH jobs o1\r\n', received: ':1\r\n', doneUs: 2 };
-  const [call] = redis().dependency.calls('cache', [[exchange]]);
-  expect({ ...call }).toMatchObject({ reply: '1', doneUs: 2, addsTo: 'jobs', isFailed: false });
+it.each([
+  [false, 'HKEYS LLEN HVALS SCARD ZCARD XLEN SCAN STRLEN ZREVRANGE XREVRANGE EVAL_RO'],
+  [true, 'SET GETDEL ZRANGESTORE SINTERSTORE LPOP XREADGROUP EVALSHA'],
+])('gives isWrite %s to the Redis calls %s', (isWrite, names) => {
+  const reader = readers.redis();
+  read('redis', [['sent', names.replace(/(\S+) ?/g, (_, name) => encode(name))]], reader);
+  const matching = reader.calls.filter((call) => call.isWrite === isWrite);
+  expect(matching.map(({ request }) => request).join(' ')).toBe(names);
 });

@@ -24,7 +24,7 @@ function ofCalls(decoder, textOf = (call) => call.request) {
   };
   const record = (frame) => frame.record?.(log);
   const pairs = () => calls.map((call) => [textOf(call), call.reply]);
-  return { decoder, onRequest: record, onResponse: record, pairs };
+  return { decoder, onRequest: record, onResponse: record, pairs, calls };
 }
 
 function ofPostgres() {

@@ -109,15 +109,10 @@ describe('overlapping transactions', () => {
     expect(facts.map(({ line }) => line)).toEqual(recorded);
   });
 
-  it('let a service query its pool inside a transaction, whatever maxWaitMs says', async () => {
-    const result = await write(['begin', insert, 'pool:select 1', 'commit'], {
-      ...stored(),
-      db: { maxWaitMs: 500 },
-    });
-    expect(result).toMatchObject({
-      ...passes,
-      warnings: [{ rule: 'setting-without-effect', class: 'advice' }],
-    });
+  it('let a service query its pool inside a transaction', async () => {
+    const result = await write(['begin', insert, 'pool:select 1', 'commit'], stored());
+    expect(result).toMatchObject(passes);
+    expect(() => postgres({ maxWaitMs: 500 })).toThrow('remove maxWaitMs');
   });
 
   it('hide uncommitted rows from checks, which do not wait for a locked table', async () => {

@@ -91,18 +91,6 @@ describe('a flow into Redis', () => {
     const jobs = at('bull:mail:*', { type: 'hash', id: jobId });
     expect(await run(['bullmq', 'o1'], jobs, { machines })).toMatchObject(lostOne);
   });
-
-  it.each([
-    [false, 'HKEYS LLEN HVALS SCARD ZCARD XLEN SCAN STRLEN ZREVRANGE XREVRANGE EVAL_RO'],
-    [true, 'SET GETDEL ZRANGESTORE SINTERSTORE LPOP XREADGROUP EVALSHA'],
-  ])('has isWrite %s in stories for %s', (isWrite, names) => {
-    const sent = names.replace(/(\S+) ?/g, (_, name) => `*1\r\n$${name.length}\r\n${name}\r\n`);
-    const calls = redis().dependency.calls('cache', [
-      [{ origin: {}, sent, received: '', doneUs: 0 }],
-    ]);
-    const matching = calls.filter((call) => call.isWrite === isWrite);
-    expect(matching.map(({ request }) => request).join(' ')).toBe(names);
-  });
 });
 
 describe('a flow into calls', () => {

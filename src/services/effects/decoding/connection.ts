@@ -7,7 +7,6 @@ import { recorded } from '../effects.ts';
 import { otherBytes } from '../http/decoder.ts';
 import type { HostSubscriber, Link } from '../intercept.ts';
 import { addCall } from '../table/table.ts';
-import { hasOwnCalls } from './adapters.ts';
 import type { CallLog, DecodedFrame, DecodedRequest, Decoder } from './decoder.ts';
 import { type Read, Reading } from './reading.ts';
 import { noteUnread } from './unread.ts';
@@ -16,7 +15,7 @@ export class ClientConnection {
   readonly server: string;
   readonly #client: ServiceProcess;
   readonly #reading: Reading<DecodedRequest, DecodedFrame>;
-  /** Null if the dependency reads its calls itself. */
+  /** Null for a broker or a database, which appends its own rows. */
   readonly #log: CallLog | null;
 
   constructor(
@@ -83,8 +82,7 @@ export function readingConnections(
     connect({ host: server }) {
       const declared = context.declared.get(server);
       // Brokers and databases append their own rows, because only they know what was committed.
-      const hasRows =
-        !context.messaging.isServer(server) && !declared?.watches && !hasOwnCalls(declared);
+      const hasRows = !context.messaging.isServer(server) && !declared?.watches;
       if (!hasRows && tap === undefined) return undefined;
       const onUnread = (bytes: string): void => {
         // A protocol other than HTTP is a gap only if this trial wants fault points in it.

@@ -116,7 +116,7 @@ export function duplicateStory(given: FlowCase, id: string): FlowStory<RepeatCau
   if (cause === 'two-groups' || cause === 'redelivered') story.clients(holder, 'consumer');
   if (cause === 'resent' && positionOf(fork[1].effect)) {
     story.clients(holder, 'producer');
-    if (holder.log) context.messaging.tellIdempotence?.(story, fork[1].effect.origin);
+    if (holder.log) context.messaging.tellIdempotence(story, fork[1].effect.origin);
   }
   return { story, service: again.service, cause };
 }

@@ -88,7 +88,7 @@ function notReceived(
   const position = positionOf(effect);
   if (position !== undefined) {
     const cause = context.messaging.tellMissed(story, position, service);
-    const isRead = context.messaging.wasReadFor?.(position, service) ?? true;
+    const isRead = context.messaging.wasReadFor(position, service) ?? true;
     return { cause, state: isRead ? 'not-delivered' : 'not-assigned', ...misses[cause] };
   }
   const { call: insert, item } = effect;

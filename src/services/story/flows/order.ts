@@ -94,7 +94,7 @@ export function orderStory(
   const rejected = context.processes.of(sent)?.log && rejectionOf(slow.journey, attempt);
   const wasOvertaken = rejected && rejected.origin.atUs <= overtaker.effect.origin.atUs;
   if (x && context.processes.of(sent)?.log && (failed.length > 0 || wasOvertaken))
-    context.messaging.tellIdempotence?.(story, sent);
+    context.messaging.tellIdempotence(story, sent);
   if (failed.length > 0 || wasOvertaken) return told('delayed');
   const began = ({ handling, origin }: typeof attempt): number =>
     handling?.works[0]?.steps[0]?.order ?? origin.atUs;

@@ -7,7 +7,7 @@
 import type { Micros } from '../../../base/ids.ts';
 import { isSameProcess } from '../../effects/effects.ts';
 import type { EffectRow } from '../../effects/table/row.ts';
-import { finalTableOf } from '../../effects/table/table.ts';
+import { tableOf } from '../../effects/table/table.ts';
 import { mentions } from '../../effects/table/words.ts';
 import { faultsReaching } from '../../faults/reach.ts';
 import { tellFault } from '../interruption.ts';
@@ -33,7 +33,7 @@ export function hasGoneOn({ given, builder, attempt }: Loss): boolean {
 
 /** The first send of the record by this attempt's process that a fault has rejected. */
 export const rejectionOf = ({ given, id }: Journey, attempt: Attempt): EffectRow | undefined =>
-  finalTableOf(given.context).find(
+  tableOf(given.context).find(
     ({ rejection, origin, text }) =>
       rejection && isSameProcess(origin, attempt.origin) && mentions(text, id),
   );

@@ -2,7 +2,7 @@
 
 import { isSameProcess } from '../../effects/effects.ts';
 import type { EffectRow, ServiceCall } from '../../effects/table/row.ts';
-import { finalTableOf } from '../../effects/table/table.ts';
+import { tableOf } from '../../effects/table/table.ts';
 import { mentions } from '../../effects/table/words.ts';
 import { beginsAt, roundingUs } from '../../faults/disturbance.ts';
 import { type Effect, effectsIn, type FlowCase, storePlace } from '../journey/effects.ts';
@@ -53,7 +53,7 @@ export function uncommittedWriteOf({ given, builder, attempt }: Loss): ServiceCa
 
 /** The rows of a process's writes with this id that a crash or a power loss has destroyed. */
 const lostWritesOf = ({ context }: FlowCase, writer: Effect['origin'], id: string): EffectRow[] =>
-  finalTableOf(context).filter(
+  tableOf(context).filter(
     (row) =>
       row.stored?.write.isLost && isSameProcess(row.origin, writer) && mentions(row.text, id),
   );
@@ -82,7 +82,7 @@ export function tellLostFileWrite({ given, builder, attempt, holder }: Loss): bo
 
 /** Adds the last write of the record to a file that kept it. Returns whether there is one. */
 export function tellKeptFileWrite({ given, builder: { story, journey }, attempt }: Loss): boolean {
-  const row = finalTableOf(given.context).findLast(
+  const row = tableOf(given.context).findLast(
     ({ stored, origin, text }) =>
       stored?.store.kind === 'files' &&
       !stored.write.isLost &&

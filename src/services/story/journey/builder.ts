@@ -3,7 +3,7 @@
 import type { Micros } from '../../../base/ids.ts';
 import type { Work } from '../../../node-runtime/probe/work.ts';
 import { isSameProcess } from '../../effects/effects.ts';
-import { finalTableOf } from '../../effects/table/table.ts';
+import { tableOf } from '../../effects/table/table.ts';
 import { mentions } from '../../effects/table/words.ts';
 import { isOfCluster } from '../../faults/reach.ts';
 import { briefError } from '../brief.ts';
@@ -176,7 +176,7 @@ export class StoryBuilder {
   /** The sends are numbered, because a long series shows only its start and its last send. */
   #rejectedSends({ origin }: Attempt): void {
     const [{ story }, { given, id }] = [this, this.journey];
-    const own = finalTableOf(given.context).filter(
+    const own = tableOf(given.context).filter(
       (row) =>
         row.rejection && isSameProcess(row.origin, origin) && id !== '' && mentions(row.text, id),
     );

@@ -8,7 +8,7 @@ import type { ServiceContext } from '../../context.ts';
 import { doneFor, type EventOrigin } from '../../effects/effects.ts';
 import { type InputKeys, inputsOf } from '../../effects/table/inputs.ts';
 import type { EffectRow, ServiceCall } from '../../effects/table/row.ts';
-import { finalTableOf, hasAllCalls } from '../../effects/table/table.ts';
+import { tableOf, hasAllCalls } from '../../effects/table/table.ts';
 import { idFinder } from '../../effects/table/words.ts';
 import { type FailedWrite, type Item, type Matching, oncePer } from '../../flow/end.ts';
 import { nameOfEnds } from '../../flow/ends.ts';
@@ -164,7 +164,7 @@ export const effectsIn = oncePer((given: FlowCase) => {
   // A journey follows what the process saw: its calls, and not what their servers stored.
   const isFollowed = ({ message, call, stored }: EffectRow): boolean =>
     call ? hasAllCalls(context) : message !== undefined || stored?.store.kind === 'files';
-  const all = finalTableOf(context)
+  const all = tableOf(context)
     .filter(isFollowed)
     .map((row) => effectOfRow(context, row, inputsOf(row, keys)));
   const idsOf = ({ carries, text }: Effect): readonly string[] => carries ?? idsIn(text);
