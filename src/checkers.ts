@@ -28,7 +28,7 @@ export { type Property, property } from './kafka-suite/checks/property.ts';
 export type { OwnRecord, Poll, Send } from './kafka-suite/history/history.ts';
 export type { Operation } from './kafka-suite/history/operations.ts';
 export type { ClusterEvent } from './kafka-suite/model/seen.ts';
-export type { ProcessEvent } from './services/effects/effects.ts';
+export type { ProcessEvent } from './services/observed/effects.ts';
 export type {
   Case,
   Checker,

@@ -28,23 +28,24 @@ export {
 } from './kafka-services/results/declare.ts';
 export { activityKindNames, groupActivityNames } from './kafka-suite/activities/registry.ts';
 export { type Property, property } from './kafka-suite/checks/property.ts';
-export type { Warning } from './services/checks/warnings.ts';
-export type { RealMachine } from './services/commands/fields.ts';
 export type {
   Dependency,
   DependencyTrial,
   DependencyWrite,
   RunningDependency,
-} from './services/dependency.ts';
-export type { Protocol } from './services/effects/protocol.ts';
-export type { HttpCall, HttpResponse, StubResponse } from './services/flow/calls.ts';
-export type { EndSource, Entry } from './services/flow/end.ts';
-export type { Flow, FlowDestination, FlowEnd, FlowRecord } from './services/flow/flow.ts';
-export { flow } from './services/flow/flow.ts';
+} from './services/context/dependency.ts';
+export type { EndSource } from './services/context/end.ts';
+export type { OwnProgram } from './services/context/machines.ts';
+export type { HttpCall, HttpResponse, StubResponse } from './services/declared/calls.ts';
+export type { RealMachine } from './services/declared/command-fields.ts';
+export type { Flow, FlowDestination, FlowEnd, FlowRecord } from './services/declared/flow.ts';
+export { flow } from './services/declared/flow.ts';
+export type { OpenOperation, ProcessTrial } from './services/declared/process-trial.ts';
+export type { Warning } from './services/findings/warnings.ts';
 export type { RowContext } from './services/load/rows.ts';
-export type { OpenOperation, ProcessTrial } from './services/machines/process-trial.ts';
-export type { OwnProgram } from './services/machines/schema.ts';
 export { type DependencyTrialOverrides, mockDependencyTrial } from './services/mock-trial.ts';
+export type { Entry } from './services/observed/entry.ts';
+export type { Protocol } from './services/observed/protocol.ts';
 export {
   type Explained,
   type ExplainOptions,

@@ -3,7 +3,7 @@
 import type { PostgresOptions } from './dependencies/postgres/options.ts';
 import { postgres as declared } from './dependencies/postgres/postgres.ts';
 import type { DependencyMachine } from './kafka-services/context.ts';
-import type { RealOptions, RealServerMachine } from './services/servers/real-option.ts';
+import type { RealOptions, RealServerMachine } from './services/commands/real-option.ts';
 
 export type {
   DatabaseOptions,

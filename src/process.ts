@@ -7,7 +7,7 @@ import type {
   OpenOperation,
   ProcessTrial,
   Told,
-} from './services/machines/process-trial.ts';
+} from './services/declared/process-trial.ts';
 
 export type { OpenOperation, ProcessTrial, Told };
 

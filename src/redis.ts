@@ -2,7 +2,7 @@
 
 import { redis as declared } from './dependencies/redis/redis.ts';
 import type { DependencyMachine } from './kafka-services/context.ts';
-import type { RealOptions, RealServerMachine } from './services/servers/real-option.ts';
+import type { RealOptions, RealServerMachine } from './services/commands/real-option.ts';
 
 export type { DependencyMachine } from './kafka-services/context.ts';
 

@@ -37,6 +37,35 @@ const directlyBelow: Record<string, readonly string[]> = {
 const below = (layer: string): string[] =>
   directlyBelow[layer]!.flatMap((next) => [next, ...below(next)]);
 
+/** The parts of a layer, from the top down. Each imports only those after it. */
+const partsOfLayers: Record<string, readonly string[]> = {
+  services: [
+    'explore',
+    'machines',
+    'checks',
+    'causes',
+    'journey',
+    'recovery',
+    'flow',
+    'commands',
+    'faults',
+    'proxy',
+    'effects',
+    'lock-step',
+    'mock-trial.ts',
+    'signs.ts',
+    'context',
+    'load',
+    'servers',
+    'findings',
+    'story',
+    'observed',
+    'declared',
+    'redact.ts',
+    'secret-names.ts',
+  ],
+};
+
 const registry = ['src/dependencies/events.ts', 'src/dependencies/registry.ts'];
 
 const deterministicWings = [
@@ -103,6 +132,18 @@ describe('tidiness', () => {
           .map((target) => `${file} imports ${target}`),
       ),
     ).toEqual([]);
+  });
+
+  it.each(Object.entries(partsOfLayers))('no import inside %s points upwards', (layer, parts) => {
+    const isInside = (file: string) => file.startsWith(`src/${layer}/`);
+    const depthOf = (file: string) => parts.indexOf(file.split('/')[2]!);
+    expect(readdirSync(join(root, 'src', layer)).sort()).toEqual(parts.toSorted());
+    const upward = sources.filter(isInside).flatMap((file) =>
+      importsOf(file)
+        .filter((target) => isInside(target) && depthOf(target) < depthOf(file))
+        .map((target) => `${file} imports ${target}`),
+    );
+    expect(upward).toEqual([]);
   });
 
   it('code that reads a project gets its paths from base/paths.ts', () => {

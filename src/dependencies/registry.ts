@@ -1,8 +1,8 @@
 /** The built-in dependencies. Higher layers import only this file and `events.ts`. */
 
-import type { DeclaredEnd } from '../services/flow/ends.ts';
-import type { HasMachines } from '../services/machines/schema.ts';
-import { dependenciesOf } from '../services/machines/schema.ts';
+import type { HasMachines } from '../services/context/machines.ts';
+import { dependenciesOf } from '../services/context/machines.ts';
+import type { DeclaredEnd } from '../services/declared/ends.ts';
 import type { DependencySigns } from '../services/signs.ts';
 import { httpEnd } from './http/end.ts';
 import { mongodbSigns } from './mongodb/signs.ts';

@@ -1,9 +1,9 @@
 /** The questions that an explanation asks about one violation. Each costs a run of its trial. */
 
 import type { Micros } from '../base/ids.ts';
-import { keyOfFlow } from '../services/checks/findings.ts';
-import { roundingUs } from '../services/faults/disturbance.ts';
-import { FlowCheck } from '../services/flow/check.ts';
+import { FlowCheck } from '../services/checks/flow/check.ts';
+import { keyOfFlow } from '../services/findings/findings.ts';
+import { roundingUs } from '../services/observed/disturbance.ts';
 import { controlOf, prefixOf } from '../trial/controls/control.ts';
 import { lagsIn, recursIn } from '../trial/controls/guesses.ts';
 import type { FinishedTrial } from '../trial/run/experiment.ts';

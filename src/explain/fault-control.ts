@@ -6,11 +6,11 @@
 import type { Micros } from '../base/ids.ts';
 import { msToMicros } from '../base/time.ts';
 import type { ServiceStep } from '../kafka-services/steps.ts';
+import { followsFailure, isProvenLoss } from '../services/causes/causes.ts';
+import { endOfProcess } from '../services/causes/state.ts';
 import { flowAtLeastOnce } from '../services/checks/properties.ts';
-import { beginsAt, type Disturbance, roundingUs } from '../services/faults/disturbance.ts';
-import type { ServiceProcess } from '../services/machines/processes.ts';
-import { followsFailure, isProvenLoss } from '../services/story/flows/causes.ts';
-import { endOfProcess } from '../services/story/flows/state.ts';
+import { beginsAt, type Disturbance, roundingUs } from '../services/observed/disturbance.ts';
+import type { ServiceProcess } from '../services/observed/processes.ts';
 import { type Scene, Story } from '../services/story/story.ts';
 import type { ViolationReport } from '../trial/run/result.ts';
 import type { Controls } from './controls.ts';

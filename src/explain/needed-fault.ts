@@ -5,7 +5,7 @@
 
 import type { Micros } from '../base/ids.ts';
 import { microsToMs, msToMicros } from '../base/time.ts';
-import type { Disturbance } from '../services/faults/disturbance.ts';
+import type { Disturbance } from '../services/observed/disturbance.ts';
 import type { FaultReport } from '../trial/run/result.ts';
 import type { Controls } from './controls.ts';
 

@@ -6,9 +6,9 @@
 import type { ServiceStep } from '../kafka-services/steps.ts';
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
 import { flowAtLeastOnce } from '../services/checks/properties.ts';
-import { Warnings } from '../services/checks/warnings.ts';
 import type { Stacks } from '../services/commands/stacks.ts';
-import type { ServiceContext } from '../services/context.ts';
+import type { ServiceContext } from '../services/context/context.ts';
+import { Warnings } from '../services/findings/warnings.ts';
 import { isMarked } from '../services/story/steps.ts';
 import { withSource } from '../services/story/story.ts';
 import { rerun } from '../trial/once/rerun.ts';

@@ -1,7 +1,7 @@
 /** A scenario that `init` is writing. It is plain data, because it passes between processes. */
 
-import { addressName, addressSchema, parseAddress } from '../services/machines/router.ts';
-import { isReservedName } from '../services/machines/schema.ts';
+import { isReservedName } from '../services/context/machines.ts';
+import { addressName, addressSchema, parseAddress } from '../services/observed/router.ts';
 import type { Obstacle, Project, ProjectServer, ProjectService } from './read/project.ts';
 import type { Capture } from './samples/captures.ts';
 import type { SchemaFile } from './samples/schema-files.ts';

@@ -5,7 +5,7 @@ import { relative } from '../base/paths.ts';
 import { commandsIn } from '../formats/shell.ts';
 import { checkCommands } from '../processes/launch.ts';
 import { printableLines } from '../report/printable.ts';
-import { machineSchema } from '../services/machines/schema.ts';
+import { machineSchema } from '../services/context/machines.ts';
 import { UsageError } from '../sweep/exit.ts';
 import { checkHost } from '../sweep/processes.ts';
 import type { Draft } from './draft.ts';

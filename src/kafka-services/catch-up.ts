@@ -5,8 +5,8 @@
 
 import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
+import { catchUpMsOf } from '../services/context/machines.ts';
 import { tableOf } from '../services/effects/table/table.ts';
-import { catchUpMsOf } from '../services/machines/schema.ts';
 import { finishedReader } from './checks/excuses.ts';
 import { behindOf, isFinished, reportStuck, type Targets } from './checks/progress.ts';
 import { mayBeUnknown, nameOfReader, type Reader } from './checks/readers.ts';

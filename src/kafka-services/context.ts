@@ -1,9 +1,9 @@
 /** What the checks of services as clients of Kafka are given. */
 
 import type { Offset } from '../base/ids.ts';
-import type { ServiceContext } from '../services/context.ts';
-import type { Dependency } from '../services/dependency.ts';
-import type { OwnMachine } from '../services/machines/schema.ts';
+import type { ServiceContext } from '../services/context/context.ts';
+import type { Dependency } from '../services/context/dependency.ts';
+import type { OwnMachine } from '../services/context/machines.ts';
 import type { TrialHistory } from './history.ts';
 import type { SpoiledRecord } from './load/spoil.ts';
 import type { Observer } from './observe/observer.ts';

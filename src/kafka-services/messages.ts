@@ -1,8 +1,8 @@
 /** The observed history of Kafka, in the terms in which stories follow a message. */
 
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
-import type { Messaging, Position, Receipt } from '../services/messaging.ts';
-import { addRecord } from '../services/story/record.ts';
+import type { Messaging, Position, Receipt } from '../services/context/messaging.ts';
+import { addRecord } from '../services/journey/record.ts';
 import type { Story } from '../services/story/story.ts';
 import type { KafkaContext } from './context.ts';
 import type { ProduceEvent } from './observe/observed.ts';

@@ -2,9 +2,9 @@
 
 import type { NodeSettings } from '../kafka/config.ts';
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
+import type { Messaging } from '../services/context/messaging.ts';
 import { MessageRow } from '../services/effects/table/rows.ts';
 import { addRow } from '../services/effects/table/table.ts';
-import type { Messaging } from '../services/messaging.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
 import { messagesOf } from './messages.ts';

@@ -1,8 +1,8 @@
 /** One record of a Produce request. Its offset and its fate can change until the trial ends. */
 
 import type { Micros } from '../base/ids.ts';
-import type { FlowRecord } from '../services/flow/flow.ts';
-import type { SentMessage } from '../services/messaging.ts';
+import type { SentMessage } from '../services/context/messaging.ts';
+import type { FlowRecord } from '../services/declared/flow.ts';
 import type { StoryStep } from '../services/story/steps.ts';
 import type { Story } from '../services/story/story.ts';
 import type { KafkaContext } from './context.ts';

@@ -5,8 +5,8 @@ import { errorCode, errorName } from '../kafka/protocol/errors.ts';
 import { MalformedError } from '../kafka/protocol/malformed.ts';
 import { decodeRequest, encodeRequest, encodeResponse } from '../kafka/protocol/message.ts';
 import { errorAnswer } from '../kafka/rpc/error-answers.ts';
-import type { Protocol, RequestFrame } from '../services/effects/protocol.ts';
-import type { EffectKind } from '../services/explore/point.ts';
+import type { EffectKind } from '../services/observed/effect-kinds.ts';
+import type { Protocol, RequestFrame } from '../services/observed/protocol.ts';
 import { contentsOf } from './observe/produces.ts';
 import type { ShareRequest } from './observe/share-fetches.ts';
 

@@ -2,10 +2,10 @@
 
 import type { Micros, Offset } from '../base/ids.ts';
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
-import type { EventOrigin } from '../services/effects/effects.ts';
-import { isSameProcess } from '../services/effects/effects.ts';
-import type { Commit } from '../services/messaging.ts';
-import { addRecord } from '../services/story/record.ts';
+import type { Commit } from '../services/context/messaging.ts';
+import { addRecord } from '../services/journey/record.ts';
+import type { EventOrigin } from '../services/observed/effects.ts';
+import { isSameProcess } from '../services/observed/effects.ts';
 import type { StoryStep } from '../services/story/steps.ts';
 import type { Story } from '../services/story/story.ts';
 import type { KafkaContext } from './context.ts';

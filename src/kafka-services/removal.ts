@@ -1,7 +1,7 @@
 /** Finds what removed a record from its log before a service had finished it. */
 
 import type { Change } from '../kafka-suite/history/operations.ts';
-import type { Position, Removal } from '../services/messaging.ts';
+import type { Position, Removal } from '../services/context/messaging.ts';
 import type { KafkaContext } from './context.ts';
 import { RecordTrail } from './record-trail.ts';
 

@@ -2,11 +2,12 @@
 
 import { growingMap, joined } from '../base/growing.ts';
 import { topicOf } from '../kafka-suite/model/incarnations.ts';
-import type { EndSource, Entry, Item } from '../services/flow/end.ts';
-import { oncePer } from '../services/flow/end.ts';
-import type { DeclaredEnd } from '../services/flow/ends.ts';
-import type { FlowRecord, IdOf } from '../services/flow/flow.ts';
+import type { EndSource, Item } from '../services/context/end.ts';
+import { oncePer } from '../services/context/end.ts';
+import type { DeclaredEnd } from '../services/declared/ends.ts';
+import type { FlowRecord, IdOf } from '../services/declared/flow.ts';
 import { idsIfReadable } from '../services/flow/items.ts';
+import type { Entry } from '../services/observed/entry.ts';
 import type { StoryStep } from '../services/story/steps.ts';
 import type { Story } from '../services/story/story.ts';
 import type { Targets } from './checks/progress.ts';

@@ -3,8 +3,8 @@
 import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import type { NodeSettings } from '../kafka/config.ts';
-import { catchUpMsOf } from '../services/machines/schema.ts';
-import type { Rejection, Waits } from '../services/messaging.ts';
+import { catchUpMsOf } from '../services/context/machines.ts';
+import type { Rejection, Waits } from '../services/context/messaging.ts';
 import type { KafkaContext } from './context.ts';
 import type { KafkaProcess } from './observe/process-state.ts';
 

@@ -3,8 +3,8 @@
 import type { Socket } from 'node:net';
 import type { Host } from '../host/host.ts';
 import type { Address, Connection } from '../host/network.ts';
-import type { RealMachine } from '../services/commands/fields.ts';
-import type { OwnMachine } from '../services/machines/schema.ts';
+import type { OwnMachine } from '../services/context/machines.ts';
+import type { RealMachine } from '../services/declared/command-fields.ts';
 import { bridge } from './bridge.ts';
 import type { ProcessNetwork } from './network/network.ts';
 import { exitReason } from './output.ts';

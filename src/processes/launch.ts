@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { CommandMachine } from '../services/commands/runner.ts';
 import { type Launch, launchOf } from '../services/commands/wiring.ts';
-import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
+import type { HasMachines, OwnMachine } from '../services/context/machines.ts';
 import { foreignProgramProblem } from './container/foreign-program.ts';
 import { containerHost, useContainer } from './container/host.ts';
 import { isWithin, upFrom } from './files/root.ts';

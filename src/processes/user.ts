@@ -1,7 +1,7 @@
 /** The `user` of a command. Only root can become another user, and any other user is ordinary. */
 
 import { chownSync, readFileSync } from 'node:fs';
-import type { OwnMachine } from '../services/machines/schema.ts';
+import type { OwnMachine } from '../services/context/machines.ts';
 import { lacking, rangesOf } from './user-namespace.ts';
 
 export interface User {

@@ -3,7 +3,7 @@
 import type { Anomalies } from '../harness/check/ledger.ts';
 import * as services from '../kafka-services/checks/properties.ts';
 import * as delivery from '../kafka-suite/checks/delivery/properties.ts';
-import type { Warning } from '../services/checks/warnings.ts';
+import type { Warning } from '../services/findings/warnings.ts';
 import { excuses } from '../trial/checks/excuses.ts';
 import type { TrialResult } from '../trial/run/result.ts';
 import type { AnomalySum, Checked } from './checked.ts';

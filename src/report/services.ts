@@ -2,7 +2,7 @@
 
 import { microsToMs } from '../base/time.ts';
 import type { ServiceStep } from '../kafka-services/steps.ts';
-import type { Warning } from '../services/checks/warnings.ts';
+import type { Warning } from '../services/findings/warnings.ts';
 import { isMarked } from '../services/story/steps.ts';
 import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { atSecond, counted, grouped, table } from './format.ts';

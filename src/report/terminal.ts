@@ -1,7 +1,7 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
 
 import { microsToMs } from '../base/time.ts';
-import type { Warning } from '../services/checks/warnings.ts';
+import type { Warning } from '../services/findings/warnings.ts';
 import { propertyOf } from '../trial/checks/registry.ts';
 import type { Injections, RunRecord, TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { anomalyLine, lossNote } from './anomalies.ts';

@@ -1,13 +1,13 @@
 /** A `DependencyTrial` for the unit tests of a dependency. */
 
 import { World } from '../sim/world.ts';
-import { Findings } from './checks/findings.ts';
-import type { ServiceContext } from './context.ts';
-import type { DependencyTrial } from './dependency.ts';
-import { Effects } from './effects/effects.ts';
-import { ServiceProcesses } from './machines/processes.ts';
-import { Router } from './machines/router.ts';
-import type { Messaging } from './messaging.ts';
+import type { ServiceContext } from './context/context.ts';
+import type { DependencyTrial } from './context/dependency.ts';
+import type { Messaging } from './context/messaging.ts';
+import { Findings } from './findings/findings.ts';
+import { Effects } from './observed/effects.ts';
+import { ServiceProcesses } from './observed/processes.ts';
+import { Router } from './observed/router.ts';
 
 /** The members that replace the defaults of `mockDependencyTrial`. */
 export interface DependencyTrialOverrides extends Partial<Omit<DependencyTrial, 'context'>> {

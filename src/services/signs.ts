@@ -1,8 +1,8 @@
 /** What a dependency tells `init`, so that `init` names none of them. */
 
 import type { Host } from '../host/host.ts';
-import type { DependencyMachine } from './dependency.ts';
-import type { NodeBuffer } from './effects/protocol.ts';
+import type { DependencyMachine } from './context/dependency.ts';
+import type { NodeBuffer } from './observed/protocol.ts';
 
 /** How a kind of server is recognised. */
 export interface Signs {

@@ -8,7 +8,7 @@ import { requireIsolation } from '../processes/network/availability.ts';
 import { RealProcesses } from '../processes/real-time/real-processes.ts';
 import { requireSupervisor, whyRealTime } from '../processes/virtual/availability.ts';
 import { VirtualProcesses } from '../processes/virtual/virtual-processes.ts';
-import { type HasMachines, hasImages, isReal } from '../services/machines/schema.ts';
+import { type HasMachines, hasImages, isReal } from '../services/context/machines.ts';
 import { installGuard, sealProcess } from '../sim/guard.ts';
 import { latestPumped } from '../sim/pump.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';

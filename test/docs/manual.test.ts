@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { generalGapNames } from '../../src/harness/run/gaps.ts';
-import { builtInWarnings } from '../../src/services/checks/warning-rules.ts';
+import { builtInWarnings } from '../../src/services/findings/warning-rules.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
 import { anchorsOf, fencesOf, filesIn, pages, read, root, withoutFences } from './pages.ts';

@@ -5,7 +5,7 @@ import { batched } from '../../src/processes/process-group.ts';
 import { Pacer } from '../../src/processes/real-time/pacer.ts';
 import { redis } from '../../src/redis.ts';
 import { Wiring } from '../../src/services/commands/wiring.ts';
-import { EffectFaults } from '../../src/services/faults/effect-faults.ts';
+import { EffectFaults } from '../../src/services/faults/engine/effect-faults.ts';
 import { Kernel } from '../../src/sim/kernel.ts';
 import { hasRoom } from '../../src/sweep/workers/host-load.ts';
 import { id, script } from '../kafka-services/kit.ts';

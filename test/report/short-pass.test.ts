@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { notableRules } from '../../src/report/pass/short-pass.ts';
 import { terminalReporter } from '../../src/report/terminal.ts';
-import { builtInWarnings } from '../../src/services/checks/warning-rules.ts';
+import { builtInWarnings } from '../../src/services/findings/warning-rules.ts';
 import { scenarioCommand } from '../../src/sweep/results/reproduce.ts';
 import { end, failed, passed, reproduce } from './records.ts';
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { findCoordinatorApi } from '../../src/kafka/protocol/apis/10-find-coordinator.ts';
 import { encodeRequest } from '../../src/kafka/protocol/message.ts';
-import { pathMatcher } from '../../src/services/flow/calls.ts';
+import { pathMatcher } from '../../src/services/declared/calls.ts';
 import { billing, paid, program, run, script, topics } from '../kafka-services/kit.ts';
 
 it.each([

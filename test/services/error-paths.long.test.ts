@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { aggregate, flow, handled, trial } from '../../src/index.ts';
 import { redis } from '../../src/redis.ts';
 import { checkedNote } from '../../src/report/checked-note.ts';
-import { Baseline } from '../../src/services/faults/baseline.ts';
+import { Baseline } from '../../src/services/faults/engine/baseline.ts';
 import { base, id, order, paid, topics } from '../kafka-services/kit.ts';
 import { writePackage } from '../node-runtime/stage.ts';
 

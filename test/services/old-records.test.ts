@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { doubtAbout } from '../../src/services/commands/old-records.ts';
+import { doubtAbout } from '../../src/services/flow/old-records.ts';
 
 const control = (inputs, outputs) => ({ inputs: new Set(inputs), outputs: new Set(outputs) });
 const [first, second] = [control(['a'], ['a']), control(['b'], ['b'])];

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { InvalidInputError } from '../../src/harness/scenario/input-error.ts';
-import { Recording } from '../../src/services/lock-step/recording.ts';
+import { Recording } from '../../src/services/context/recording.ts';
 
 /** The server adds up what it is sent, from `start`. A negative number is a step of Ordeal's own. */
 function run(requests, { start = 0, ...given } = {}) {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import * as excuses from '../../src/kafka-services/checks/excuses.ts';
-import { Warnings } from '../../src/services/checks/warnings.ts';
+import { Warnings } from '../../src/services/findings/warnings.ts';
 
 const emitted = (why) => {
   const warnings = new Warnings();

@@ -3,7 +3,7 @@
 import seedrandom from 'seedrandom';
 import { checkedNote } from '../../src/report/checked-note.ts';
 import { violationInWords } from '../../src/report/text/words.ts';
-import { oncePer } from '../../src/services/flow/end.ts';
+import { oncePer } from '../../src/services/context/end.ts';
 import { timedTrial } from '../../src/sweep/trial/timed-trial.ts';
 import { type Defect, type DefectName, defects } from './defects.ts';
 import { type Description, describeService } from './description.ts';

@@ -4,7 +4,7 @@ import type { Micros } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import type { Address, CloseReason } from '../../host/network.ts';
 import { headersOf, MessageParser } from '../../node-runtime/modules/http/parse.ts';
-import type { HttpResponse } from '../../services/flow/calls.ts';
+import type { HttpResponse } from '../../services/declared/calls.ts';
 import type { EncodedRequest } from './message.ts';
 
 export interface Outcome {

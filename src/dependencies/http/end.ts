@@ -1,10 +1,11 @@
 /** A URL as the end of a flow: the requests of a load, or the calls that a server accepted. */
 
-import type { ServiceContext } from '../../services/context.ts';
-import type { EndSource, Entry } from '../../services/flow/end.ts';
-import { oncePer } from '../../services/flow/end.ts';
-import type { DeclaredEnd } from '../../services/flow/ends.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import type { EndSource } from '../../services/context/end.ts';
+import { oncePer } from '../../services/context/end.ts';
+import type { DeclaredEnd } from '../../services/declared/ends.ts';
 import { writtenEnd } from '../../services/flow/written.ts';
+import type { Entry } from '../../services/observed/entry.ts';
 import { refused } from './client.ts';
 import { isCallOf } from './endpoint.ts';
 import type { HttpFacts, RequestEvent } from './events.ts';

@@ -5,9 +5,14 @@ import type { Program } from '../../host/host.ts';
 import type { Connection, ConnectionHandler } from '../../host/network.ts';
 import { headersOf } from '../../node-runtime/modules/http/parse.ts';
 import { readRequests } from '../../node-runtime/modules/http/read-requests.ts';
-import type { HttpCall, HttpResponse, Respond, StubResponse } from '../../services/flow/calls.ts';
-import { pathMatcher } from '../../services/flow/calls.ts';
-import { addressName } from '../../services/machines/router.ts';
+import type {
+  HttpCall,
+  HttpResponse,
+  Respond,
+  StubResponse,
+} from '../../services/declared/calls.ts';
+import { pathMatcher } from '../../services/declared/calls.ts';
+import { addressName } from '../../services/observed/router.ts';
 import { addressOfUrl, headersSchema, parseResult } from './message.ts';
 
 const responseSchema = z.strictObject({

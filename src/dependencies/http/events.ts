@@ -1,7 +1,7 @@
 /** HTTP in the observed history and in stories. */
 
 import type { Micros } from '../../base/ids.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import type { Attempt } from './load.ts';
 
 /** A request to a stub, or to the recording endpoint of a flow. */

@@ -3,9 +3,9 @@
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
-import type { HttpCall, HttpResponse } from '../../services/flow/calls.ts';
+import type { HttpCall, HttpResponse } from '../../services/declared/calls.ts';
 import { type LoadState, type Pace, pace, userInput } from '../../services/load/pace.ts';
-import type { Router } from '../../services/machines/router.ts';
+import type { Router } from '../../services/observed/router.ts';
 import { describeOutcome, exchange, type Outcome } from './client.ts';
 import type { EncodedRequest, HttpRequest } from './message.ts';
 import { addressOfUrl, encodeRequest } from './message.ts';

@@ -3,9 +3,9 @@
 import * as z from 'zod';
 import { explain } from '../../harness/scenario/input-error.ts';
 import { token } from '../../node-runtime/modules/http/headers.ts';
-import type { HttpCall, HttpResponse } from '../../services/flow/calls.ts';
+import type { HttpCall, HttpResponse } from '../../services/declared/calls.ts';
 
-export { addressOfUrl } from '../../services/flow/calls.ts';
+export { addressOfUrl } from '../../services/declared/calls.ts';
 
 /** A request of the load. */
 export interface HttpRequest {

@@ -1,8 +1,8 @@
 /** Records the calls to endpoints and the requests of the load, and checks that some succeeded. */
 
-import type { ServiceContext } from '../../services/context.ts';
-import { recorded } from '../../services/effects/effects.ts';
-import { handlingOfRequest } from '../../services/effects/handlings.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import { recorded } from '../../services/observed/effects.ts';
+import { handlingOfRequest } from '../../services/observed/handlings.ts';
 import type { World } from '../../sim/world.ts';
 import { describeOutcome } from './client.ts';
 import type { Endpoint } from './endpoint.ts';

@@ -1,9 +1,9 @@
 /** The lanes of an HTTP load: each route, on each instance that shares it. */
 
 import type { Micros } from '../../base/ids.ts';
-import type { ServiceContext } from '../../services/context.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import { oncePer } from '../../services/context/end.ts';
 import { withoutIds } from '../../services/effects/table/words.ts';
-import { oncePer } from '../../services/flow/end.ts';
 import type { Lane, LaneInput } from '../../services/recovery/lane.ts';
 import type { HttpFacts, RequestEvent } from './events.ts';
 

@@ -1,12 +1,12 @@
 /** The commands that a machine has received, for stories and for the check that they work. */
 
 import type { Micros } from '../../base/ids.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import type { FailingOperation } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import type { FailingOperation } from '../../services/context/dependency.ts';
 import type { Access, Call } from '../../services/effects/table/call.ts';
 import { addCall } from '../../services/effects/table/table.ts';
-import { onlyReads } from '../../services/explore/point.ts';
+import { onlyReads } from '../../services/observed/effect-kinds.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import type { StoryStep } from '../../services/story/steps.ts';
 import type { Story } from '../../services/story/story.ts';
 import type { StoreCommand } from '../sql/events.ts';

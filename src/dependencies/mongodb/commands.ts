@@ -1,6 +1,6 @@
 /** Decides which commands the real server gets. */
 import { anyOf } from '../../base/patterns.ts';
-import { ServerError } from '../../services/lock-step/real-server.ts';
+import { ServerError } from '../../services/context/real-server.ts';
 import { type Document, jsonOf } from './bson.ts';
 import { reads, writes } from './protocol.ts';
 import { nameOf } from './wire.ts';

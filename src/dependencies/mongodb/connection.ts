@@ -1,6 +1,6 @@
 /** A connection to the real mongod. */
 
-import { ServerError } from '../../services/lock-step/real-server.ts';
+import { ServerError } from '../../services/context/real-server.ts';
 import { ServerSocket } from '../../services/lock-step/socket.ts';
 import type { Document } from './bson.ts';
 import { isSystemDatabase, partsOf } from './commands.ts';

@@ -2,8 +2,8 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import { noteExpiry } from '../../services/checks/expired-writes.ts';
-import type { DependencyTrial } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { DependencyTrial } from '../../services/context/dependency.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { Invariant } from '../sql/invariant.ts';
 import { partsOf } from './commands.ts';
 import type { Change } from './oplog.ts';

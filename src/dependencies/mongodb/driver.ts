@@ -1,6 +1,6 @@
 /** Runs commands on the real mongod. It returns nothing that differs between runs. */
 
-import type { RealServer } from '../../services/lock-step/real-server.ts';
+import type { RealServer } from '../../services/context/real-server.ts';
 import { settle } from '../../services/lock-step/socket.ts';
 import { bytesOf, type Document, jsonOf } from './bson.ts';
 import { replyOf } from './calls.ts';

@@ -2,7 +2,7 @@
 import type { Timestamp } from 'bson';
 import type { Host } from '../../host/host.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
-import type { DependencyTrial } from '../../services/dependency.ts';
+import type { DependencyTrial } from '../../services/context/dependency.ts';
 import type { Client } from '../../services/lock-step/server.ts';
 import type { Document } from './bson.ts';
 import { login, salt } from './login.ts';

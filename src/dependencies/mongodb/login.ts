@@ -8,7 +8,7 @@ import { md5, sha1 } from '@noble/hashes/legacy.js';
 import { pbkdf2 } from '@noble/hashes/pbkdf2.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { Binary } from 'bson';
-import { ServerError } from '../../services/lock-step/real-server.ts';
+import { ServerError } from '../../services/context/real-server.ts';
 import type { Document } from './bson.ts';
 
 export const salt = Buffer.from('ordeal-mongodb-salt-00000000');

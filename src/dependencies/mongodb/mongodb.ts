@@ -1,6 +1,6 @@
 /** `mongodb()`: a real mongod in lock-step, as a machine of a scenario. */
-import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
-import type { ServerProgram } from '../../services/lock-step/real-server.ts';
+import type { Dependency, DependencyMachine } from '../../services/context/dependency.ts';
+import type { ServerProgram } from '../../services/context/real-server.ts';
 import { type ServerLogin, userInfo } from '../../services/servers/login.ts';
 import { wallEpochMs } from '../../sim/clock.ts';
 import { failingCommands } from './calls.ts';

@@ -3,7 +3,7 @@ import seedrandom from 'seedrandom';
 import * as z from 'zod';
 import { pathOfUrl } from '../../base/paths.ts';
 import { readText } from '../../node-runtime/loader/package-files.ts';
-import { aFunction } from '../../services/flow/flow.ts';
+import { aFunction } from '../../services/declared/flow.ts';
 import type { NamedInvariant } from '../sql/invariant.ts';
 import { inField } from '../sql/script-files.ts';
 import {

@@ -3,12 +3,12 @@
 import { ObjectId, Timestamp } from 'bson';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import type { DependencyTrial } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
-import type { FlowEnd } from '../../services/flow/flow.ts';
-import { ServerError, type ServerProgram } from '../../services/lock-step/real-server.ts';
-import { Recording } from '../../services/lock-step/recording.ts';
+import type { DependencyTrial } from '../../services/context/dependency.ts';
+import { ServerError, type ServerProgram } from '../../services/context/real-server.ts';
+import { Recording } from '../../services/context/recording.ts';
+import type { FlowEnd } from '../../services/declared/flow.ts';
 import { type Client, type Conversation, LockStepServer } from '../../services/lock-step/server.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { bytesOf, type Document, documentOf, jsonOf } from './bson.ts';
 import { type Command, commandOf, recordCommand } from './calls.ts';
 import { startTime } from './cluster-time.ts';

@@ -1,6 +1,6 @@
 /** Runs the queries of flows and invariants on the real server. */
 import { getOrCreate } from '../../base/collections.ts';
-import type { RealServer } from '../../services/lock-step/real-server.ts';
+import type { RealServer } from '../../services/context/real-server.ts';
 import { MysqlConnection, ownLogin } from './connection.ts';
 import { jsonOf, textRow } from './values.ts';
 

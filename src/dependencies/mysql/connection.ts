@@ -1,5 +1,5 @@
 /** A connection to the real server. */
-import { type RealServer, ServerError } from '../../services/lock-step/real-server.ts';
+import { type RealServer, ServerError } from '../../services/context/real-server.ts';
 import { type Parse, ServerSocket } from '../../services/lock-step/socket.ts';
 import { parserFor, type Response, textRows } from './response.ts';
 import { command, type Login, lengthOf, loginPacket, packet, query, Reader } from './wire.ts';

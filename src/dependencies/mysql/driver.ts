@@ -1,6 +1,6 @@
 /** Runs the requests of services on the real server. Its results are the same in each run. */
 
-import type { RealServer } from '../../services/lock-step/real-server.ts';
+import type { RealServer } from '../../services/context/real-server.ts';
 import { settle } from '../../services/lock-step/socket.ts';
 import { CommittedRows } from './committed-rows.ts';
 import { MysqlConnection, ownLogin } from './connection.ts';

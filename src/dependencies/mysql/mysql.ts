@@ -1,6 +1,6 @@
 /** `mysql()`: a real MySQL or MariaDB server in lock-step, as a machine of a scenario. */
-import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
-import type { ServerLaunch, ServerProgram } from '../../services/lock-step/real-server.ts';
+import type { Dependency, DependencyMachine } from '../../services/context/dependency.ts';
+import type { ServerLaunch, ServerProgram } from '../../services/context/real-server.ts';
 import { userInfo } from '../../services/servers/login.ts';
 import { failingStatements } from '../sql/statements.ts';
 import { MysqlDecoder } from './decoder.ts';

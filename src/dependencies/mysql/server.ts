@@ -2,12 +2,12 @@
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import { isReal } from '../../services/commands/tls.ts';
-import type { DependencyTrial } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
-import { ServerError, type ServerProgram } from '../../services/lock-step/real-server.ts';
-import { Recording } from '../../services/lock-step/recording.ts';
+import type { DependencyTrial } from '../../services/context/dependency.ts';
+import { ServerError, type ServerProgram } from '../../services/context/real-server.ts';
+import { Recording } from '../../services/context/recording.ts';
 import { type Client, type Conversation, LockStepServer } from '../../services/lock-step/server.ts';
+import { isReal } from '../../services/machines/real/tls.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { deadlineOf } from './deadline.ts';
 import { type Completion, MysqlDriver } from './driver.ts';
 import { formerInit, formerInterrupt, formerLogin, formerStatement } from './former-requests.ts';

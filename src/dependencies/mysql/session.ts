@@ -1,6 +1,6 @@
 /** The statements and transactions of one connection, as events of the observed history. */
 
-import type { DependencyTrial } from '../../services/dependency.ts';
+import type { DependencyTrial } from '../../services/context/dependency.ts';
 import type { Client } from '../../services/lock-step/server.ts';
 import type { SqlEvent } from '../sql/events.ts';
 import { recordSql } from '../sql/sql-calls.ts';

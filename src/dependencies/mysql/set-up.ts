@@ -1,5 +1,5 @@
 /** Empties the real server, and runs init scripts on it. */
-import type { RealServer } from '../../services/lock-step/real-server.ts';
+import type { RealServer } from '../../services/context/real-server.ts';
 import { MysqlConnection, ownLogin } from './connection.ts';
 import { parserFor } from './response.ts';
 import { isSystemDatabase, mayOutliveTrial } from './text.ts';

@@ -1,7 +1,7 @@
 /** Runs the queries of flows and invariants after each commit. */
-import type { DependencyTrial } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
-import type { Recording } from '../../services/lock-step/recording.ts';
+import type { DependencyTrial } from '../../services/context/dependency.ts';
+import type { Recording } from '../../services/context/recording.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { Invariant, type SqlInvariant } from '../sql/invariant.ts';
 import type { MysqlDriver } from './driver.ts';
 

@@ -3,7 +3,7 @@
  * As a connection pooler does, this gives the client a key of its own, and translates that back.
  */
 
-import type { ResponseMask } from '../../services/commands/snapshots.ts';
+import type { ResponseMask } from '../../services/observed/protocol.ts';
 
 const cancelRequest = 80_877_102;
 const [backendKeyData, readyForQuery] = [75, 90];

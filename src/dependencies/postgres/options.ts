@@ -1,7 +1,7 @@
 /** The options of `postgres()`. */
 import * as z from 'zod';
 import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';
-import type { FileAddress } from '../../services/machines/schema.ts';
+import type { FileAddress } from '../../services/context/machines.ts';
 import type { SqlInvariant } from '../sql/invariant.ts';
 import { defaultDatabase, type InitScript, readInits } from './init-scripts.ts';
 

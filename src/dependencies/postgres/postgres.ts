@@ -1,8 +1,8 @@
 /** `postgres()`: PostgreSQL as a machine of a scenario. */
 
-import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
+import type { RealOptions, RealServerMachine } from '../../services/commands/real-option.ts';
+import type { Dependency, DependencyMachine } from '../../services/context/dependency.ts';
 import { userInfo } from '../../services/servers/login.ts';
-import type { RealOptions, RealServerMachine } from '../../services/servers/real-option.ts';
 import { failingStatements } from '../sql/statements.ts';
 import { CancelKeys } from './cancel-keys.ts';
 import { type PostgresOptions, settingsOf } from './options.ts';

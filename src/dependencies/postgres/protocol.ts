@@ -4,8 +4,8 @@
  */
 
 import { joinBytes } from '../../base/bytes.ts';
-import type { Frame, Protocol, RequestFrame } from '../../services/effects/protocol.ts';
-import type { Effect } from '../../services/explore/point.ts';
+import type { Effect } from '../../services/observed/effect-kinds.ts';
+import type { Frame, Protocol, RequestFrame } from '../../services/observed/protocol.ts';
 import { effectOf } from '../sql/effect.ts';
 import type { SqlEvent } from '../sql/events.ts';
 import { lengthAt, PostgresDecoder, type Sent, textOf } from './decoder.ts';

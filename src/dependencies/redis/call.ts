@@ -2,8 +2,8 @@
 
 import type { Micros } from '../../base/ids.ts';
 import type { CallLog } from '../../services/effects/decoding/decoder.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
 import type { Access, Call } from '../../services/effects/table/call.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { Redactor } from '../../services/redact.ts';
 import { brief } from '../../services/story/brief.ts';
 import type { StoryStep } from '../../services/story/steps.ts';

@@ -3,20 +3,20 @@
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { machineOf } from '../../node-runtime/modules/addresses.ts';
 import { noteExpiry } from '../../services/checks/expired-writes.ts';
+import {
+  type RealOptions,
+  type RealServerMachine,
+  realOptionsOf,
+} from '../../services/commands/real-option.ts';
 import type {
   Dependency,
   DependencyMachine,
   DependencyTrial,
   RunningDependency,
-} from '../../services/dependency.ts';
+} from '../../services/context/dependency.ts';
 import { intercepted, type Stage } from '../../services/effects/intercept.ts';
-import type { Write } from '../../services/effects/writes.ts';
+import type { Write } from '../../services/observed/writes.ts';
 import { type ServerLogin, userInfo } from '../../services/servers/login.ts';
-import {
-  type RealOptions,
-  type RealServerMachine,
-  realOptionsOf,
-} from '../../services/servers/real-option.ts';
 import { RedisDecoder } from './decoder.ts';
 import { correctNumbers } from './numbers.ts';
 import { ClosablePort } from './warm-restart.ts';

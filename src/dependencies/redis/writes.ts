@@ -3,7 +3,7 @@
  * and transactions when they run, and none that failed, was discarded or was refused.
  */
 import type * as Core from 'js-redis-server/core';
-import type { DependencyWrite } from '../../services/dependency.ts';
+import type { DependencyWrite } from '../../services/context/dependency.ts';
 
 /** Each character of a word or of a reply is one byte. */
 type Words = readonly string[];

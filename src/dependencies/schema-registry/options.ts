@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { explain, InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { readDataFile } from '../../node-runtime/loader/package-files.ts';
 import { checkEncoding, decodeText } from '../../node-runtime/loader/text-encoding.ts';
-import type { FileAddress } from '../../services/machines/schema.ts';
+import type { FileAddress } from '../../services/context/machines.ts';
 import type { Submission } from './registry.ts';
 import {
   type CompatibilityLevel,

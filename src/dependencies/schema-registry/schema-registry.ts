@@ -1,5 +1,5 @@
 /** A schema registry as a machine. */
-import type { DependencyMachine } from '../../services/dependency.ts';
+import type { DependencyMachine } from '../../services/context/dependency.ts';
 import { loadParser } from './formats/parser.ts';
 import { invalidEntry, type SchemaRegistryOptions, type Settings, settingsOf } from './options.ts';
 import { Registry } from './registry.ts';

@@ -4,7 +4,7 @@
  */
 import { DiskError } from '../../host/disk.ts';
 import type { Host, RunningProgram } from '../../host/host.ts';
-import type { RunningDependency } from '../../services/dependency.ts';
+import type { RunningDependency } from '../../services/context/dependency.ts';
 import { type OnRequest, serveHttp } from './http.ts';
 import type { Registry } from './registry.ts';
 import { type RestRequest, type RestResponse, respond } from './respond.ts';

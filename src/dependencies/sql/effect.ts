@@ -1,4 +1,4 @@
-import type { Effect } from '../../services/explore/point.ts';
+import type { Effect } from '../../services/observed/effect-kinds.ts';
 
 /** Undefined for a statement that neither reads nor writes rows. */
 export function effectOf(sql: string): Effect | undefined {

@@ -1,7 +1,7 @@
 /** SQL in the observed history and in stories. */
 
 import type { Micros } from '../../base/ids.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 
 export interface LockWait {
   readonly fromUs: Micros;

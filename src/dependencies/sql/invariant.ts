@@ -6,11 +6,11 @@
 
 import { atRisk } from '../../base/mark.ts';
 import { isSameCall } from '../../node-runtime/probe/call-chain.ts';
-import type { Narrated } from '../../services/checks/findings.ts';
 import { type Blamed, serviceProperty } from '../../services/checks/property.ts';
-import type { DependencyTrial } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
-import { addRecord } from '../../services/story/record.ts';
+import type { DependencyTrial } from '../../services/context/dependency.ts';
+import type { Narrated } from '../../services/findings/findings.ts';
+import { addRecord } from '../../services/journey/record.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { Story } from '../../services/story/story.ts';
 import type { SqlEvent } from './events.ts';
 import { Transactions } from './overlap.ts';

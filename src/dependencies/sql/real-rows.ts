@@ -1,8 +1,8 @@
 /** Runs the queries of flows and invariants on a real SQL server. */
 
-import type { DependencyTrial } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
-import type { WatchedQuery } from '../../services/flow/watched-query.ts';
+import type { DependencyTrial } from '../../services/context/dependency.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
+import type { WatchedQuery } from '../../services/observed/watched-query.ts';
 import { type Commit, writerOf } from '../../services/servers/reader.ts';
 import { Invariant, type SqlInvariant } from './invariant.ts';
 

@@ -5,13 +5,14 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import type { EndSource, Entry, Item } from '../../services/flow/end.ts';
-import { keyOfFields } from '../../services/flow/end.ts';
-import type { DeclaredEnd } from '../../services/flow/ends.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import type { EndSource, Item } from '../../services/context/end.ts';
+import { keyOfFields } from '../../services/context/end.ts';
+import type { DeclaredEnd } from '../../services/declared/ends.ts';
 import { Ages } from '../../services/flow/old-outputs.ts';
-import type { RowChange, WatchedQuery } from '../../services/flow/watched-query.ts';
 import { loadMachine } from '../../services/load/pace.ts';
+import type { Entry } from '../../services/observed/entry.ts';
+import type { RowChange, WatchedQuery } from '../../services/observed/watched-query.ts';
 import type { StoryStep } from '../../services/story/steps.ts';
 import type { Story } from '../../services/story/story.ts';
 import { effectOf } from './effect.ts';

@@ -1,7 +1,7 @@
 /** The options that `mongodb()` and `mysql()` have in common. */
 import * as z from 'zod';
 import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';
-import type { FileAddress } from '../../services/machines/schema.ts';
+import type { FileAddress } from '../../services/context/machines.ts';
 
 export type Init = string | FileAddress | readonly (string | FileAddress)[];
 

@@ -2,11 +2,11 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import type { Effects } from '../../services/effects/effects.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import { oncePer } from '../../services/context/end.ts';
 import type { Access, Call } from '../../services/effects/table/call.ts';
 import { addCall } from '../../services/effects/table/table.ts';
-import { oncePer } from '../../services/flow/end.ts';
+import type { Effects } from '../../services/observed/effects.ts';
 import type { StoryStep } from '../../services/story/steps.ts';
 import type { Story } from '../../services/story/story.ts';
 import { effectOf } from './effect.ts';

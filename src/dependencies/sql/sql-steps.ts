@@ -1,8 +1,8 @@
 /** The steps of a story that happen in a database. */
 
-import type { ServiceContext } from '../../services/context.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
 import { isBinary } from '../../services/effects/table/words.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { brief } from '../../services/story/brief.ts';
 import type { StoryStep } from '../../services/story/steps.ts';
 import type { Story } from '../../services/story/story.ts';

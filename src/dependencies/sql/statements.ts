@@ -1,8 +1,8 @@
 /** Finds the statements of a service that always fail. */
 
-import type { ServiceContext } from '../../services/context.ts';
-import type { FailingOperation } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import type { FailingOperation } from '../../services/context/dependency.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { effectOf } from './effect.ts';
 import type { SqlEvent } from './events.ts';
 

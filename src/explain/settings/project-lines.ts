@@ -4,7 +4,7 @@ import { anyOf } from '../../base/patterns.ts';
 import { absolutePath, entriesOnce, readOnce } from '../../node-runtime/loader/package-files.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import { foldersAbove } from '../../node-runtime/runtimes/markers.ts';
-import type { OwnMachine } from '../../services/machines/schema.ts';
+import type { OwnMachine } from '../../services/context/machines.ts';
 import { brief } from '../../services/story/brief.ts';
 
 const code = /^\.([cm]?[jt]s|py|go|java|kt|scala|rb|cs|rs|php|exs?|sh)$/;

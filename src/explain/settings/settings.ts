@@ -2,7 +2,7 @@
 
 import type { ServiceStep } from '../../kafka-services/steps.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
-import type { ServiceContext } from '../../services/context.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
 import { tableOf } from '../../services/effects/table/table.ts';
 import { withSource } from '../../services/story/story.ts';
 import type { ViolationReport } from '../../trial/run/result.ts';

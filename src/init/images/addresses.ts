@@ -1,6 +1,6 @@
 /** The scenario's `addresses`: every name and port at which one container reaches another. */
 
-import { addressName, addressSchema, parseAddress } from '../../services/machines/router.ts';
+import { addressName, addressSchema, parseAddress } from '../../services/observed/router.ts';
 import { unique } from '../read/repository.ts';
 import { addressesIn } from '../read/servers.ts';
 import { type Container, isPort } from './container.ts';

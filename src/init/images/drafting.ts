@@ -1,6 +1,6 @@
 /** Decides what becomes of each container of a Compose project. */
 
-import { mostInstances, mostMachines } from '../../services/machines/schema.ts';
+import { mostInstances, mostMachines } from '../../services/context/machines.ts';
 import { usableName } from '../draft.ts';
 import { uniqueNames } from '../read/read-project.ts';
 import { repositoryOf } from '../write/project-files.ts';

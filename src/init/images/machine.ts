@@ -1,8 +1,8 @@
 /** The fields of the machine that runs a container. */
 
 import { relative } from '../../base/paths.ts';
-import { withoutPlaceholders } from '../../services/commands/fields.ts';
-import { machineSchema } from '../../services/machines/schema.ts';
+import { machineSchema } from '../../services/context/machines.ts';
+import { withoutPlaceholders } from '../../services/declared/command-fields.ts';
 import type { Fields } from '../read/repository.ts';
 import { mapLeaves } from '../template.ts';
 import { urlOf } from '../write/scenario-text.ts';

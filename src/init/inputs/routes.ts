@@ -1,7 +1,7 @@
 /** The HTTP routes of the running services, each with the bodies that it may accept. */
 
 import type { HttpRoute } from '../../dependencies/registry.ts';
-import { parseAddress } from '../../services/machines/router.ts';
+import { parseAddress } from '../../services/observed/router.ts';
 import type { Fields } from '../read/repository.ts';
 import type { Session } from '../run/session.ts';
 import type { Samples } from '../samples/samples.ts';

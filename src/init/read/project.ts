@@ -3,7 +3,7 @@
  * absolute. It holds no secret: each is replaced when it is read.
  */
 
-import type { LivenessProbe } from '../../services/machines/liveness-probe.ts';
+import type { LivenessProbe } from '../../services/declared/probe-fields.ts';
 
 export type { Signs } from '../../services/signs.ts';
 

@@ -6,7 +6,7 @@
 import { dependencySigns } from '../../dependencies/registry.ts';
 import type { Host } from '../../host/host.ts';
 import type { Address, Connection, ConnectionHandler, TcpTimeouts } from '../../host/network.ts';
-import { addressName, parseAddress } from '../../services/machines/router.ts';
+import { addressName, parseAddress } from '../../services/observed/router.ts';
 import { addAddress } from '../draft.ts';
 import { signs } from '../signs.ts';
 import type { Session } from './session.ts';

@@ -6,7 +6,7 @@ import { KafkaClient } from '../../kafka/client/client.ts';
 import type { KafkaProcess } from '../../kafka-services/observe/process-state.ts';
 import { mostTopics } from '../../kafka-suite/config/size.ts';
 import { userFiles } from '../../node-runtime/runtimes/user-files.ts';
-import { startsWithinUs } from '../../services/commands/start-up.ts';
+import { startsWithinUs } from '../../services/machines/real/start-up.ts';
 import type { DraftService } from '../draft.ts';
 import type { Session } from './session.ts';
 import { supplyVariables } from './variables.ts';

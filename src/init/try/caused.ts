@@ -4,13 +4,13 @@ import { isFulfilled } from '../../dependencies/registry.ts';
 import { type Load, loadMachine, rowsEndOf } from '../../kafka-services/load/load.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import { flowRecordOf } from '../../kafka-services/topic-end.ts';
-import { doneFor } from '../../services/effects/effects.ts';
+import { FlowCheck } from '../../services/checks/flow/check.ts';
+import type { Item } from '../../services/context/end.ts';
+import type { FlowRecord } from '../../services/declared/flow.ts';
 import { type EffectRow, isAttempt, isKept } from '../../services/effects/table/row.ts';
 import { tableOf } from '../../services/effects/table/table.ts';
 import { hasWord, mentions } from '../../services/effects/table/words.ts';
-import { FlowCheck } from '../../services/flow/check.ts';
-import type { Item } from '../../services/flow/end.ts';
-import type { FlowRecord } from '../../services/flow/flow.ts';
+import { doneFor } from '../../services/observed/effects.ts';
 import { partsOf, type Values, valuesOf } from '../run/outputs.ts';
 import { accessOf } from '../template.ts';
 

@@ -1,11 +1,11 @@
 /** Writes the checks that would cover the other writes of an input. */
 
 import type { Load } from '../../kafka-services/load/load.ts';
-import type { ServiceContext } from '../../services/context.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import { endsOf } from '../../services/declared/ends.ts';
+import type { Flow, FlowEnd } from '../../services/declared/flow.ts';
 import type { EffectRow } from '../../services/effects/table/row.ts';
 import { mentions } from '../../services/effects/table/words.ts';
-import { endsOf } from '../../services/flow/ends.ts';
-import type { Flow, FlowEnd } from '../../services/flow/flow.ts';
 import { outletsOf } from '../../services/flow/outlets.ts';
 import { isLog } from '../run/outputs.ts';
 import { Slot, written } from '../template.ts';

@@ -5,8 +5,8 @@
 
 import type { Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
-import type { Narrated } from '../../services/checks/findings.ts';
-import { addRecord } from '../../services/story/record.ts';
+import type { Narrated } from '../../services/findings/findings.ts';
+import { addRecord } from '../../services/journey/record.ts';
 import { Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { CommitEvent, DeliveryEvent } from '../observe/observed.ts';

@@ -1,7 +1,7 @@
 /** The excuses of the checks of services. A result counts their cases in `warnings`. */
 import type { Excuse } from '../../harness/check/excuse.ts';
 
-export * from '../../services/checks/excuses.ts';
+export * from '../../services/findings/excuses.ts';
 
 export const transactionInterrupted: Excuse = {
   name: 'transaction-interrupted',

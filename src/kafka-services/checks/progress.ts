@@ -7,12 +7,12 @@
 import type { Micros, Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import { captured } from '../../services/checks/findings.ts';
-import { roundingUs } from '../../services/faults/disturbance.ts';
 import { isOfCluster } from '../../services/faults/reach.ts';
-import { callsOfStuck } from '../../services/story/calls.ts';
-import { endsProcess } from '../../services/story/interruption.ts';
-import { addRecord } from '../../services/story/record.ts';
+import { captured } from '../../services/findings/findings.ts';
+import { callsOfStuck } from '../../services/journey/calls.ts';
+import { endsProcess } from '../../services/journey/interruption.ts';
+import { addRecord } from '../../services/journey/record.ts';
+import { roundingUs } from '../../services/observed/disturbance.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import { isFinal } from '../observe/observed.ts';

@@ -1,6 +1,7 @@
 /** Properties of the user's services as clients of Kafka, and those of every service. */
 
 import { fromLoss, property } from '../../kafka-suite/checks/property.ts';
+import { lossInWords } from '../../services/causes/causes.ts';
 import {
   serviceAssertions,
   serviceRecovers,
@@ -9,7 +10,6 @@ import {
 } from '../../services/checks/properties.ts';
 import type { Blamed } from '../../services/checks/property.ts';
 import { others, seconds, times } from '../../services/checks/property.ts';
-import { lossInWords } from '../../services/story/flows/causes.ts';
 
 export { sqlInvariant } from '../../dependencies/registry.ts';
 

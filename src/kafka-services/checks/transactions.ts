@@ -5,11 +5,11 @@
 
 import { atRisk } from '../../base/mark.ts';
 import { microsToMs } from '../../base/time.ts';
-import type { Narrated } from '../../services/checks/findings.ts';
 import { explainingFault } from '../../services/checks/runs.ts';
-import { isSameProcess } from '../../services/effects/effects.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
-import { addRecord } from '../../services/story/record.ts';
+import type { Narrated } from '../../services/findings/findings.ts';
+import { addRecord } from '../../services/journey/record.ts';
+import { isSameProcess } from '../../services/observed/effects.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { ObservedTransaction } from '../observe/transactions.ts';

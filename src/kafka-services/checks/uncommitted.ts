@@ -8,9 +8,9 @@
 import type { Micros, Offset } from '../../base/ids.ts';
 import { microsToMs, secondsToMicros } from '../../base/time.ts';
 import { holds, noCase, reported } from '../../harness/check/exit.ts';
-import type { Narrated } from '../../services/checks/findings.ts';
 import type { RunsCheck } from '../../services/checks/runs.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
+import type { Narrated } from '../../services/findings/findings.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import { isFinal } from '../observe/observed.ts';

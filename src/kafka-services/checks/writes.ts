@@ -6,8 +6,8 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
-import type { Narrated } from '../../services/checks/findings.ts';
-import { addRecord } from '../../services/story/record.ts';
+import type { Narrated } from '../../services/findings/findings.ts';
+import { addRecord } from '../../services/journey/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import type { ProduceEvent } from '../observe/observed.ts';

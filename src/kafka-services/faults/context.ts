@@ -5,9 +5,9 @@ import type { HttpFault } from '../../dependencies/registry.ts';
 import type { ClusterFaultContext } from '../../kafka-suite/faults/context.ts';
 import { InjectedErrors } from '../../kafka-suite/faults/kafka-errors.ts';
 import { type FaultKindInput, type KafkaKind, kafkaKind } from '../../kafka-suite/faults/kind.ts';
-import type { FaultPoints } from '../../services/explore/fault-points.ts';
-import type { CommitDelay } from '../../services/faults/disturbance.ts';
+import type { FaultPoints } from '../../services/faults/engine/fault-points.ts';
 import type { LoadState } from '../../services/load/pace.ts';
+import type { CommitDelay } from '../../services/observed/disturbance.ts';
 import type { BadRecords } from '../load/spoil.ts';
 
 export interface LoadControls extends Pick<LoadState, 'bursts'> {

@@ -1,7 +1,7 @@
 /** `handled()`: a check for lost inputs that needs no id and no destination. */
 
 import * as z from 'zod';
-import { urlSchema } from '../../services/flow/calls.ts';
+import { urlSchema } from '../../services/declared/calls.ts';
 
 export interface Handled {
   readonly kind: 'handled';

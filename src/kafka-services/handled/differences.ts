@@ -2,7 +2,7 @@
 
 import type { Excuse } from '../../harness/check/excuse.ts';
 import { type EffectRow, isKept } from '../../services/effects/table/row.ts';
-import { keyOfSite } from '../../services/story/journey/effects.ts';
+import { keyOfSite } from '../../services/journey/effects.ts';
 import {
   dependsOnOrder,
   handledOtherwise,

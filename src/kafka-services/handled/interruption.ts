@@ -3,11 +3,11 @@
 import type { Micros } from '../../base/ids.ts';
 import { chainOf } from '../../node-runtime/probe/call-chain.ts';
 import type { WorkStep } from '../../node-runtime/probe/work.ts';
-import type { ServiceContext } from '../../services/context.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
 import { type EffectRow, isKept } from '../../services/effects/table/row.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
-import type { ServiceProcess } from '../../services/machines/processes.ts';
-import { keyOfSite } from '../../services/story/journey/effects.ts';
+import { keyOfSite } from '../../services/journey/effects.ts';
+import type { ServiceProcess } from '../../services/observed/processes.ts';
 import type { Input } from './inputs.ts';
 
 /** The process whose end interrupted it, or `error`. */

@@ -4,7 +4,7 @@
  */
 
 import { reported } from '../../harness/check/exit.ts';
-import type { Position } from '../../services/messaging.ts';
+import type { Position } from '../../services/context/messaging.ts';
 import { Story } from '../../services/story/story.ts';
 import { inputHandled } from '../checks/properties.ts';
 import type { KafkaContext } from '../context.ts';

@@ -1,8 +1,8 @@
 /** The steps of an input that lacks a write. It states facts, and names no cause. */
 
-import type { ServiceContext } from '../../services/context.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
-import { addRecord } from '../../services/story/record.ts';
+import { addRecord } from '../../services/journey/record.ts';
 import { Story } from '../../services/story/story.ts';
 import type { Difference } from './differences.ts';
 import { hasError, isArchived } from './interruption.ts';

@@ -6,10 +6,10 @@ import * as z from 'zod';
 import type { MakeRequest, SetUp } from '../../dependencies/registry.ts';
 import { headersSchema, methodSchema } from '../../dependencies/registry.ts';
 import { skewSchema } from '../../kafka-suite/config/workload.ts';
-import { urlSchema } from '../../services/flow/calls.ts';
-import { aFunction } from '../../services/flow/flow.ts';
+import type { FileAddress } from '../../services/context/machines.ts';
+import { urlSchema } from '../../services/declared/calls.ts';
+import { aFunction } from '../../services/declared/flow.ts';
 import type { MakeRow } from '../../services/load/rows.ts';
-import type { FileAddress } from '../../services/machines/schema.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 
 type Bytes = string | Uint8Array | null;

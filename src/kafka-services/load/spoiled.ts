@@ -1,7 +1,7 @@
 /** Recognizes the records that `bad-record` has spoiled, and the copies that services made. */
 
 import { getOrCreate } from '../../base/collections.ts';
-import type { FlowRecord } from '../../services/flow/flow.ts';
+import type { FlowRecord } from '../../services/declared/flow.ts';
 import type { KafkaContext } from '../context.ts';
 import type { RecordContent } from '../observe/observed.ts';
 import type { EncodedRecord } from './encoded-record.ts';

@@ -3,8 +3,8 @@
 import * as z from 'zod';
 import { codecOfFile } from '../../dependencies/registry.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { FileAddress } from '../../services/context/machines.ts';
 import type { PlainCodec } from '../../services/load/record-codec.ts';
-import type { FileAddress } from '../../services/machines/schema.ts';
 
 export const topicSchemaSchema = z.strictObject({
   /** One of the scenario's `topics`. */

@@ -8,7 +8,7 @@ import { ofKind } from '../../base/growing.ts';
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
 import type { DependencyEvent } from '../../dependencies/events.ts';
 import type { Change } from '../../kafka-suite/history/operations.ts';
-import type { EventOrigin, ProcessEvent } from '../../services/effects/effects.ts';
+import type { EventOrigin, ProcessEvent } from '../../services/observed/effects.ts';
 
 /**
  * The content of a record. Text fields are UTF-8, or JSON for data of a schema in

@@ -4,7 +4,7 @@ import type { Micros, Offset } from '../../base/ids.ts';
 import type { Cause } from '../../node-runtime/probe/current-site.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { Work } from '../../node-runtime/probe/work.ts';
-import { ServiceProcess } from '../../services/machines/processes.ts';
+import { ServiceProcess } from '../../services/observed/processes.ts';
 
 export interface Membership {
   readonly joinedUs: Micros;

@@ -3,8 +3,8 @@
 import type { Micros, NodeId, Uuid } from '../../base/ids.ts';
 import { zeroUuid } from '../../base/ids.ts';
 import { errorName } from '../../kafka/protocol/errors.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
-import type { ServiceProcesses } from '../../services/machines/processes.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
+import type { ServiceProcesses } from '../../services/observed/processes.ts';
 import type { World } from '../../sim/world.ts';
 import type { TrialHistory } from '../history.ts';
 import type { CommitEvent, ObservedEvent, ProduceEvent } from './observed.ts';

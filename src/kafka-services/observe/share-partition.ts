@@ -7,7 +7,7 @@
 import { getOrCreate } from '../../base/collections.ts';
 import type { Micros, Offset } from '../../base/ids.ts';
 import { deliveryState } from '../../kafka/protocol/share-fields.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import type { CommitEvent } from './observed.ts';
 import type { KafkaProcess } from './process-state.ts';
 import type { ReadSpan } from './read-spans.ts';

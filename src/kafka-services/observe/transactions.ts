@@ -6,7 +6,7 @@
 import type { Micros, ProducerEpoch, ProducerId } from '../../base/ids.ts';
 import type { TransactionObservation } from '../../kafka/observation.ts';
 import type { InitProducerIdRequest } from '../../kafka/protocol/apis/22-init-producer-id.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import type { TransactionEvent } from './observed.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 

@@ -6,8 +6,8 @@
 import type { Micros } from '../../base/ids.ts';
 import { microsToMs } from '../../base/time.ts';
 import { lanesOfRoutes } from '../../dependencies/registry.ts';
-import { captured, type Narrated, type Tell } from '../../services/checks/findings.ts';
-import type { Disturbance } from '../../services/faults/disturbance.ts';
+import { captured, type Narrated, type Tell } from '../../services/findings/findings.ts';
+import type { Disturbance } from '../../services/observed/disturbance.ts';
 import { driedUpUs, largestBatchIn, unservedIn } from '../../services/recovery/lane.ts';
 import { noteUndecidedRoutes } from '../../services/recovery/undecided.ts';
 import { Story } from '../../services/story/story.ts';

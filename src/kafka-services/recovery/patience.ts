@@ -2,9 +2,9 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import { isHang } from '../../services/explore/point.ts';
-import { FlowCheck } from '../../services/flow/check.ts';
+import { FlowCheck } from '../../services/checks/flow/check.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import { isHang } from '../../services/faults/point.ts';
 import { StoredRecords } from '../../services/recovery/stored.ts';
 import { serviceMakesProgress } from '../checks/properties.ts';
 import type { KafkaServices } from '../services.ts';

@@ -7,11 +7,11 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { microsToMs, msToMicros, secondsToMicros } from '../../base/time.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import { isHang } from '../../services/explore/point.ts';
-import type { Disturbance } from '../../services/faults/disturbance.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import { catchUpMsOf, usualCatchUpMs } from '../../services/context/machines.ts';
+import { isHang } from '../../services/faults/point.ts';
 import { isOfCluster } from '../../services/faults/reach.ts';
-import { catchUpMsOf, usualCatchUpMs } from '../../services/machines/schema.ts';
+import type { Disturbance } from '../../services/observed/disturbance.ts';
 import { sustainedUs } from '../../services/recovery/sustained.ts';
 import { serviceMakesProgress, serviceRecovers } from '../checks/properties.ts';
 import { mayBeUnknown } from '../checks/readers.ts';

@@ -5,17 +5,13 @@ import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { holds, reported } from '../../harness/check/exit.ts';
 import type { Property } from '../../kafka-suite/checks/property.ts';
-import { inputAfterCutoff, spoiledInput } from '../../services/checks/excuses.ts';
-import {
-  type CheckedRead,
-  needsControl,
-  type ReadIds,
-} from '../../services/commands/old-records.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
-import type { End, EndSource, Item } from '../../services/flow/end.ts';
-import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
+import type { End, EndSource, Item } from '../../services/context/end.ts';
+import { type DeclaredEnd, nameOfEnds } from '../../services/declared/ends.ts';
+import { inputAfterCutoff, spoiledInput } from '../../services/findings/excuses.ts';
 import { CallbackError, Items } from '../../services/flow/items.ts';
 import { Ages } from '../../services/flow/old-outputs.ts';
+import { type CheckedRead, needsControl, type ReadIds } from '../../services/flow/old-records.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import { isSustained } from '../../services/recovery/sustained.ts';
 import { awaitsTimer, processesOf } from '../../services/recovery/timers.ts';
 import { removedBeforeDelivery } from '../checks/excuses.ts';

@@ -1,8 +1,8 @@
 /** `aggregate()` and `join()`: declare the results that a stream processor must write. */
 
+import { allEndsOf, type DeclaredEnd, declaredEnd } from '../../services/declared/ends.ts';
+import type { Flow, FlowEnd, FlowRecord } from '../../services/declared/flow.ts';
 import { parsed } from '../../services/flow/content.ts';
-import { allEndsOf, type DeclaredEnd, declaredEnd } from '../../services/flow/ends.ts';
-import type { Flow, FlowEnd, FlowRecord } from '../../services/flow/flow.ts';
 import type { Handled } from '../handled/declare.ts';
 
 export interface StreamInput {

@@ -1,7 +1,7 @@
 /** How often the processor was delivered a record, and when it was done with it. */
 
 import { prefixLength } from '../../base/collections.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { EventOrigin } from '../../services/observed/effects.ts';
 import type { Targets } from '../checks/progress.ts';
 import type { KafkaContext } from '../context.ts';
 import { type CommitEvent, covers, isFinal } from '../observe/observed.ts';

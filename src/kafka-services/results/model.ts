@@ -1,9 +1,9 @@
 /** What the comparisons of results take and return. They are pure functions. */
 import type { Micros } from '../../base/ids.ts';
 import type { Excuse } from '../../harness/check/excuse.ts';
-import type { WarningRule } from '../../services/checks/warning-rules.ts';
+import type { FlowRecord } from '../../services/declared/flow.ts';
+import type { WarningRule } from '../../services/findings/warning-rules.ts';
 import { textOf } from '../../services/flow/content.ts';
-import type { FlowRecord } from '../../services/flow/flow.ts';
 import { CallbackError } from '../../services/flow/items.ts';
 
 export interface Input {

@@ -1,6 +1,7 @@
 /** Turns records into inputs and outputs with the user's callbacks. Throws CallbackError. */
+
+import type { FlowRecord } from '../../services/declared/flow.ts';
 import { parsed } from '../../services/flow/content.ts';
-import type { FlowRecord } from '../../services/flow/flow.ts';
 import type { Aggregate, Join, Source, StreamResult } from './declare.ts';
 import { finite, guarded, type Input, type Output } from './model.ts';
 

@@ -1,7 +1,7 @@
 /** Validates the entries of a scenario's `expect`. */
 
 import * as z from 'zod';
-import { aFunction, endSchema, flowSchema } from '../../services/flow/flow.ts';
+import { aFunction, endSchema, flowSchema } from '../../services/declared/flow.ts';
 import { handledSchema } from '../handled/declare.ts';
 import {
   type Aggregate,

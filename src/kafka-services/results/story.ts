@@ -1,8 +1,8 @@
 /** The story of a wrong aggregate or join. */
 
-import type { Item } from '../../services/flow/end.ts';
-import { tellItem } from '../../services/story/journey/effects.ts';
-import { addRecord } from '../../services/story/record.ts';
+import type { Item } from '../../services/context/end.ts';
+import { tellItem } from '../../services/journey/effects.ts';
+import { addRecord } from '../../services/journey/record.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { WrongResult } from '../checks/properties.ts';
 import type { KafkaContext } from '../context.ts';

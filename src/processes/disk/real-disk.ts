@@ -7,8 +7,8 @@
 import type { Micros } from '../../base/ids.ts';
 import { DiskError } from '../../host/disk.ts';
 import type { Host } from '../../host/host.ts';
-import { scratchPath } from '../../services/commands/fields.ts';
 import type { FileWatcher } from '../../services/commands/runner.ts';
+import { scratchPath } from '../../services/declared/command-fields.ts';
 import type { TreeNode } from '../../sim/disk-journal.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { isWithin } from '../files/root.ts';

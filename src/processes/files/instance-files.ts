@@ -19,7 +19,7 @@ import { userCachePath } from '../../node-runtime/loader/disk-cache.ts';
 import { addressOf } from '../../node-runtime/modules/addresses.ts';
 import { projectRoot } from '../../node-runtime/project-root.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
-import type { OwnMachine } from '../../services/machines/schema.ts';
+import type { OwnMachine } from '../../services/context/machines.ts';
 import { cwdOf, mapTexts, pathsOf } from '../launch.ts';
 import { isRoot } from '../user.ts';
 import { cachePath, type Workspace } from '../workspace.ts';

@@ -7,7 +7,7 @@ import { chmodSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { addressOf } from '../../node-runtime/modules/addresses.ts';
 import { projectRoot } from '../../node-runtime/project-root.ts';
-import type { OwnMachine } from '../../services/machines/schema.ts';
+import type { OwnMachine } from '../../services/context/machines.ts';
 import { protectKernel } from '../files/host-protection.ts';
 import { empty, isWithin, Root, resolved } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';

@@ -1,6 +1,6 @@
 /** The images that this process has opened. A machine of `withImages` names its image by the id. */
 
-import type { OwnMachine } from '../../services/machines/schema.ts';
+import type { OwnMachine } from '../../services/context/machines.ts';
 import type { Image } from './image.ts';
 
 export const openedImages = new Map<string, Image>();

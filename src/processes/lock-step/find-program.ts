@@ -4,8 +4,8 @@ import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:f
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { foldersAbove } from '../../node-runtime/runtimes/markers.ts';
-import type { ServerProgram } from '../../services/lock-step/real-server.ts';
-import { dependenciesOf, type HasMachines } from '../../services/machines/schema.ts';
+import { dependenciesOf, type HasMachines } from '../../services/context/machines.ts';
+import type { ServerProgram } from '../../services/context/real-server.ts';
 
 const givenPath = ({ path, variables }: ServerProgram): string | undefined =>
   path ?? variables.map((name) => process.env[name]).find(Boolean);

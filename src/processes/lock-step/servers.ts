@@ -12,7 +12,7 @@ import {
   ServerError,
   type ServerProgram,
   type ServerRunner,
-} from '../../services/lock-step/real-server.ts';
+} from '../../services/context/real-server.ts';
 import { findProgram, whyMissing } from './find-program.ts';
 import type { Operations } from './thread.ts';
 

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type MessagePort, workerData } from 'node:worker_threads';
-import type { ServerLaunch } from '../../services/lock-step/real-server.ts';
+import type { ServerLaunch } from '../../services/context/real-server.ts';
 import { withoutPrivileges } from '../capabilities.ts';
 import { ProcessGroup } from '../process-group.ts';
 import { Workspace } from '../workspace.ts';

@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import type { Address } from '../../host/network.ts';
 import { isLoopback, type Launch } from '../../services/commands/wiring.ts';
-import { addressName } from '../../services/machines/router.ts';
+import { addressName } from '../../services/observed/router.ts';
 import { loopback } from '../ports.ts';
 import { firstClientPort, Namespace, type NamespaceParts } from './namespace.ts';
 import type { NetworkParts, ProcessNetwork } from './network.ts';

@@ -2,8 +2,8 @@
 
 import type { Socket } from 'node:net';
 import type { Address } from '../../host/network.ts';
-import type { RealMachine } from '../../services/commands/fields.ts';
 import type { Launch, Wiring } from '../../services/commands/wiring.ts';
+import type { RealMachine } from '../../services/declared/command-fields.ts';
 import type { Ports } from '../ports.ts';
 
 export interface NetworkParts {

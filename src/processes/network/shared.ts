@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import type { Address } from '../../host/network.ts';
 import { isLoopback } from '../../services/commands/wiring.ts';
-import { addressName } from '../../services/machines/router.ts';
+import { addressName } from '../../services/observed/router.ts';
 import { withoutPrivileges } from '../capabilities.ts';
 import { loopback } from '../ports.ts';
 import type { Namespace } from './namespace.ts';

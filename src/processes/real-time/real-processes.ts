@@ -7,7 +7,6 @@ import type { Strain } from '../../harness/run/verdict.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Address } from '../../host/network.ts';
 import { noAbilities } from '../../services/commands/abilities.ts';
-import { placeholder, type RealMachine } from '../../services/commands/fields.ts';
 import type {
   CommandMachine,
   CommandRunner,
@@ -15,8 +14,9 @@ import type {
   RunningCommand,
 } from '../../services/commands/runner.ts';
 import type { Launch, Wiring } from '../../services/commands/wiring.ts';
-import { addressName } from '../../services/machines/router.ts';
-import { type OwnMachine, servicesIn } from '../../services/machines/schema.ts';
+import { type OwnMachine, servicesIn } from '../../services/context/machines.ts';
+import { placeholder, type RealMachine } from '../../services/declared/command-fields.ts';
+import { addressName } from '../../services/observed/router.ts';
 import type { World } from '../../sim/world.ts';
 import { HiddenPaths } from '../files/hidden-paths.ts';
 import { InstanceFiles } from '../files/instance-files.ts';

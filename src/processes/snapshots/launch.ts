@@ -4,12 +4,9 @@ import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { hashOfText } from '../../base/digest.ts';
 import type { Micros } from '../../base/ids.ts';
-import {
-  bootsAheadUs,
-  firstStartsEveryUs,
-  type ResponseMask,
-} from '../../services/commands/snapshots.ts';
+import { bootsAheadUs, firstStartsEveryUs } from '../../services/commands/snapshots.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
+import type { ResponseMask } from '../../services/observed/protocol.ts';
 import { supervisorHash } from '../virtual/executable.ts';
 import { withJvmOptions } from '../virtual/jvm-options.ts';
 import type { ProgramLink } from '../virtual/link.ts';

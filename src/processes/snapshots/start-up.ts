@@ -6,7 +6,7 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import type { ResponseMask } from '../../services/commands/snapshots.ts';
+import type { ResponseMask } from '../../services/observed/protocol.ts';
 import { asks } from '../disk/messages.ts';
 import type { Message, ProgramLink, Send } from '../virtual/link.ts';
 import type { Leftovers } from './files.ts';

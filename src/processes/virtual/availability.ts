@@ -2,7 +2,7 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import type { HasMachines } from '../../services/machines/schema.ts';
+import type { HasMachines } from '../../services/context/machines.ts';
 import { remedyFor, requireLayerFolder, withCause } from '../doctor/remedy.ts';
 import { isFolder } from '../files/root.ts';
 import { cwdOf } from '../launch.ts';

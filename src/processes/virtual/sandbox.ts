@@ -3,8 +3,8 @@
 import { accessSync, constants, mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { addressOf } from '../../node-runtime/modules/addresses.ts';
-import { placeholder, scratchPath } from '../../services/commands/fields.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
+import { placeholder, scratchPath } from '../../services/declared/command-fields.ts';
 import { inBytes } from '../disk/messages.ts';
 import { type FileParts, InstanceFiles } from '../files/instance-files.ts';
 import { isWithin } from '../files/root.ts';

@@ -5,8 +5,6 @@ import { join } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { allAbilities } from '../../services/commands/abilities.ts';
-import type { RealMachine } from '../../services/commands/fields.ts';
-import { scratchPath, signalNumberOf } from '../../services/commands/fields.ts';
 import type {
   CommandMachine,
   CommandRunner,
@@ -16,6 +14,8 @@ import type {
 import type { StackRequest } from '../../services/commands/stacks.ts';
 import type { Toolchain } from '../../services/commands/toolchain.ts';
 import type { Launch, Wiring } from '../../services/commands/wiring.ts';
+import type { RealMachine } from '../../services/declared/command-fields.ts';
+import { scratchPath, signalNumberOf } from '../../services/declared/command-fields.ts';
 import type { World } from '../../sim/world.ts';
 import { RealDisk } from '../disk/real-disk.ts';
 import { HiddenPaths } from '../files/hidden-paths.ts';

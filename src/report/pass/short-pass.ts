@@ -3,9 +3,9 @@
  * What needs no action is left to `--coverage`, the verbose reporter and the JSON.
  */
 
-import { builtInWarnings } from '../../services/checks/warning-rules.ts';
-import type { Warning } from '../../services/checks/warnings.ts';
 import { rounds } from '../../services/faults/table.ts';
+import { builtInWarnings } from '../../services/findings/warning-rules.ts';
+import type { Warning } from '../../services/findings/warnings.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import { anomalyCount } from '../anomalies.ts';
 import { checkedOf } from '../checked.ts';

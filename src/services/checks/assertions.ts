@@ -6,14 +6,14 @@
 import { atRisk } from '../../base/mark.ts';
 import { holds, noCase, reported } from '../../harness/check/exit.ts';
 import { siteOfCaller } from '../../node-runtime/source/stacks.ts';
-import type { ServiceContext } from '../context.ts';
-import { doneFor, recorded } from '../effects/effects.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { Assertions, Told } from '../declared/process-trial.ts';
 import { faultsReaching } from '../faults/reach.ts';
-import type { Assertions, Told } from '../machines/process-trial.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
-import { addRecord } from '../story/record.ts';
+import type { Narrated } from '../findings/findings.ts';
+import { addRecord } from '../journey/record.ts';
+import { doneFor, recorded } from '../observed/effects.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
 import { Story } from '../story/story.ts';
-import type { Narrated } from './findings.ts';
 import { serviceAssertions } from './properties.ts';
 
 const mostCharacters = 1_000;

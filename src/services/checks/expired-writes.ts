@@ -1,6 +1,6 @@
 /** An expired write still counts as an output, so a TTL that is too short fails no check. */
 
-import type { ServiceContext } from '../context.ts';
+import type { ServiceContext } from '../context/context.ts';
 import { withoutIds } from '../effects/table/words.ts';
 
 /** `name` is a key or a collection. */

@@ -1,6 +1,5 @@
 /** Properties of every service. */
 
-import type { Ending } from '../messaging.ts';
 import {
   lossInWords,
   type Release,
@@ -10,8 +9,9 @@ import {
   repeatedBecause,
   type UnexpectedCause,
   unexpectedBecause,
-} from '../story/flows/causes.ts';
-import { type LastState, stateInWords } from '../story/flows/state.ts';
+} from '../causes/causes.ts';
+import { type LastState, stateInWords } from '../causes/state.ts';
+import type { Ending } from '../context/messaging.ts';
 import type { Blamed } from './property.ts';
 import { others, seconds, serviceProperty, times } from './property.ts';
 import { lost, type Overtaken, overtaken, repeated } from './symptoms.ts';

@@ -2,10 +2,10 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
-import type { ServiceContext } from '../context.ts';
+import type { ServiceContext } from '../context/context.ts';
 import { faultsReaching } from '../faults/reach.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
-import { stillStarting } from './excuses.ts';
+import { stillStarting } from '../findings/excuses.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
 
 /** What a start may take while a fault affects another machine that it needs. */
 const disturbedStartUpMs = 30_000;

@@ -5,14 +5,14 @@
 
 import { secondsToMicros } from '../../base/time.ts';
 import { reported } from '../../harness/check/exit.ts';
-import type { ServiceContext } from '../context.ts';
-import { isHang } from '../explore/point.ts';
-import type { Disturbance } from '../faults/disturbance.ts';
+import type { ServiceContext } from '../context/context.ts';
+import { isHang } from '../faults/point.ts';
 import { faultsReaching } from '../faults/reach.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
+import { killedDuringFault } from '../findings/excuses.ts';
+import { captured, type Narrated } from '../findings/findings.ts';
+import type { Disturbance } from '../observed/disturbance.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
 import { Story } from '../story/story.ts';
-import { killedDuringFault } from './excuses.ts';
-import { captured, type Narrated } from './findings.ts';
 import { serviceStops } from './properties.ts';
 
 /** A client may still wait for a request that a fault of this age left without a response. */

@@ -7,12 +7,12 @@
 import { refusalWords } from '../../node-runtime/loader/refused.ts';
 import type { Refusal } from '../../node-runtime/probe/probe.ts';
 import { realProcessHint } from '../commands/advice.ts';
-import type { ServiceContext } from '../context.ts';
-import type { FailingOperation } from '../dependency.ts';
-import { kindsOf } from '../dependency.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
-import { addressName, parseAddress } from '../machines/router.ts';
-import { instancesOf } from '../machines/schema.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { FailingOperation } from '../context/dependency.ts';
+import { kindsOf } from '../context/dependency.ts';
+import { instancesOf } from '../context/machines.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
+import { addressName, parseAddress } from '../observed/router.ts';
 
 export function checkWork(context: ServiceContext): void {
   const { inconclusive, warnings } = context.findings;

@@ -1,9 +1,10 @@
-/** What to write for a Node service that cannot be simulated. */
+/** Advice for a service that cannot be simulated, or whose real process reaches nothing. */
 
 import { absolutePath } from '../../node-runtime/loader/package-files.ts';
 import { refusalWords } from '../../node-runtime/loader/refused.ts';
 import { packageAround } from '../../node-runtime/loader/resolve.ts';
-import type { OwnMachine } from '../machines/schema.ts';
+import type { OwnMachine } from '../context/machines.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
 
 /** `path` is absolute, and `cwd` is where the command would run. */
 export function commandAdvice(
@@ -39,3 +40,9 @@ export function commandFor(
   const program = { node, deno: ['deno', 'run', '-A'], bun: ['bun'] }[runtime];
   return [...program, path.startsWith(`${cwd}/`) ? path.slice(cwd.length + 1) : path];
 }
+
+export const unconnectedHint =
+  "it used none of the trial's addresses: pass '{{brokers}}' or '{{port}}' in env or command, or list the loopback address in its source, as in addresses: { cluster: ['localhost:29092'] }";
+
+export const isUnconnected = ({ log, peers, ports }: ServiceProcess): boolean =>
+  log !== null && peers.size + ports.size === 0;

@@ -1,8 +1,8 @@
 /** What the fields of a `command` must agree with. */
 
-import type { HasMachines, OwnMachine } from '../machines/schema.ts';
-import { dependenciesOf, instancesOf, isReal } from '../machines/schema.ts';
-import { placeholder } from './fields.ts';
+import type { HasMachines, OwnMachine } from '../context/machines.ts';
+import { dependenciesOf, instancesOf, isReal } from '../context/machines.ts';
+import { placeholder } from '../declared/command-fields.ts';
 
 export function* commandProblems(given: HasMachines): Iterable<string> {
   const servers = [...dependenciesOf(given)].filter(([, { port }]) => port !== undefined);

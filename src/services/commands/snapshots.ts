@@ -1,6 +1,6 @@
 /** What a trial knows of snapshots, from which a JVM starts. `processes/snapshots` makes them. */
 
-import type { OwnMachine } from '../machines/schema.ts';
+import type { OwnMachine } from '../context/machines.ts';
 
 /** The requests of a memoised start-up leave at multiples of this time. */
 export const beatUs = 20_000;
@@ -11,17 +11,6 @@ export const beatUs = 20_000;
 export const firstStartsEveryUs = 5_000_000;
 /** The machine boots this long before the JVM's first start, to cover its random start delay. */
 export const bootsAheadUs = 200_000;
-
-/**
- * Replaces a value that a server generates for each connection, such as a key, so that one stored
- * start-up fits every start. It serves one process, and sees all connections that it opens.
- */
-export interface ResponseMask {
-  /** Only during the start-up. Returns what the program gets. */
-  received(connection: number, bytes: Uint8Array): Uint8Array;
-  /** Returns what the server gets. */
-  sent(connection: number, bytes: Uint8Array): Uint8Array;
-}
 
 /** Other programs start quickly, and a server or a set-up program seldom starts again. */
 export function canUseSnapshots(machine: OwnMachine): boolean {

@@ -5,9 +5,9 @@
 
 import type { Address } from '../../host/network.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
-import { addressName } from '../machines/router.ts';
-import type { HasMachines, OwnMachine } from '../machines/schema.ts';
-import { dependenciesOf, ownMachinesOf } from '../machines/schema.ts';
+import type { HasMachines, OwnMachine } from '../context/machines.ts';
+import { dependenciesOf, ownMachinesOf } from '../context/machines.ts';
+import { addressName } from '../observed/router.ts';
 
 export interface Layout extends HasMachines {
   readonly brokers: readonly Address[];

@@ -6,12 +6,12 @@
 import { appendTo, getOrCreate } from '../../base/collections.ts';
 import type { Disk, DiskFile } from '../../host/disk.ts';
 import type { SimDisk } from '../../sim/disk.ts';
-import type { ServiceContext } from '../context.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
-import { recorded as causeOf } from './effects.ts';
+import type { ServiceContext } from '../context/context.ts';
+import { recorded as causeOf } from '../observed/effects.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
+import type { Store, Write } from '../observed/writes.ts';
 import type { HostSubscriber } from './intercept.ts';
 import { hasWord } from './table/words.ts';
-import type { Store, Write } from './writes.ts';
 
 const overwritten = new WeakSet<Write>();
 /** By the writes of a file, the end of their bytes. A write beyond it fills allocated space. */

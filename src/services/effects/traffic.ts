@@ -4,9 +4,9 @@
  * saw: with injected errors, and without lost responses.
  */
 
-import type { ServiceContext } from '../context.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
-import { type Exchange, recorded } from './effects.ts';
+import type { ServiceContext } from '../context/context.ts';
+import { type Exchange, recorded } from '../observed/effects.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
 import type { HostSubscriber } from './intercept.ts';
 
 const bytesPerEntry = 100;

@@ -1,8 +1,8 @@
 /** Notes the peers and ports of a process, and its traffic outside the messaging system. */
 
-import type { ServiceContext } from '../context.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
-import { addressName } from '../machines/router.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
+import { addressName } from '../observed/router.ts';
 import type { HostSubscriber } from './intercept.ts';
 
 export function watching(

@@ -1,15 +1,15 @@
 /** The trials of an exploration, as faults for a plan. Pure: it runs nothing. */
 
-import type { MixedFault } from '../faults/disturbance.ts';
 import {
   type Action,
   actionNames,
   actions,
   appliesTo,
   keyOfPoint,
-  onlyReads,
   type ReachedPoint,
-} from './point.ts';
+} from '../faults/point.ts';
+import type { MixedFault } from '../observed/disturbance.ts';
+import { onlyReads } from '../observed/effect-kinds.ts';
 
 /** What a trial reports to the exploration. */
 export interface Survey {

@@ -6,6 +6,7 @@
 import { murmur2 } from '../../base/murmur2.ts';
 import type { BaseResult } from '../../harness/run/result.ts';
 import { verdictWithoutGaps } from '../../harness/run/result.ts';
+import type { ReachedPoint } from '../faults/point.ts';
 import {
   type Cell,
   type Column,
@@ -17,7 +18,6 @@ import {
   keyOfRow,
   type Survey,
 } from './experiments.ts';
-import type { ReachedPoint } from './point.ts';
 import { type Outcome, type Row, worseOf } from './table.ts';
 
 export interface Tried {

@@ -1,6 +1,7 @@
 /** The result of an exploration: for each fault point and fault, what happened. */
+
+import type { ReachedPoint } from '../faults/point.ts';
 import type { Column } from './experiments.ts';
-import type { ReachedPoint } from './point.ts';
 
 /** A cell with several trials shows the outcome that comes last here. */
 export const outcomes = [

@@ -1,10 +1,10 @@
-import { effectActions } from '../explore/point.ts';
-import type { ServiceTrial } from '../machines/trial.ts';
-import { eachEffectFields } from './each-effect.ts';
-import { effectFaultFields } from './effect-faults.ts';
+import { eachEffectFields } from './engine/each-effect.ts';
+import { effectFaultFields } from './engine/effect-faults.ts';
+import type { FaultPoints } from './engine/fault-points.ts';
 import { kindWith, unlessService } from './kind.ts';
+import { effectActions } from './point.ts';
 
-export const atEffect = kindWith<ServiceTrial['faultContext']>()({
+export const atEffect = kindWith<{ readonly faultPoints: FaultPoints }>()({
   name: 'at-effect',
   description:
     'waits for up to `durationMs` for an effect of a service, and carries out one of `actions` there. See [the service mix](#the-service-mix)',
@@ -20,7 +20,7 @@ export const atEffect = kindWith<ServiceTrial['faultContext']>()({
   messages: Object.fromEntries(Object.keys(effectActions).map((one) => [one, `injected ${one}`])),
 });
 
-export const atEachEffect = kindWith<ServiceTrial['faultContext']>()({
+export const atEachEffect = kindWith<{ readonly faultPoints: FaultPoints }>()({
   name: 'at-each-effect',
   description:
     'carries out each of `actions` at each effect of a service in turn, for up to `durationMs`. Between its turns, an endless load runs at a tenth of its rate. See [the service mix](#the-service-mix)',

@@ -5,9 +5,8 @@
 
 import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
-import { effectActions } from '../explore/point.ts';
-import type { HasMachines } from '../machines/schema.ts';
-import { dependenciesOf, ownMachinesOf } from '../machines/schema.ts';
+import type { HasMachines } from '../context/machines.ts';
+import { dependenciesOf, ownMachinesOf } from '../context/machines.ts';
 import { isLeftOut, type PartName } from './parts.ts';
 import type { Finale, MixPart, Pattern, PatternFault } from './patterns.ts';
 import {
@@ -19,6 +18,7 @@ import {
   scaleOut,
   serviceParts,
 } from './patterns.ts';
+import { effectActions } from './point.ts';
 import { needsWork, partsOf, tableActions } from './table.ts';
 
 export interface Mix extends HasMachines {

@@ -2,10 +2,10 @@
 
 import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
-import type { Dependency } from '../dependency.ts';
-import type { EffectAction } from '../explore/point.ts';
-import type { MixedFault } from './disturbance.ts';
+import type { Dependency } from '../context/dependency.ts';
+import type { MixedFault } from '../observed/disturbance.ts';
 import type { PartName } from './parts.ts';
+import type { EffectAction } from './point.ts';
 
 export interface Choices {
   readonly random: RandomStream;

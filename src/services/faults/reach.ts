@@ -1,8 +1,8 @@
 /** Which faults can have reached a service. Only those may excuse or explain what it did. */
 
 import type { Micros } from '../../base/ids.ts';
-import type { ServiceContext } from '../context.ts';
-import type { Disturbance } from './disturbance.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { Disturbance } from '../observed/disturbance.ts';
 
 /** Whether it is a broker, a controller, or the client that changes the cluster. */
 export const isOfCluster = (

@@ -1,14 +1,8 @@
 /** The table that the first seeds cover: which faults apply to an effect, and in which seed. */
 
-import {
-  appliesTo,
-  type Effect,
-  type EffectAction,
-  isHang,
-  isPair,
-  onlyReads,
-} from '../explore/point.ts';
+import { type Effect, onlyReads } from '../observed/effect-kinds.ts';
 import { isLeftOut, type PartName } from './parts.ts';
+import { appliesTo, type EffectAction, isHang, isPair } from './point.ts';
 
 /** By action, the part of the mix that `without` names to leave it out. A pair has several. */
 const parts = {

@@ -1,7 +1,7 @@
 /** Compares what the outputs of a flow say with what its `value` expects. */
 
-import type { ById, Item } from './end.ts';
-import type { Flow } from './flow.ts';
+import type { ById, Item } from '../context/end.ts';
+import type { Flow } from '../declared/flow.ts';
 import { called } from './items.ts';
 
 /** JSON with sorted members, so that equal values have equal text. */

@@ -1,6 +1,6 @@
 /** Names each consumer that could lose every record without failing a flow. */
 
-import type { ServiceContext } from '../context.ts';
+import type { ServiceContext } from '../context/context.ts';
 import { tableOf } from '../effects/table/table.ts';
 
 /**

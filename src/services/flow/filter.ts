@@ -5,8 +5,8 @@
 
 import { getOrCreate } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
-import type { Item } from './end.ts';
-import type { Flow } from './flow.ts';
+import type { Item } from '../context/end.ts';
+import type { Flow } from '../declared/flow.ts';
 import { called } from './items.ts';
 
 export class Filter {

@@ -1,12 +1,13 @@
 /** Reads the inputs and outputs of a flow. It calls `id` once for each, when it first reads it. */
 
 import { addedTo, growingMap, joined } from '../../base/growing.ts';
-import type { ServiceContext } from '../context.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { End, Item } from '../context/end.ts';
+import { oncePer } from '../context/end.ts';
+import { nameOfEnds } from '../declared/ends.ts';
+import type { FlowRecord, IdOf } from '../declared/flow.ts';
+import type { Entry } from '../observed/entry.ts';
 import { labelOf } from '../story/story.ts';
-import type { End, Entry, Item } from './end.ts';
-import { oncePer } from './end.ts';
-import { nameOfEnds } from './ends.ts';
-import type { FlowRecord, IdOf } from './flow.ts';
 import { byId } from './match.ts';
 
 /** A callback of a flow threw, or returned no id. The message names the record. */

@@ -1,7 +1,7 @@
 /** Matches the outputs of a flow to its inputs. Pure: it knows nothing of a trial. */
 
-import type { ById, Item } from './end.ts';
-import type { Flow } from './flow.ts';
+import type { ById, Item } from '../context/end.ts';
+import type { Flow } from '../declared/flow.ts';
 
 type Rules = Pick<Flow, 'delivery' | 'order' | 'repeatedIds'>;
 

@@ -5,10 +5,10 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import type { ServiceContext } from '../context.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { ById, Item } from '../context/end.ts';
+import { nameOfEnds } from '../declared/ends.ts';
 import { loadMachine } from '../load/pace.ts';
-import type { ById, Item } from './end.ts';
-import { nameOfEnds } from './ends.ts';
 import { byId } from './match.ts';
 
 export type Age = 'fixture' | 'early' | 'new';

@@ -1,13 +1,13 @@
 /** Lists the places outside topics and SQL tables at which a flow of this trial could end. */
 
-import type { ServiceContext } from '../context.ts';
+import type { ServiceContext } from '../context/context.ts';
+import { endsOf } from '../declared/ends.ts';
+import type { FlowEnd } from '../declared/flow.ts';
 import type { EffectRow } from '../effects/table/row.ts';
 import { tableOf } from '../effects/table/table.ts';
 import { withoutIds } from '../effects/table/words.ts';
-import { isRead, lacksValue, type Store, type Write } from '../effects/writes.ts';
-import type { Entry } from './end.ts';
-import { endsOf } from './ends.ts';
-import type { FlowEnd } from './flow.ts';
+import type { Entry } from '../observed/entry.ts';
+import { isRead, lacksValue, type Store, type Write } from '../observed/writes.ts';
 import { writtenEnd } from './written.ts';
 
 /** A place to which services have written in this trial. */

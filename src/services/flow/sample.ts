@@ -1,7 +1,7 @@
 /** Following a record reads the whole history, so only a sample of the losses is followed. */
 
-import type { ServiceContext } from '../context.ts';
-import type { ById } from './end.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { ById } from '../context/end.ts';
 
 const mostSampled = 16;
 

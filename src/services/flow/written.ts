@@ -1,15 +1,15 @@
 /** The recorded writes to a dependency, a URL or files, as the end of a flow. */
 
 import type { Micros } from '../../base/ids.ts';
-import { scratchPath } from '../commands/fields.ts';
-import { hasHostFiles } from '../commands/old-records.ts';
-import type { ServiceContext } from '../context.ts';
-import { isRead, lacksValue, type Store, type Write } from '../effects/writes.ts';
-import { addressName } from '../machines/router.ts';
-import { addressOfUrl, pathMatcher, wildcards } from './calls.ts';
-import { type End, type EndSource, type FailedWrite, oncePer } from './end.ts';
-import type { DeclaredEnd } from './ends.ts';
+import type { ServiceContext } from '../context/context.ts';
+import { type End, type EndSource, type FailedWrite, oncePer } from '../context/end.ts';
+import { addressOfUrl, pathMatcher, wildcards } from '../declared/calls.ts';
+import { scratchPath } from '../declared/command-fields.ts';
+import type { DeclaredEnd } from '../declared/ends.ts';
+import { addressName } from '../observed/router.ts';
+import { isRead, lacksValue, type Store, type Write } from '../observed/writes.ts';
 import { idsIfReadable, withDefaults } from './items.ts';
+import { hasHostFiles } from './old-records.ts';
 
 interface WrittenEnd extends EndSource {
   entries(): Write[];

@@ -9,9 +9,9 @@ import { Inconclusive } from '../../harness/system.ts';
 import type { Host, Program } from '../../host/host.ts';
 import type { Connection, ConnectionHandler } from '../../host/network.ts';
 import { wallEpochMs } from '../../sim/clock.ts';
-import type { DependencyTrial, RunningDependency } from '../dependency.ts';
-import { ServerError } from './real-server.ts';
-import type { Recording, Responses } from './recording.ts';
+import type { DependencyTrial, RunningDependency } from '../context/dependency.ts';
+import { ServerError } from '../context/real-server.ts';
+import type { Recording, Responses } from '../context/recording.ts';
 
 /** A connection of a service. It has one request in progress at a time. */
 export interface Client {

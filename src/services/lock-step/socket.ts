@@ -1,6 +1,6 @@
 /** A connection to a real server. No outcome depends on how long the server takes. */
 
-import { type RealServer, ServerError } from './real-server.ts';
+import { type RealServer, ServerError } from '../context/real-server.ts';
 
 /** Only a server that hangs reaches it, which makes the trial inconclusive. */
 const mostWaitMs = 60_000;

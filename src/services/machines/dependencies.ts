@@ -2,16 +2,16 @@
 
 import { microsToMs, msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
-import { noteDiskLimits } from '../commands/disks.ts';
 import { beatUs } from '../commands/snapshots.ts';
-import { timeLimit } from '../commands/time-limit.ts';
-import type { DependencyTrial } from '../dependency.ts';
+import type { DependencyTrial } from '../context/dependency.ts';
+import { dependenciesOf, instancesOf } from '../context/machines.ts';
 import { servingHttp } from '../effects/http/serving.ts';
 import { intercepted } from '../effects/intercept.ts';
-import { startServer } from '../servers/start.ts';
-import type { Services } from '../services.ts';
 import { startOrderOf } from './order.ts';
-import { dependenciesOf, instancesOf } from './schema.ts';
+import { noteDiskLimits } from './real/disks.ts';
+import { startServer } from './real/start-server.ts';
+import { timeLimit } from './real/time-limit.ts';
+import type { Services } from './services.ts';
 import type { ServiceTrial } from './trial.ts';
 
 const readyWithinUs = secondsToMicros(60);

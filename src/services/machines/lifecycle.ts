@@ -7,17 +7,17 @@ import { Inconclusive } from '../../harness/system.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import { realProcessHint } from '../commands/advice.ts';
-import { awaitFirstSnapshots, awaitSnapshotTime, startsWithinUs } from '../commands/start-up.ts';
-import type { ServiceContext } from '../context.ts';
-import type { Services } from '../services.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { HasMachines } from '../context/machines.ts';
+import { ownMachinesOf } from '../context/machines.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
 import { addMachineWithDisk } from './file-system.ts';
 import { Instance } from './instance.ts';
 import { startOrderOf } from './order.ts';
 import { missingPackages } from './packages.ts';
 import { pollWhile } from './poll.ts';
-import type { ServiceProcess } from './processes.ts';
-import type { HasMachines } from './schema.ts';
-import { ownMachinesOf } from './schema.ts';
+import { awaitFirstSnapshots, awaitSnapshotTime, startsWithinUs } from './real/start-up.ts';
+import type { Services } from './services.ts';
 import type { ServiceTrial, Surroundings } from './trial.ts';
 
 /** Throws InvalidInputError where a machine has an entry, import or env file that cannot load. */

@@ -1,6 +1,6 @@
 /** The order of first starts: servers, set-up programs and services, each after its `dependsOn`. */
 
-import type { HasMachines, OwnMachine } from './schema.ts';
+import type { HasMachines, OwnMachine } from '../context/machines.ts';
 
 const stages = ['a server', 'a set-up program', 'a service'];
 

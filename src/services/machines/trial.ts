@@ -9,14 +9,14 @@ import type { Host } from '../../host/host.ts';
 import type { NodeProgramOptions } from '../../node-runtime/node-program.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
 import type { CommandRunner, RunningCommand } from '../commands/runner.ts';
+import type { HasMachines } from '../context/machines.ts';
+import type { ServerRunner } from '../context/real-server.ts';
+import type { OpenOperation, ProcessTrial, Told } from '../declared/process-trial.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
-import type { Protocol } from '../effects/protocol.ts';
-import type { FaultPoints } from '../explore/fault-points.ts';
-import type { CommitDelay } from '../faults/disturbance.ts';
-import type { ServerRunner } from '../lock-step/real-server.ts';
-import type { OpenOperation, ProcessTrial, Told } from './process-trial.ts';
-import type { ServiceProcess } from './processes.ts';
-import type { HasMachines } from './schema.ts';
+import type { FaultPoints } from '../faults/engine/fault-points.ts';
+import type { CommitDelay } from '../observed/disturbance.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
+import type { Protocol } from '../observed/protocol.ts';
 
 export interface ServiceTrial
   extends Pick<TrialContext, 'world' | 'plan' | 'times' | 'runUntil' | 'runWhile'> {

@@ -6,11 +6,11 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import { oncePerProcess } from '../checks/excuses.ts';
-import type { ServiceContext } from '../context.ts';
-import type { EventOrigin } from '../effects/effects.ts';
+import type { ServiceContext } from '../context/context.ts';
 import { isKept } from '../effects/table/row.ts';
 import { tableOf } from '../effects/table/table.ts';
+import { oncePerProcess } from '../findings/excuses.ts';
+import type { EventOrigin } from '../observed/effects.ts';
 import { isSustained, sustainedUs } from './sustained.ts';
 
 export interface Destination {

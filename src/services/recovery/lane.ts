@@ -2,7 +2,7 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import type { EventOrigin } from '../effects/effects.ts';
+import type { EventOrigin } from '../observed/effects.ts';
 import type { Story } from '../story/story.ts';
 import { isSustained } from './sustained.ts';
 

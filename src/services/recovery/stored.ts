@@ -1,11 +1,11 @@
 /** Where a record without an output may still wait. Such a record is late, and not yet lost. */
 
 import type { Micros } from '../../base/ids.ts';
-import type { ServiceContext } from '../context.ts';
+import type { ServiceContext } from '../context/context.ts';
 import { type EffectRow, isKept } from '../effects/table/row.ts';
 import { tableOf } from '../effects/table/table.ts';
 import { byMention } from '../effects/table/words.ts';
-import type { Write } from '../effects/writes.ts';
+import type { Write } from '../observed/writes.ts';
 
 const removes = /^(DELETE|delete|[HX]?DEL|UNLINK|[LSZ]REM|B?[LRSZ]POP\w*)\b/;
 

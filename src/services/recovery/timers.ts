@@ -1,7 +1,7 @@
 /** An output that a pending timer may still write is neither lost nor known to arrive. */
 
-import type { ServiceContext } from '../context.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
 
 export const processesOf = ({ processes }: ServiceContext, service: string): ServiceProcess[] =>
   processes.all.filter((one) => one.service === service);

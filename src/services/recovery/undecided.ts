@@ -4,7 +4,7 @@
  * An instance that never shared its route may be a standby.
  */
 
-import type { ServiceContext } from '../context.ts';
+import type { ServiceContext } from '../context/context.ts';
 import { type Lane, type LaneInput, unservedIn } from './lane.ts';
 
 /** Fewer requests can fail in a row by chance. */

@@ -1,7 +1,7 @@
 /** What a dependency supplies so that a real server with its protocol is observed as it is. */
 
-import type { EventOrigin } from '../effects/effects.ts';
-import type { NodeBuffer } from '../effects/protocol.ts';
+import type { EventOrigin } from '../observed/effects.ts';
+import type { NodeBuffer } from '../observed/protocol.ts';
 import type { ServerLogin } from './login.ts';
 
 /** Reads the first response of `bytes`. Null while that is incomplete. */

@@ -6,10 +6,10 @@ import { microsToMs } from '../../base/time.ts';
 import type { BaseFinding } from '../../harness/check/check.ts';
 import { readText } from '../../node-runtime/loader/package-files.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
-import { longWaitUs } from '../effects/code-log.ts';
-import { handledErrors, handlingsOf, isOfMessage } from '../effects/handlings.ts';
-import type { Disturbance } from '../faults/disturbance.ts';
-import type { ServiceProcess, ServiceProcesses } from '../machines/processes.ts';
+import { longWaitUs } from '../observed/code-log.ts';
+import type { Disturbance } from '../observed/disturbance.ts';
+import { handledErrors, handlingsOf, isOfMessage } from '../observed/handlings.ts';
+import type { ServiceProcess, ServiceProcesses } from '../observed/processes.ts';
 import { briefError } from './brief.ts';
 import { isMarked, type ProcessFacts, type SourceExcerpt, type StoryStep } from './steps.ts';
 

@@ -2,8 +2,8 @@
 import { verdictWithoutGaps } from '../../harness/run/result.ts';
 import type { Experiment } from '../../services/explore/experiments.ts';
 import { Exploration, outcomeOf } from '../../services/explore/exploration.ts';
-import { mostPoints } from '../../services/explore/fault-points.ts';
 import type { Row } from '../../services/explore/table.ts';
+import { mostPoints } from '../../services/faults/engine/fault-points.ts';
 import type { Budget } from '../budget.ts';
 import type { Shard } from '../seeds.ts';
 import type { NamedRequest, TrialResponse, TrialRunner } from '../trial/request.ts';

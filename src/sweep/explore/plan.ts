@@ -1,8 +1,8 @@
 /** Makes the plan of one trial of an exploration, in a worker. */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import type { MixedFault } from '../../services/faults/disturbance.ts';
-import { ownMachinesOf } from '../../services/machines/schema.ts';
+import { ownMachinesOf } from '../../services/context/machines.ts';
+import type { MixedFault } from '../../services/observed/disturbance.ts';
 import { SimRandom } from '../../sim/random.ts';
 import { faultSchema } from '../../trial/faults/registry.ts';
 import { generatePlan } from '../../trial/generate/plan.ts';

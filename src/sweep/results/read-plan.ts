@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { StoredPlan } from '../../harness/scenario/plan.ts';
 import { readPlanText } from '../../harness/scenario/plan.ts';
-import type { FileAddress } from '../../services/machines/schema.ts';
+import type { FileAddress } from '../../services/context/machines.ts';
 import type { Plan } from '../../trial/scenario/plan.ts';
 import { mebibyte, readTextFile } from '../files/text-file.ts';
 import { schemaOfPlan } from '../systems.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
-import type { ServerRunner } from '../../services/lock-step/real-server.ts';
+import type { ServerRunner } from '../../services/context/real-server.ts';
 import { readFormatVersion } from '../../stored/version.ts';
 import type { Redact } from '../credentials.ts';
 import { UsageError } from '../exit.ts';

@@ -3,7 +3,7 @@
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
-import type { MixedFault } from '../../services/faults/disturbance.ts';
+import type { MixedFault } from '../../services/observed/disturbance.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
 import type { Signature } from '../../trial/search/shrink/signature.ts';
 import type { Origin } from '../results/result-file.ts';

@@ -5,7 +5,7 @@ import { testedByControls } from '../../explain/fault-control.ts';
 import { faultsIn } from '../../explain/needed-fault.ts';
 import { processLines } from '../../explain/process-lines.ts';
 import { withSettings } from '../../explain/settings/settings.ts';
-import { differingResponse } from '../../services/lock-step/recording.ts';
+import { differingResponse } from '../../services/context/recording.ts';
 import { compared } from '../../trial/controls/same-inputs.ts';
 import { rerun } from '../../trial/once/rerun.ts';
 import { checksBrokers } from '../../trial/phases/create-checks.ts';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { isFaultKind } from '../../harness/faults/kind.ts';
 import { recordsOfFile } from '../../kafka-services/load/file.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
-import { hasImages, instancesOf, servicesIn } from '../../services/machines/schema.ts';
+import { hasImages, instancesOf, servicesIn } from '../../services/context/machines.ts';
 import { hashedFaults } from '../../stored/store.ts';
 import { whySimulatedOnly } from '../../trial/apache/limits.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';

@@ -6,7 +6,7 @@ import type { NewTopic } from '../../kafka/client/admin/admin.ts';
 import type { NodeConfig } from '../../kafka/config.ts';
 import { brokerConfigs } from '../../kafka/metadata/broker-configs.ts';
 import type { Job } from '../../services/commands/runner.ts';
-import { machineSchema, type OwnMachine } from '../../services/machines/schema.ts';
+import { machineSchema, type OwnMachine } from '../../services/context/machines.ts';
 import type { ApacheKafka } from '../run/distribution.ts';
 import type { ApacheFields } from '../scenario/apache-fields.ts';
 import { isBefore } from '../scenario/apache-versions.ts';

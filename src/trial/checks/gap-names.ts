@@ -1,7 +1,7 @@
 /** The names that an entry of `acceptGaps` can begin with. */
 
 import { generalGapNames } from '../../harness/run/gaps.ts';
-import { builtInWarnings } from '../../services/checks/warning-rules.ts';
+import { builtInWarnings } from '../../services/findings/warning-rules.ts';
 
 export const gapNames: readonly string[] = [
   ...new Set(

@@ -10,7 +10,9 @@ import { projectCache } from '../../base/project-cache.ts';
 import { decide } from '../../harness/run/execute.ts';
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { flowAtLeastOnce } from '../../services/checks/properties.ts';
-import { Warnings } from '../../services/checks/warnings.ts';
+import { nameOfEnds } from '../../services/declared/ends.ts';
+import { Warnings } from '../../services/findings/warnings.ts';
+import { CallbackError } from '../../services/flow/items.ts';
 import {
   acceptsOldRecords,
   type CheckedRead,
@@ -22,10 +24,8 @@ import {
   oldRecords,
   undecidedId,
   whyMayBeOld,
-} from '../../services/commands/old-records.ts';
-import { ReadEnd } from '../../services/commands/read-end.ts';
-import { nameOfEnds } from '../../services/flow/ends.ts';
-import { CallbackError } from '../../services/flow/items.ts';
+} from '../../services/flow/old-records.ts';
+import { ReadEnd } from '../../services/machines/real/read-end.ts';
 import { rerun, type TrialStart } from '../once/rerun.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import { environmentOf } from '../scenario/environment.ts';

@@ -34,8 +34,8 @@ import { replacedDisk } from '../../kafka-suite/faults/kinds/replaced-disk.ts';
 import { stragglers } from '../../kafka-suite/faults/kinds/stragglers.ts';
 import { throttle } from '../../kafka-suite/faults/kinds/throttle.ts';
 import { unreadableSector } from '../../kafka-suite/faults/kinds/unreadable-sector.ts';
-import { atPoint } from '../../services/explore/at-point.ts';
 import { atEachEffect, atEffect } from '../../services/faults/at-effect.ts';
+import { atPoint } from '../../services/faults/at-point.ts';
 import { lateStart } from '../../services/faults/late-start.ts';
 
 /** The order is part of what a seed generates. */

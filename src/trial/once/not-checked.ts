@@ -3,7 +3,7 @@
 import type { Exercised } from '../../harness/check/ledger.ts';
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { flowProperties } from '../../services/checks/properties.ts';
-import { instancesOf } from '../../services/machines/schema.ts';
+import { instancesOf } from '../../services/context/machines.ts';
 import { type PropertyName, properties } from '../checks/registry.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';

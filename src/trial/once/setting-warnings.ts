@@ -1,8 +1,8 @@
 /** Warns of a field that had no effect, and of a setting that may explain a failure. */
 
 import type { Facts } from '../../harness/run/verdict.ts';
-import { type Warning, Warnings } from '../../services/checks/warnings.ts';
 import { canUseSnapshots } from '../../services/commands/snapshots.ts';
+import { type Warning, Warnings } from '../../services/findings/warnings.ts';
 import type { Experiment } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { hasTimedClients } from '../scenario/service-fields.ts';

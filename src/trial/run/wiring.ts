@@ -4,7 +4,7 @@ import { addressOfUrl } from '../../dependencies/registry.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
 import { brokersOf } from '../../kafka-suite/run/clients.ts';
 import { Wiring } from '../../services/commands/wiring.ts';
-import type { OwnMachines } from '../../services/machines/schema.ts';
+import type { OwnMachines } from '../../services/context/machines.ts';
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 import { endpointsOf, routesOf } from '../scenario/addresses.ts';
 import type { Experiment } from './experiment.ts';

@@ -4,9 +4,9 @@ import type { Endpoint } from '../../dependencies/registry.ts';
 import { addressOfUrl, respondOf } from '../../dependencies/registry.ts';
 import type { Address } from '../../host/network.ts';
 import { endsOfExpected, isFlow } from '../../kafka-services/results/declare.ts';
-import { type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
-import { addressName, parseAddress } from '../../services/machines/router.ts';
-import { dependenciesOf, instancesOf, ownMachinesOf } from '../../services/machines/schema.ts';
+import { dependenciesOf, instancesOf, ownMachinesOf } from '../../services/context/machines.ts';
+import { type DeclaredEnd, endsOf } from '../../services/declared/ends.ts';
+import { addressName, parseAddress } from '../../services/observed/router.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The key of `addresses` that means the brokers. */

@@ -4,13 +4,13 @@ import { databasesOf } from '../../dependencies/registry.ts';
 import { type ClusterPlan, planCluster } from '../../kafka-suite/config/cluster.ts';
 import type { Cast } from '../../kafka-suite/faults/targets/target.ts';
 import { Credentials } from '../../kafka-suite/security/credentials.ts';
-import type { Warnings } from '../../services/checks/warnings.ts';
 import {
   dependenciesOf,
   instancesOf,
   isReal,
   ownMachinesOf,
-} from '../../services/machines/schema.ts';
+} from '../../services/context/machines.ts';
+import type { Warnings } from '../../services/findings/warnings.ts';
 import type { Scenario } from './scenario.ts';
 
 export function clusterOf(scenario: Scenario): ClusterPlan {

@@ -3,7 +3,7 @@
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { sightOf } from '../../kafka-suite/faults/sights.ts';
 
-import { servicesIn } from '../../services/machines/schema.ts';
+import { servicesIn } from '../../services/context/machines.ts';
 import type { Fault } from '../faults/registry.ts';
 import { isSame, withoutKafka } from './no-cluster.ts';
 import type { Scenario } from './scenario.ts';

@@ -27,7 +27,7 @@ import {
   type Workload,
 } from '../../kafka-suite/config/workload.ts';
 import { securityProblems } from '../../kafka-suite/security/schema.ts';
-import { machineProblems } from '../../services/machines/schema.ts';
+import { machineProblems } from '../../services/context/machines.ts';
 import { propertyNames } from '../checks/registry.ts';
 import {
   acceptedKindNames,

@@ -15,9 +15,9 @@ import { resultProblems } from '../../kafka-services/results/schema.ts';
 import { groupsOf } from '../../kafka-suite/config/group.ts';
 import { nodeSettings } from '../../kafka-suite/config/settings.ts';
 import { commandProblems } from '../../services/commands/problems.ts';
-import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
+import { dependenciesOf, hasCommands, ownMachinesOf } from '../../services/context/machines.ts';
+import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/declared/ends.ts';
 import { orderProblems } from '../../services/machines/order.ts';
-import { dependenciesOf, hasCommands, ownMachinesOf } from '../../services/machines/schema.ts';
 import { addressProblems } from './addresses.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
 

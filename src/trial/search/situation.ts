@@ -3,11 +3,11 @@
  * nearby moments, and the same kind of fault at each effect of the same service. Pure.
  */
 
+import { ownMachinesOf } from '../../services/context/machines.ts';
 import type { Cell, Survey } from '../../services/explore/experiments.ts';
 import { Experiments } from '../../services/explore/experiments.ts';
-import type { Action } from '../../services/explore/point.ts';
-import { waitsForEffect } from '../../services/explore/survey.ts';
-import { ownMachinesOf } from '../../services/machines/schema.ts';
+import type { Action } from '../../services/faults/point.ts';
+import { waitsForEffect } from '../../services/machines/fault-points.ts';
 import type { Fault } from '../faults/registry.ts';
 import { faultSchema } from '../faults/registry.ts';
 import type { Plan } from '../scenario/plan.ts';

@@ -16,17 +16,17 @@ import type { Proof } from '../../kafka-suite/checks/contract.ts';
 import { whyCommittedMayBeLost } from '../../kafka-suite/checks/given-up.ts';
 import { property } from '../../kafka-suite/checks/property.ts';
 import { nodeSettings } from '../../kafka-suite/config/settings.ts';
-import { Findings } from '../../services/checks/findings.ts';
-import { waitsForEffect } from '../../services/explore/survey.ts';
-import type { Disturbance } from '../../services/faults/disturbance.ts';
-import { queriesOf } from '../../services/flow/watched-query.ts';
-import { Router } from '../../services/machines/router.ts';
 import {
   dependenciesOf,
   instancesOf,
   ownMachinesOf,
   servicesIn,
-} from '../../services/machines/schema.ts';
+} from '../../services/context/machines.ts';
+import { Findings } from '../../services/findings/findings.ts';
+import { waitsForEffect } from '../../services/machines/fault-points.ts';
+import type { Disturbance } from '../../services/observed/disturbance.ts';
+import { Router } from '../../services/observed/router.ts';
+import { queriesOf } from '../../services/observed/watched-query.ts';
 import type { Setting } from '../run/experiment.ts';
 import { clusterKey, routesOf } from '../scenario/addresses.ts';
 import { hasServices } from '../scenario/service-fields.ts';

@@ -3,7 +3,7 @@
 import { databasesOf } from '../../dependencies/registry.ts';
 import { rowsEndOf } from '../../kafka-services/load/load.ts';
 import type { LoadRole } from '../../kafka-services/load/program.ts';
-import type { ServiceContext } from '../../services/context.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
 import type { RowLoadRole } from '../../services/load/rows.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 

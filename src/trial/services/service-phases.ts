@@ -17,7 +17,7 @@ import type { KafkaServices } from '../../kafka-services/services.ts';
 import { brokersOf, type Orders } from '../../kafka-suite/run/clients.ts';
 import { abortProgram } from '../../kafka-suite/workload/abort-transactions.ts';
 import { serviceRecovers } from '../../services/checks/properties.ts';
-import { awaitCommands } from '../../services/commands/start-up.ts';
+import { catchUpMsOf } from '../../services/context/machines.ts';
 import {
   awaitDependencies,
   finishDependencies,
@@ -25,7 +25,7 @@ import {
 } from '../../services/machines/dependencies.ts';
 import { startOwnMachines, stopOwnMachines } from '../../services/machines/lifecycle.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
-import { catchUpMsOf } from '../../services/machines/schema.ts';
+import { awaitCommands } from '../../services/machines/real/start-up.ts';
 import type { Experiment, KafkaOptions } from '../run/experiment.ts';
 import { wiringOf } from '../run/wiring.ts';
 import { endpointsOf } from '../scenario/addresses.ts';

@@ -9,10 +9,14 @@ import type { Spoiling } from '../../kafka-services/load/spoil.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import { nodeSettings } from '../../kafka-suite/config/settings.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
-import { awaitCommands, isAnyStarting, startsWithinUs } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { RowLoad } from '../../services/load/rows.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
+import {
+  awaitCommands,
+  isAnyStarting,
+  startsWithinUs,
+} from '../../services/machines/real/start-up.ts';
 import type { Experiment } from '../run/experiment.ts';
 import { growTopic } from './grow-topic.ts';
 import { noteLoadEnd } from './load-end.ts';

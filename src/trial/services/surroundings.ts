@@ -10,8 +10,8 @@ import { kafkaProtocol } from '../../kafka-services/protocol.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { onForeignExit } from '../../kafka-suite/run/foreign-exits.ts';
 import { removeMembersProgram } from '../../kafka-suite/workload/remove-members.ts';
+import type { OpenOperation } from '../../services/declared/process-trial.ts';
 import { HttpDecoder } from '../../services/effects/http/decoder.ts';
-import type { OpenOperation } from '../../services/machines/process-trial.ts';
 import type { Surroundings } from '../../services/machines/trial.ts';
 import type { Experiment } from '../run/experiment.ts';
 

@@ -1,7 +1,7 @@
 /** Gives the faults of a seed the list of effects that the scenario has without faults. */
 
 import { projectCache } from '../../base/project-cache.ts';
-import type { Baseline } from '../../services/faults/baseline.ts';
+import type { Baseline } from '../../services/faults/engine/baseline.ts';
 import { controlOptions, keyOf, withoutOwnChecks } from '../controls/control.ts';
 import { type Change, rerun, type TrialStart } from '../once/rerun.ts';
 import type { Plan } from '../scenario/plan.ts';

@@ -2,7 +2,7 @@
 
 import { faultWithoutEffect, generalGaps } from '../../harness/run/gaps.ts';
 import type { Gap } from '../../harness/run/result.ts';
-import { builtInWarnings } from '../../services/checks/warning-rules.ts';
+import { builtInWarnings } from '../../services/findings/warning-rules.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
 
 export const gapsOf = (done: FinishedTrial): Gap[] => [

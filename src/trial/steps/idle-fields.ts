@@ -1,7 +1,7 @@
 /** Refuses a scenario that asks for something which its trial would not do. */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import { instancesOf } from '../../services/machines/schema.ts';
+import { instancesOf } from '../../services/context/machines.ts';
 import type { KafkaOptions } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 

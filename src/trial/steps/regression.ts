@@ -5,8 +5,8 @@
 
 import { decide } from '../../harness/run/execute.ts';
 import { planOfScenario } from '../../harness/scenario/regression.ts';
+import { ownMachinesOf } from '../../services/context/machines.ts';
 import { hasPointFaults, surveyOf } from '../../services/explore/survey.ts';
-import { ownMachinesOf } from '../../services/machines/schema.ts';
 import { rerun } from '../once/rerun.ts';
 import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
 import { finishTrial } from '../run/outcome.ts';

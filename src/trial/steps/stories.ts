@@ -1,8 +1,8 @@
 /** Gives the violations of services their stories. A story that throws becomes a warning. */
 
 import { microsToMs } from '../../base/time.ts';
-import type { Findings } from '../../services/checks/findings.ts';
-import { type Warning, Warnings } from '../../services/checks/warnings.ts';
+import type { Findings } from '../../services/findings/findings.ts';
+import { type Warning, Warnings } from '../../services/findings/warnings.ts';
 import type { TrialResult, ViolationReport } from '../run/result.ts';
 
 /** All that an explanation can say about one violation. */

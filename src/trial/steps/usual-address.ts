@@ -6,9 +6,9 @@
 import { projectCache } from '../../base/project-cache.ts';
 import { decide } from '../../harness/run/execute.ts';
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import type { ServiceProcess } from '../../services/machines/processes.ts';
-import { addressName } from '../../services/machines/router.ts';
+import type { ServiceContext } from '../../services/context/context.ts';
+import type { ServiceProcess } from '../../services/observed/processes.ts';
+import { addressName } from '../../services/observed/router.ts';
 import { rerun, type TrialStart } from '../once/rerun.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
 import { routesOf } from '../scenario/addresses.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { RowWatch } from '../../../src/dependencies/postgres/checks/row-watch.ts';
-import { WatchedQuery } from '../../../src/services/flow/watched-query.ts';
+import { WatchedQuery } from '../../../src/services/observed/watched-query.ts';
 import { cases } from '../../seed.ts';
 import { server } from './engine.ts';
 

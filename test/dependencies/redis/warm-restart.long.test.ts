@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { trial } from '../../../src/index.ts';
 import { redis } from '../../../src/redis.ts';
-import { dependenciesOf } from '../../../src/services/machines/schema.ts';
+import { dependenciesOf } from '../../../src/services/context/machines.ts';
 import { base, script } from '../../kafka-services/kit.ts';
 
 const entry = join(import.meta.dirname, 'packages/redis-script.mjs');

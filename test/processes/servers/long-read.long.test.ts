@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { flow, trial } from '../../../src/index.ts';
-import { timeLimit } from '../../../src/services/commands/time-limit.ts';
+import { timeLimit } from '../../../src/services/machines/real/time-limit.ts';
 import { hasSupervisor, phases } from '../kit.ts';
 
 const http = 'http://api:3000/';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { flow, trial } from '../../../src/index.ts';
 import { nodeProgram } from '../../../src/node-runtime/node-program.ts';
 import { redis } from '../../../src/redis.ts';
-import type { ServiceContext } from '../../../src/services/context.ts';
+import type { ServiceContext } from '../../../src/services/context/context.ts';
 import { outletsOf } from '../../../src/services/flow/outlets.ts';
 
 const http = 'http://api:3000/orders';

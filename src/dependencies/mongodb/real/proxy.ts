@@ -1,8 +1,8 @@
 /** One connection of a service to a real MongoDB. */
 
-import type { DependencyTrial } from '../../../services/dependency.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import type { ServerProxy } from '../../../services/proxy/session.ts';
 import type { ServerClient } from '../../../services/servers/reader.ts';
-import type { ServerProxy } from '../../../services/servers/session.ts';
 import { bytesOf, type Document, jsonOf, without } from '../bson.ts';
 import { type Command, commandOf, recordCommand, replyOf } from '../calls.ts';
 import { type CommandFrame, MongodbDecoder, type ResponseFrame } from '../decoder.ts';

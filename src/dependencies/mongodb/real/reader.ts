@@ -1,6 +1,7 @@
 /** Observes a real server that speaks the protocol of MongoDB. */
 
-import type { DependencyTrial } from '../../../services/dependency.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import { sessionOf } from '../../../services/proxy/session.ts';
 import { LoginError } from '../../../services/servers/login.ts';
 import {
   type Commit,
@@ -10,7 +11,6 @@ import {
   type WireSession,
   writerOf,
 } from '../../../services/servers/reader.ts';
-import { sessionOf } from '../../../services/servers/session.ts';
 import { type Document, jsonOf } from '../bson.ts';
 import type { Command } from '../calls.ts';
 import { isSystemDatabase, partsOf } from '../commands.ts';

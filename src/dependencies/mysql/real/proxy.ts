@@ -3,10 +3,10 @@
  * same capabilities, statement ids that count from 1, and the errors that faults inject.
  */
 
-import type { DependencyTrial } from '../../../services/dependency.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import type { EventOrigin } from '../../../services/observed/effects.ts';
+import type { ServerProxy } from '../../../services/proxy/session.ts';
 import type { ServerClient } from '../../../services/servers/reader.ts';
-import type { ServerProxy } from '../../../services/servers/session.ts';
 import { type Command, MysqlDecoder, type PacketFrame, type ResponseFrame } from '../decoder.ts';
 import { statementOf } from '../prepared.ts';
 import { endsTransaction, withError } from '../protocol.ts';

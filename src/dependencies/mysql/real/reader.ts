@@ -1,8 +1,8 @@
 /** Observes a real server that speaks the protocol of MySQL. */
 
-import type { DependencyTrial } from '../../../services/dependency.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import { sessionOf } from '../../../services/proxy/session.ts';
 import type { ServerAccess, ServerReader } from '../../../services/servers/reader.ts';
-import { sessionOf } from '../../../services/servers/session.ts';
 import { RealRows, type Select } from '../../sql/real-rows.ts';
 import { defaultDatabase, type MysqlSettings } from '../options.ts';
 import { parserFor, type Response, textRows } from '../response.ts';

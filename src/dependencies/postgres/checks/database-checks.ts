@@ -1,7 +1,7 @@
 /** Runs the queries of flows and invariants: at each start, after each commit and at the end. */
 
-import type { DependencyTrial } from '../../../services/dependency.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import type { EventOrigin } from '../../../services/observed/effects.ts';
 import type { SqlEvent } from '../../sql/events.ts';
 import type { OwnConnection } from '../engine/connection.ts';
 import type { SqlInvariant } from '../options.ts';

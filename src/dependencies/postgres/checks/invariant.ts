@@ -1,8 +1,8 @@
 /** Evaluates an invariant after the commits that changed its tables. */
 
 import { noCase } from '../../../harness/check/exit.ts';
-import type { DependencyTrial } from '../../../services/dependency.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import type { EventOrigin } from '../../../services/observed/effects.ts';
 import { Invariant, type SqlInvariant } from '../../sql/invariant.ts';
 import type { OwnConnection } from '../engine/connection.ts';
 import { SqlError, subquery } from '../wire.ts';

@@ -6,8 +6,8 @@
 
 import { appendTo } from '../../../base/collections.ts';
 import { noCase } from '../../../harness/check/exit.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
-import type { WatchedQuery } from '../../../services/flow/watched-query.ts';
+import type { EventOrigin } from '../../../services/observed/effects.ts';
+import type { WatchedQuery } from '../../../services/observed/watched-query.ts';
 import type { OwnConnection } from '../engine/connection.ts';
 import { columnsOf, identifier, query, SqlError, subquery, typeOf } from '../wire.ts';
 import { type OfPages, PageAdditions } from './page-additions.ts';

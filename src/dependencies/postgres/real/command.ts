@@ -1,8 +1,8 @@
 /** The machine of `postgres({ real })`. */
 
 import { isDirectory, isFile, namesIn } from '../../../node-runtime/loader/package-files.ts';
-import type { DependencyMachine } from '../../../services/dependency.ts';
-import { type RealServerMachine, realOptionsOf } from '../../../services/servers/real-option.ts';
+import { type RealServerMachine, realOptionsOf } from '../../../services/commands/real-option.ts';
+import type { DependencyMachine } from '../../../services/context/dependency.ts';
 
 /** Debian and Ubuntu have the server's programs there, and not on the PATH. */
 const versions = '/usr/lib/postgresql';

@@ -1,8 +1,8 @@
 /** One connection of a service to a real PostgreSQL. Its responses show where transactions end. */
 
-import type { DependencyTrial } from '../../../services/dependency.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import type { ServerProxy } from '../../../services/proxy/session.ts';
 import type { ServerClient } from '../../../services/servers/reader.ts';
-import type { ServerProxy } from '../../../services/servers/session.ts';
 import type { SqlEvent } from '../../sql/events.ts';
 import { recordSql } from '../../sql/sql-calls.ts';
 import { type MessageFrame, type PostgresDecoder, type ResponseFrame, textOf } from '../decoder.ts';

@@ -1,9 +1,9 @@
 /** Observes a real server that speaks the protocol of PostgreSQL. */
 
 import { joinBytes } from '../../../base/bytes.ts';
-import type { DependencyTrial } from '../../../services/dependency.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import { sessionOf } from '../../../services/proxy/session.ts';
 import type { OwnLine, ServerAccess, ServerReader } from '../../../services/servers/reader.ts';
-import { sessionOf } from '../../../services/servers/session.ts';
 import { RealRows, type Select } from '../../sql/real-rows.ts';
 import type { PostgresSettings } from '../options.ts';
 import {

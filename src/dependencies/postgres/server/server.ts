@@ -8,7 +8,7 @@ import { secondsToMicros } from '../../../base/time.ts';
 import type { Host } from '../../../host/host.ts';
 import type { Connection, ConnectionHandler } from '../../../host/network.ts';
 import type { Timer } from '../../../host/timers.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { EventOrigin } from '../../../services/observed/effects.ts';
 import type { SqlEvent } from '../../sql/events.ts';
 import type { DataDirectory } from '../engine/data-directory.ts';
 import type { Process } from '../pglite/kernel.ts';

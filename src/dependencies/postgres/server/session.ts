@@ -4,7 +4,7 @@ import { getOrCreate } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import type { Connection } from '../../../host/network.ts';
 import type { RandomStream } from '../../../host/random.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { EventOrigin } from '../../../services/observed/effects.ts';
 import type { SqlEvent } from '../../sql/events.ts';
 import type { ChangedPages } from '../checks/tables.ts';
 import type { Login } from '../engine/connection.ts';

@@ -2,7 +2,7 @@
  * Turns the messages of one connection into the statements, commits and rollbacks of the history.
  */
 import type { Micros } from '../../../base/ids.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { EventOrigin } from '../../../services/observed/effects.ts';
 import type { LockWait, SqlEvent } from '../../sql/events.ts';
 import { PostgresDecoder, type Sent, textOf, valuesOf } from '../decoder.ts';
 import { replacedBy } from '../protocol.ts';

@@ -6,9 +6,10 @@
 
 import { appendTo } from '../../../base/collections.ts';
 import { noteExpiry } from '../../../services/checks/expired-writes.ts';
-import type { DependencyTrial } from '../../../services/dependency.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
-import type { Write } from '../../../services/effects/writes.ts';
+import type { DependencyTrial } from '../../../services/context/dependency.ts';
+import type { EventOrigin } from '../../../services/observed/effects.ts';
+import type { Write } from '../../../services/observed/writes.ts';
+import { sessionOf } from '../../../services/proxy/session.ts';
 import { LoginError } from '../../../services/servers/login.ts';
 import type {
   Commit,
@@ -18,7 +19,6 @@ import type {
   ServerReader,
   WireSession,
 } from '../../../services/servers/reader.ts';
-import { sessionOf } from '../../../services/servers/session.ts';
 import { housekeeping, reads, subscribes } from '../commands.ts';
 import { type Command, type CommandFrame, RedisDecoder, type ReplyFrame } from '../decoder.ts';
 import { fieldsOf, storedBy } from '../writes.ts';

@@ -2,7 +2,7 @@
 import {
   type LivenessProbe,
   livenessProbeSchema,
-} from '../../../services/machines/liveness-probe.ts';
+} from '../../../services/declared/probe-fields.ts';
 import { type Fields, fields, list, type Repository, string } from '../repository.ts';
 
 /** Kubernetes takes 0 for the default. */

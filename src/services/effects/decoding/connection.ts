@@ -1,9 +1,9 @@
 /** Decodes a connection that a process has opened, and appends its calls to the table. */
 
 import type { Connection } from '../../../host/network.ts';
-import type { ServiceContext } from '../../context.ts';
-import type { ServiceProcess } from '../../machines/processes.ts';
-import { recorded } from '../effects.ts';
+import type { ServiceContext } from '../../context/context.ts';
+import { recorded } from '../../observed/effects.ts';
+import type { ServiceProcess } from '../../observed/processes.ts';
 import { otherBytes } from '../http/decoder.ts';
 import type { HostSubscriber, Link } from '../intercept.ts';
 import { addCall } from '../table/table.ts';

@@ -5,7 +5,7 @@
 
 import type { Micros } from '../../../base/ids.ts';
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
-import type { Frame, RequestFrame } from '../protocol.ts';
+import type { Frame, RequestFrame } from '../../observed/protocol.ts';
 import type { Call } from '../table/call.ts';
 
 /** Where the calls of one connection are recorded, as its process sees them. */

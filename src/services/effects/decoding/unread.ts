@@ -1,7 +1,7 @@
 /** Reports a connection that Ordeal could not read, so that its writes never count as lost. */
 
-import type { ServiceContext } from '../../context.ts';
-import type { Store } from '../writes.ts';
+import type { ServiceContext } from '../../context/context.ts';
+import type { Store } from '../../observed/writes.ts';
 
 /**
  * `bytes` describes what the decoder did not understand. `store` is given if the server's writes

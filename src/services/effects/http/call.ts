@@ -3,11 +3,11 @@
 import type { Micros } from '../../../base/ids.ts';
 import { headersOf } from '../../../node-runtime/modules/http/parse.ts';
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
+import type { EventOrigin } from '../../observed/effects.ts';
 import { brief } from '../../story/brief.ts';
 import type { StoryStep } from '../../story/steps.ts';
 import type { Story } from '../../story/story.ts';
 import type { CallLog } from '../decoding/decoder.ts';
-import type { EventOrigin } from '../effects.ts';
 import type { Call } from '../table/call.ts';
 import type { Message, Part } from './message.ts';
 

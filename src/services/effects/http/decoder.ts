@@ -4,9 +4,10 @@
  * body is never held back.
  */
 
+import { statusIn } from '../../observed/http-status.ts';
+import { opaque, type Protocol } from '../../observed/protocol.ts';
 import type { DecodedFrame, DecodedRequest } from '../decoding/decoder.ts';
 import { Unreadable } from '../decoding/unreadable.ts';
-import { opaque, type Protocol } from '../protocol.ts';
 import { HttpCall } from './call.ts';
 import {
   firstLineOf,
@@ -15,7 +16,6 @@ import {
   mostLineBytes,
   type Part,
   requestIn,
-  statusIn,
 } from './message.ts';
 import { otherProtocol } from './other-protocols.ts';
 

@@ -6,7 +6,6 @@ import { Unreadable } from '../decoding/unreadable.ts';
 const requestLine = /^([A-Z][A-Z_-]{2,19}) ([^ \r\n]+) HTTP\/1\.[01]\r\n/;
 const startOfRequestLine =
   /^([A-Z][A-Z_-]{0,19})?$|^[A-Z][A-Z_-]{2,19} [^ \r\n]*( (H|HT|HTT|HTTP\S{0,4}\r?)?)?$/;
-const statusLine = /^HTTP\/1\.[01] ([1-5]\d\d)/;
 
 export const mostLineBytes = 1 << 16;
 const mostHeaderBytes = 1 << 20;
@@ -25,12 +24,6 @@ export function requestIn(line: string): { method: string; target: string } | un
 
 export const mayBecomeRequestLine = (line: string): boolean =>
   line.length < mostLineBytes && startOfRequestLine.test(line);
-
-/** Undefined unless `bytes` begin a response. */
-export function statusIn(bytes: Uint8Array): number | undefined {
-  const [, status] = statusLine.exec(String.fromCharCode(...bytes.subarray(0, 12))) ?? [];
-  return status === undefined ? undefined : Number(status);
-}
 
 export interface Part {
   readonly length: number;

@@ -1,6 +1,6 @@
 /** Fault points for a connection whose requests are not understood. An error is a reset. */
 
-import type { Protocol } from '../protocol.ts';
+import type { Protocol } from '../../observed/protocol.ts';
 
 const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 const [data, headers, endsStream, headerBytes] = [0, 1, 1, 9];

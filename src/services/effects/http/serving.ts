@@ -5,11 +5,11 @@
 
 import type { Connection } from '../../../host/network.ts';
 import { headersOf } from '../../../node-runtime/modules/http/parse.ts';
-import type { ServiceContext } from '../../context.ts';
-import type { ServiceProcess } from '../../machines/processes.ts';
+import type { ServiceContext } from '../../context/context.ts';
+import type { ServiceProcess } from '../../observed/processes.ts';
+import type { Store, Write } from '../../observed/writes.ts';
 import { Reading } from '../decoding/reading.ts';
 import type { HostSubscriber } from '../intercept.ts';
-import type { Store, Write } from '../writes.ts';
 import { HttpDecoder, type HttpExchange, type HttpRequestFrame, otherBytes } from './decoder.ts';
 
 export interface WrittenResponse {

@@ -1,9 +1,9 @@
 /** A request of a service to a database, a cache or an HTTP server, in one shape. */
 
 import type { Micros } from '../../../base/ids.ts';
+import type { EventOrigin } from '../../observed/effects.ts';
 import type { StoryStep } from '../../story/steps.ts';
 import type { Story } from '../../story/story.ts';
-import type { EventOrigin } from '../effects.ts';
 
 /** `undone`: by a rollback or a crash. `unknown`: it has no reply, or its transaction is open. */
 export type Outcome = 'kept' | 'rejected' | 'undone' | 'unknown';

@@ -1,7 +1,7 @@
 /** Ties a row of the table to the inputs for which it was made. */
 
 import type { Handling } from '../../../node-runtime/probe/work.ts';
-import { doneFor } from '../effects.ts';
+import { doneFor } from '../../observed/effects.ts';
 import type { EffectRow } from './row.ts';
 
 /** How a check recognizes its inputs. */

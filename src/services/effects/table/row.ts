@@ -1,11 +1,11 @@
 /** One row of the table of effects: something that a process sent, stored or tried to. */
 
-import type { RejectedSend } from '../../machines/processes.ts';
-import type { SentMessage } from '../../messaging.ts';
+import type { SentMessage } from '../../context/messaging.ts';
+import type { EventOrigin } from '../../observed/effects.ts';
+import type { RejectedSend } from '../../observed/processes.ts';
+import type { Store, Write } from '../../observed/writes.ts';
 import type { StoryStep } from '../../story/steps.ts';
 import type { Story } from '../../story/story.ts';
-import type { EventOrigin } from '../effects.ts';
-import type { Store, Write } from '../writes.ts';
 import type { Call, Outcome } from './call.ts';
 
 export type ServiceCall = Call & { readonly server: string; readonly service: string };

@@ -1,11 +1,11 @@
 /** The kinds of row in the table of effects. Each reads its outcome when it is asked for it. */
 
-import type { RejectedSend, ServiceProcess } from '../../machines/processes.ts';
-import type { SentMessage } from '../../messaging.ts';
+import type { SentMessage } from '../../context/messaging.ts';
+import type { EventOrigin } from '../../observed/effects.ts';
+import type { RejectedSend, ServiceProcess } from '../../observed/processes.ts';
+import type { Store, Write } from '../../observed/writes.ts';
 import type { StoryStep } from '../../story/steps.ts';
 import { labelOf, type Story } from '../../story/story.ts';
-import type { EventOrigin } from '../effects.ts';
-import type { Store, Write } from '../writes.ts';
 import type { Outcome } from './call.ts';
 import type { EffectRow, ServiceCall } from './row.ts';
 import { withoutIds } from './words.ts';

@@ -4,10 +4,10 @@
  * stories and `init` query the rows.
  */
 
-import type { ServiceContext } from '../../context.ts';
-import { oncePer } from '../../flow/end.ts';
-import type { Effects } from '../effects.ts';
-import { isRead, type Store, type Write } from '../writes.ts';
+import type { ServiceContext } from '../../context/context.ts';
+import { oncePer } from '../../context/end.ts';
+import type { Effects } from '../../observed/effects.ts';
+import { isRead, type Store, type Write } from '../../observed/writes.ts';
 import type { Call } from './call.ts';
 import type { EffectRow } from './row.ts';
 import { CallRow, WriteRow } from './rows.ts';

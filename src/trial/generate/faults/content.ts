@@ -3,7 +3,7 @@ import { pickOne } from '../../../base/pick.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { loadMachine } from '../../../kafka-services/load/load.ts';
-import { ownMachinesOf } from '../../../services/machines/schema.ts';
+import { ownMachinesOf } from '../../../services/context/machines.ts';
 import { unsupportedPair } from '../../faults/placement.ts';
 import { type Fault, faultSchema, kindOf } from '../../faults/registry.ts';
 import { castOf } from '../../scenario/machines.ts';

@@ -6,7 +6,7 @@
 import { microsToMs } from '../../../base/time.ts';
 import type { Failing, Pass } from '../../../harness/search/shrink/attempts.ts';
 import type { ServiceStep } from '../../../kafka-services/steps.ts';
-import { lengthsMs } from '../../../services/faults/each-effect.ts';
+import { lengthsMs } from '../../../services/faults/engine/each-effect.ts';
 import { type Fault, faultSchema } from '../../faults/registry.ts';
 import type { FaultReport, TrialResult } from '../../run/result.ts';
 import type { Plan } from '../../scenario/plan.ts';

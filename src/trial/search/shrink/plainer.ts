@@ -5,7 +5,7 @@
  */
 
 import type { ChangesOf } from '../../../harness/search/shrink/attempts.ts';
-import { waitsForEffect } from '../../../services/explore/survey.ts';
+import { waitsForEffect } from '../../../services/machines/fault-points.ts';
 import type { Fault } from '../../faults/registry.ts';
 import type { Plan } from '../../scenario/plan.ts';
 

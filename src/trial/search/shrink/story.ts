@@ -1,7 +1,7 @@
 import type { BaseFault } from '../../../harness/faults/fields.ts';
 import type { BasePlan } from '../../../harness/scenario/plan.ts';
-import type { PointFault } from '../../../services/explore/point.ts';
-import type { EffectFault } from '../../../services/faults/effect-faults.ts';
+import type { EffectFault } from '../../../services/faults/engine/effect-faults.ts';
+import type { PointFault } from '../../../services/faults/point.ts';
 import type { Plan } from '../../scenario/plan.ts';
 
 /**

@@ -1,0 +1,84 @@
+/**
+ * The states that a record passes through in a service, and the events that can end one. The story
+ * of a loss names the last state of its record, and what ended it.
+ */
+
+import type { ServiceContext } from '../context/context.ts';
+import { roundingUs } from '../observed/disturbance.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
+
+const states = {
+  'not-assigned': 'no process of this service was reading its partition',
+  'not-delivered': 'it was not yet delivered',
+  'in-memory': 'it was held in memory',
+  unsynced: 'it was written but not synced',
+  'not-durable': 'it was written but not durable',
+  uncommitted: 'it was written but not committed',
+  stored: 'it was stored',
+} as const;
+
+const ends = {
+  crash: 'the process crashed',
+  'power-loss': 'the machine lost power',
+  kill: 'the process was killed',
+  stop: 'the process was stopped',
+  exit: 'the process exited',
+  'send-failed': 'its send failed',
+  'call-failed': 'its request failed',
+  error: 'its work failed',
+  discard: 'the code removed it',
+  skip: 'its redelivery was skipped',
+  commit: 'a commit passed it',
+  'later-read': 'a read began after it',
+  archive: 'the broker archived it',
+  abort: 'its transaction was aborted',
+  truncation: 'the log dropped it',
+  'store-failed': 'the machine that stored it failed',
+  removal: 'a later transaction removed it',
+} as const;
+
+export type RecordState = keyof typeof states;
+export type StateEnd = keyof typeof ends;
+
+/** All fields are missing in results of earlier releases, and if a record cannot be followed. */
+export type LastState = {
+  readonly state?: RecordState;
+  /** Missing if nothing is known to have ended that state. */
+  readonly endedBy?: StateEnd;
+  /** Only the order of events suggests that ending. No control has confirmed it. */
+  readonly isUntested?: boolean;
+};
+
+/**
+ * A sentence with the full stop before it; empty without a state. `hasCopy`: a table, key or file
+ * still has the record, or at least its id.
+ */
+export function stateInWords({ state, endedBy, isUntested }: LastState, hasCopy: boolean): string {
+  if (state === undefined) return '';
+  if (hasCopy)
+    return endedBy && !isUntested
+      ? `. One copy was lost while ${states[state]}, when ${ends[endedBy]}`
+      : '';
+  if (endedBy === undefined) return `. It was last seen while ${states[state]}`;
+  return isUntested
+    ? `. It was last seen while ${states[state]}, before ${ends[endedBy]}`
+    : `. It was lost while ${states[state]}, when ${ends[endedBy]}`;
+}
+
+/** Whether it destroys only what a process holds in memory. */
+export const endsMemory = (end: StateEnd | undefined): boolean =>
+  /^(crash|power-loss|kill|stop|exit|discard)$/.test(end ?? '');
+
+/** What ended the memory of a process; undefined if it still runs. */
+export function endOfProcess(
+  { disturbances }: Pick<ServiceContext, 'disturbances'>,
+  { machine, end, sigtermUs }: ServiceProcess,
+): StateEnd | undefined {
+  if (end === null) return undefined;
+  if (end.code !== null) return sigtermUs === null ? 'exit' : 'stop';
+  const { kind = '' } =
+    disturbances(end.atUs - roundingUs, end.atUs).findLast(
+      (one) => one.machines.includes(machine) && /^(crash|power-loss)$/.test(one.kind),
+    ) ?? {};
+  return kind === 'crash' || kind === 'power-loss' ? kind : 'kill';
+}

@@ -1,0 +1,40 @@
+/** The option `real` of a built-in dependency, which runs the installed program in its place. */
+
+import * as z from 'zod';
+import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';
+import type { serverSchema } from '../context/machines.ts';
+
+export interface RealOptions {
+  /** The path of the server's program. */
+  readonly program?: string | undefined;
+  /** Settings of the server, by their names in its configuration file. */
+  readonly settings?: Readonly<Record<string, string | number>> | undefined;
+}
+
+/** An entry of a scenario's `machines`. */
+export interface RealServerMachine {
+  readonly command: string[];
+  readonly cwd: string;
+  readonly user?: string;
+  readonly defaultEnv: false;
+  readonly server: z.input<typeof serverSchema>;
+}
+
+const schema = z.strictObject({
+  real: z.strictObject(
+    {
+      program: z.string().min(1).optional(),
+      settings: z
+        .record(z.string().regex(/^\w[\w.-]*$/), z.union([z.string(), z.number()]))
+        .optional(),
+    },
+    'expected true, or an object with program and settings',
+  ),
+});
+
+/** Throws InvalidInputError. */
+export function realOptionsOf(kind: string, real: unknown): RealOptions {
+  const { data, error } = schema.safeParse({ real: real === true ? {} : real });
+  if (error) throw new InvalidInputError(`${kind}(): ${error.issues.map(issueInWords).join('; ')}`);
+  return data.real;
+}

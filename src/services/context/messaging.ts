@@ -1,0 +1,114 @@
+/** What the checks and stories of services ask the system that carries their messages. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { FlowRecord } from '../declared/flow.ts';
+import type { EventOrigin } from '../observed/effects.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
+import type { StoryStep } from '../story/steps.ts';
+import type { Story } from '../story/story.ts';
+import type { FailedWrite, Tellable } from './end.ts';
+
+export interface Messaging {
+  isServer(machine: string): boolean;
+  /** Processes that have one of these ids in common depend on each other. */
+  sharedIds(of: ServiceProcess): string[];
+  /** A likely mistake of the scenario that keeps the service from working. */
+  hint(service: string): string | undefined;
+  /** How long after a fault the process can still feel it, by the servers' and its own settings. */
+  waitsOf(of: ServiceProcess): Waits;
+  /** The last error of a server after which the process cannot go on. */
+  rejectionOf(of: ServiceProcess): Rejection | undefined;
+  /** How a fault has spoiled the record or its source, and what it contained before. */
+  spoiled(record: FlowRecord, atUs: Micros): { content: string; original: object } | undefined;
+  /** Adds the oldest input that a process has not finished. Returns the time of its delivery. */
+  tellUnfinished(story: Story, of: ServiceProcess): Micros | undefined;
+  /** Adds that the process of `event` lost its input to another one, if it did until `toUs`. */
+  tellEviction(story: Story, event: EventOrigin, toUs: Micros): StoryStep | undefined;
+  /** Each message of each attempt by a service to write. Call it when the trial has ended. */
+  sent(): readonly SentMessage[];
+  /** The message that is, or was, at this position. */
+  messageAt(position: Position): SentMessage | undefined;
+  /** The deliveries of a message to all services, in order of time. */
+  receipts(message: Position): Receipt[];
+  topicsReadBy(service: string): string[];
+  /** The first commit of the service's group that covered the message, whoever sent it. */
+  commitOf(message: Position, service: string): Commit | undefined;
+  /** Whether the trial has deleted any message. */
+  hasDeleted(): boolean;
+  /** What removed the message before the service had finished it, if anything did. */
+  removalOf(message: Position, service: string): Removal | undefined;
+  /** Adds how a service came to read on without the message, and returns why. */
+  tellMissed(story: Story, message: Position, service: string): Missed;
+  /** Whether, after the message was written, the service read its partition at or before it. */
+  wasReadFor(message: Position, service: string): boolean;
+  /** Adds where the next process of the service began, after the message. */
+  tellResumed(story: Story, message: Position, service: string): void;
+  /** Adds the settings of a service that can lose what it writes to these topics. */
+  tellSettings(story: Story, service: string, topics: readonly string[]): void;
+  /** Whether commits since `atUs` cover all that the process had been delivered by then. */
+  hasCommittedSince(of: ServiceProcess, atUs: Micros): boolean;
+  /** Adds that the process of this write has produced only without idempotence, if it has. */
+  tellIdempotence(story: Story, write: EventOrigin): void;
+}
+
+export interface Waits {
+  /** Until the servers have taken over from one that failed. */
+  readonly recoveryUs: Micros;
+  /** Until the process has noticed a dead connection, and has given up retrying. */
+  readonly noticeUs: Micros;
+}
+
+export interface Rejection {
+  readonly error: string;
+  /** An ended process of the same service whose session had not expired, and caused the error. */
+  readonly holder: ServiceProcess | undefined;
+}
+
+export interface Position {
+  /** The partition. */
+  readonly sequence: string;
+  readonly offset: number;
+}
+
+export interface SentMessage extends Position {
+  readonly origin: EventOrigin;
+  readonly record: FlowRecord;
+  readonly server: string;
+  /** False if its writer asked for no acknowledgement. */
+  readonly isConfirmable: boolean;
+  readonly isAcknowledged: boolean;
+  readonly fate: FailedWrite['fate'] | 'committed';
+  readonly untilUs: Micros;
+  /** `label` names it in the step. */
+  tell(story: Story, label: string): StoryStep;
+}
+
+/** What became of a record in a share group. */
+export type Ending = 'accepted' | 'rejected' | 'delivery-limit';
+
+export interface Commit extends Tellable {
+  readonly ending?: Ending | undefined;
+}
+
+export interface Receipt extends Tellable {
+  /** It came through a share group, which keeps no order. */
+  readonly isShared?: boolean;
+  /** The groups of the receiving process that read the topic. */
+  readonly groups: readonly string[];
+  /** `site` is where its handling began. */
+  tell(story: Story, site?: SourceSite | null): StoryStep | undefined;
+}
+
+export type Removal = 'deleted-by-trial' | 'deleted-by-service' | 'retention' | 'compaction';
+
+/** `skipped`: the service read on after the message, for an unknown reason. */
+export type Missed =
+  | Removal
+  | 'unread'
+  | 'skipped'
+  | 'reset-to-latest'
+  | 'started-at-end'
+  | 'shared-group'
+  | 'share-reset'
+  | 'delivery-limit';

@@ -1,0 +1,31 @@
+/** The field `livenessProbe` of a machine. */
+
+import * as z from 'zod';
+
+const milliseconds = (least: number) => z.int().min(least).max(86_400_000).optional();
+
+export const livenessProbeSchema = z
+  .strictObject({
+    /** The port on which the service listens. */
+    port: z.int().min(1).max(65_535),
+    /** The path of an HTTP GET. Without it, the probe only opens a TCP connection. */
+    path: z
+      .string()
+      .regex(/^\/[!-~]*$/, 'expected a path, such as /healthz')
+      .optional(),
+    /** The headers of the request. */
+    headers: z.record(z.string().regex(/^[\w.-]+$/), z.string().regex(/^.*$/)).optional(),
+    /** No probe comes earlier after the start of a process. Default: 0. */
+    initialDelayMs: milliseconds(0),
+    /** The time between probes. Default: 10000. */
+    periodMs: milliseconds(100),
+    /** The time that the process has to respond. Default: 1000. */
+    timeoutMs: milliseconds(1),
+    /** The number of consecutive failures that restart the process. Default: 3. */
+    failureThreshold: z.int().min(1).optional(),
+    /** Failures do not count until the process has passed once, or is this old. Default: 0. */
+    startUpWithinMs: milliseconds(0),
+  })
+  .refine(({ path, headers }) => path !== undefined || !headers, 'headers need a path');
+
+export type LivenessProbe = z.output<typeof livenessProbeSchema>;

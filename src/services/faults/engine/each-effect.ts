@@ -1,0 +1,335 @@
+/**
+ * An `at-each-effect` fault. It carries out each of its actions at each effect of one service, one
+ * after another, in the order in which the effects come. It ends when none is left. With
+ * `afterRecovery`, the services must work again between two turns.
+ */
+
+import * as z from 'zod';
+import type { Micros } from '../../../base/ids.ts';
+import { msToMicros, secondsToMicros } from '../../../base/time.ts';
+import type { ActiveFault, Turn } from '../../../harness/faults/kind.ts';
+import type { Machine } from '../../../sim/machine.ts';
+import { type EffectAction, effectActions, holdsWrite, isHang } from '../point.ts';
+import { needsWork, partsOf } from '../table.ts';
+import { type Announce, ArmedFault } from './armed.ts';
+import { type KnownEffect, knownEffectSchema, mostKnownEffects } from './baseline.ts';
+import {
+  effectFaultFields,
+  isDueAt,
+  isStartUpRead,
+  repeatsAt,
+  type Seen,
+} from './effect-faults.ts';
+import type { FaultPoints } from './fault-points.ts';
+
+export const eachEffectFields = {
+  /** An action that is listed again injects the next of its errors. */
+  actions: effectFaultFields.actions,
+  /** Only this effect, as reports name it. */
+  operation: effectFaultFields.operation,
+  /** Selects the errors and the moments. */
+  choice: effectFaultFields.choice,
+  /** Whether it restarts the service to reach the effects that a process has only once. */
+  once: z.boolean().default(false),
+  /** Whether each action meets only one of the reads that the service makes only at start-up. */
+  samplesStartUp: z.boolean().optional(),
+  /** The effects that the service has without faults. It waits for each of them. */
+  effects: z.array(knownEffectSchema).max(mostKnownEffects).optional(),
+};
+
+export type EachEffectFault = z.output<z.ZodObject<typeof eachEffectFields>> & {
+  readonly afterRecovery?: boolean | undefined;
+};
+
+interface Try {
+  readonly armed: ArmedFault;
+  /** Null for a restart. */
+  readonly seen: Seen | null;
+  readonly nth: number;
+  readonly sinceUs: Micros;
+  readonly isAtStartUp?: boolean;
+}
+
+/** Longer than the usual interval of automatic commits. */
+const patienceUs = secondsToMicros(6);
+/** A service that has no effect for this long is stuck, or out of input. */
+const silenceUs = secondsToMicros(90);
+/** A longer time between two effects is not work. */
+const longestGapUs = secondsToMicros(1.5);
+const nearUs = secondsToMicros(1);
+/** A session timeout of 45 s, and the start of the next process. */
+const returnsWithinUs = secondsToMicros(75);
+const mostRestarts = 12;
+const mostMisses = 3;
+const mostHoldMs = 65_000;
+/** Errors must outlast the retries of most clients. What happens at once holds up no other turn. */
+export const lengthsMs: Partial<Record<EffectAction, number>> = {
+  'repeated-error': 25_000,
+  'retriable-error': 1,
+  'lost-response': 1,
+  'error-after': 1,
+};
+
+export class EachEffect {
+  readonly fault: EachEffectFault;
+  readonly tries: Try[] = [];
+  isOver = false;
+  /** After the fault had ended, a ready service repeated an effect that it had not met. */
+  hasMissedWork = false;
+  /** The services have not been seen to work since its last turn. */
+  awaitsRecovery = false;
+  /** Hangs come after all other turns, because a restart would end them. */
+  #isAtHangs = false;
+  readonly #known = new Map<Seen, KnownEffect>();
+  /** Since when all instances have been ready, with no turn under way. */
+  #readyUs: Micros | null = null;
+  readonly #points: FaultPoints;
+  readonly #machines = new Map<string, { machine: Machine; announce: Announce }>();
+  readonly #now: () => Micros;
+  /** How long the service has worked: in all, and since the last turn. */
+  #workedUs = 0;
+  #calmUs = 0;
+  /** When a turn of any service was last under way. A `final-error` can outlast `silenceUs`. */
+  #busyUs: Micros = 0;
+  #visitUs: Micros;
+  readonly #startUs: Micros;
+
+  constructor(fault: EachEffectFault, points: FaultPoints, now: () => Micros) {
+    this.fault = fault;
+    this.#points = points;
+    this.#now = now;
+    this.#startUs = this.#visitUs = now();
+  }
+
+  /** Called once for each target machine. */
+  on(machine: Machine, announce: Announce): ActiveFault {
+    this.#machines.set(machine.name, { machine, announce });
+    for (const one of this.fault.effects ?? []) {
+      const seen = this.#points.effects.expect(machine.name, one);
+      if (seen === undefined) continue;
+      this.#known.set(seen, one);
+      seen.isKnownWork = one.isWork === true;
+    }
+    const turns = (): Turn[] =>
+      this.tries.flatMap(({ armed: { actedOn, actedUs, beganUs, action, operation }, seen }) =>
+        actedOn === null
+          ? []
+          : {
+              atUs: actedUs,
+              beganUs: beganUs!,
+              machine: actedOn,
+              effect: { [action]: 1 },
+              ...(seen && { operation }),
+              ...(this.fault.afterRecovery !== undefined && { mixPart: partsOf(action)[0] }),
+            },
+      );
+    return { end: () => this.#end(), effect: () => ({}), turns };
+  }
+
+  /** The turn that has not ended. */
+  get current(): Try | undefined {
+    const last = this.tries.at(-1);
+    return last?.armed.isOver === false ? last : undefined;
+  }
+
+  get hasMetWork(): boolean {
+    return this.tries.some(
+      ({ armed, seen, isAtStartUp }) =>
+        armed.actedOn !== null && !isAtStartUp && (this.fault.once || seen!.isRepeated),
+    );
+  }
+
+  /** When a turn last began, or else the fault. */
+  get turnUs(): Micros {
+    return this.tries.at(-1)?.sinceUs ?? this.#startUs;
+  }
+
+  /** Whether a turn has just begun or is about to, so that the load should run at its full rate. */
+  get isNear(): boolean {
+    const nowUs = this.#now();
+    if (this.isOver) return false;
+    if (nowUs - this.turnUs < nearUs || this.#awaitsKnown) return true;
+    if (this.#points.effects.awaitsRecovery) return false;
+    const isWorking = nowUs - this.#visitUs < longestGapUs && this.current === undefined;
+    return (
+      isWorking && this.#calmUs < 2 * nearUs && this.#pending().some(({ isSteady }) => isSteady)
+    );
+  }
+
+  /** Returns the fault that is due. `isBlocked`: that of another service is in effect. */
+  visit(
+    machine: string,
+    seen: Seen,
+    isBlocked: boolean,
+    isStarting = false,
+  ): ArmedFault | undefined {
+    if (!this.#machines.has(machine)) return undefined;
+    if (this.isOver) {
+      this.hasMissedWork ||= seen.isSteady && this.#nextAt(seen) >= 0;
+      return undefined;
+    }
+    const [nowUs, { current, fault }] = [this.#now(), this];
+    if (seen.isSteady && !isStarting) {
+      const gapUs = Math.min(nowUs - this.#visitUs, longestGapUs);
+      this.#visitUs = nowUs;
+      this.#workedUs += gapUs;
+      if (current === undefined && !isBlocked) this.#calmUs += gapUs;
+    }
+    if (current !== undefined) {
+      const { armed } = current;
+      const isDue =
+        armed.actedOn === null ? current.seen === seen : repeatsAt(armed, current.seen, seen);
+      return isDue ? armed : undefined;
+    }
+    // An effect of start-up or of error handling comes only while the service recovers.
+    const isWork = !isStarting && (fault.effects ? seen.isKnownWork : seen.isSteady || !fault.once);
+    if (isWork && this.#points.effects.awaitsRecovery) return undefined;
+    const nth = this.#nextAt(seen);
+    // The retry of a request that has just failed is not the place for the next fault.
+    const isSoon = seen.isSteady && this.#calmUs < msToMicros(200 + (fault.choice % 300));
+    if (nth < 0 || isBlocked || isSoon || !((seen.isRepeated && !isStarting) || fault.once))
+      return undefined;
+    const action = fault.actions[nth]!;
+    if (needsWork(action) && this.#points.effects.isRestarting(machine)) return undefined;
+    const forMs = holdsWrite(action) ? this.#holdMs(action) : lengthsMs[action];
+    const armed = new ArmedFault(action, seen.operation, forMs);
+    armed.variant =
+      Math.floor(fault.choice / 1_000) +
+      fault.actions.slice(0, nth).filter((one) => one === action).length;
+    this.#begin(armed, seen, nth, isStarting);
+    return armed;
+  }
+
+  /** Call it now and then. `turnUs` is when any service last had a turn. */
+  poll(turnUs: Micros, isBlocked: boolean): void {
+    const [nowUs, { current, fault, tries }] = [this.#now(), this];
+    // A request whose connection has closed gets no response to act on.
+    if (current?.armed.actedOn === null && nowUs - current.sinceUs > patienceUs)
+      current.armed.end();
+    const isRestarting = [...this.#machines.keys()].some((one) =>
+      this.#points.effects.isRestarting(one),
+    );
+    if (isBlocked || this.current !== undefined) this.#busyUs = nowUs;
+    const isBusy = this.isOver || this.current !== undefined || isBlocked;
+    if (!isBusy && this.#isRecovering()) return;
+    const { control, effects, isCutOff } = this.#points;
+    const hasActed = (this.current?.armed.actedOn ?? null) !== null;
+    if (isCutOff && control?.endsFaultsEarly && !hasActed && !effects.awaitsRecovery) {
+      this.#end();
+      return;
+    }
+    this.#readyUs = isBusy || isRestarting ? null : (this.#readyUs ?? nowUs);
+    if (isBusy || this.#awaitsKnown) return;
+    // The other instances go on working, which says nothing about the start-up of this one.
+    if (fault.once && isRestarting && nowUs - this.turnUs < returnsWithinUs) return;
+    const isLong = fault.afterRecovery || fault.actions.includes('final-error');
+    const silentFromUs = Math.max(turnUs, isLong ? this.#busyUs : 0);
+    if (nowUs - silentFromUs > silenceUs) {
+      this.#finish();
+      return;
+    }
+    const pending = this.#pending();
+    const waitUs = pending.some(({ isSteady }) => isSteady) ? patienceUs : nearUs;
+    if (this.#calmUs < waitUs || this.#workedUs < patienceUs) return;
+    const restarts = tries.filter(({ seen }) => seen === null).length;
+    // The first restart shows the effects of a shutdown.
+    const isWorthIt = restarts === 0 || (pending.length > 0 && tries.at(-1)!.seen !== null);
+    if (fault.once && isWorthIt && restarts < mostRestarts && !this.#isAtHangs && !isCutOff)
+      this.#restart(restarts);
+    else this.#finish();
+  }
+
+  /** Whether the services still recover. That time does not count for this fault's timeouts. */
+  #isRecovering(): boolean {
+    if (!this.#points.effects.awaitsRecovery) return false;
+    this.awaitsRecovery &&= this.#points.isRecovering();
+    this.#busyUs = this.#now();
+    this.#readyUs = null;
+    this.#calmUs = 0;
+    return true;
+  }
+
+  /** Goes on to the hangs, or ends if none is left. */
+  #finish(): void {
+    const wasAtHangs = this.#isAtHangs;
+    this.#isAtHangs = true;
+    this.#calmUs = 0;
+    this.#busyUs = this.#readyUs = this.#now();
+    if (wasAtHangs || this.#pending().length === 0) this.#end();
+  }
+
+  /** A write stays open for longer than the service's interval of commits. */
+  #holdMs(action: EffectAction): number {
+    const commit = this.fault.effects?.find(({ effect }) => effect === 'offset-commit');
+    return Math.min(
+      mostHoldMs,
+      Math.max(effectActions[action].forMs(0, undefined), (commit?.withinMs ?? 0) + 1_000),
+    );
+  }
+
+  /** Whether an effect of the baseline still lacks an action, and can be expected to come. */
+  get #awaitsKnown(): boolean {
+    if (this.#readyUs === null) return false;
+    const waitedUs = this.#now() - this.#readyUs;
+    return [...this.#known].some(
+      ([seen, { withinMs, isSingle }]) =>
+        waitedUs < 2 * msToMicros(withinMs) &&
+        !(isSingle && seen.by.size > 0) &&
+        this.#nextAt(seen) >= 0,
+    );
+  }
+
+  #restart(nth: number): void {
+    const running = [...this.#machines.values()].filter(
+      ({ machine }) => machine.state === 'running',
+    );
+    const { machine } = running[nth % running.length] ?? {};
+    if (machine === undefined) return;
+    const armed = new ArmedFault('sigterm', 'a restart', undefined);
+    this.#begin(armed, null, 0);
+    this.#points.act(armed, 0, { kind: 'restart', machines: [machine.name] });
+    armed.end();
+    machine.stop();
+  }
+
+  #begin(armed: ArmedFault, seen: Seen | null, nth: number, isAtStartUp = false): void {
+    for (const [name, { announce }] of this.#machines) armed.on(name, announce);
+    this.tries.push({ armed, seen, nth, sinceUs: this.#now(), isAtStartUp });
+    this.awaitsRecovery = this.fault.afterRecovery === true;
+    this.#readyUs = null;
+    this.#calmUs = 0;
+  }
+
+  /** The index of the first action that this effect has not met; -1 if there is none. */
+  #nextAt(seen: Seen): number {
+    const { actions, operation = seen.operation } = this.fault;
+    if (operation !== seen.operation) return -1;
+    return actions.findIndex((action, nth) => {
+      const own = this.tries.filter((one) => one.seen === seen && one.nth === nth);
+      return (
+        (this.isOver || isHang(action) === this.#isAtHangs) &&
+        isDueAt(action, seen) &&
+        this.#isInSample(seen, nth) &&
+        own.length < mostMisses &&
+        own.every(({ armed }) => armed.actedOn === null)
+      );
+    });
+  }
+
+  #isInSample(seen: Seen, nth: number): boolean {
+    if (!this.fault.samplesStartUp || !isStartUpRead(seen)) return true;
+    const reads = this.#points.effects.seenOn([...this.#machines.keys()]).filter(isStartUpRead);
+    return reads[(this.fault.choice + nth) % reads.length] === seen;
+  }
+
+  #pending(): Seen[] {
+    return this.#points.effects
+      .seenOn([...this.#machines.keys()])
+      .filter((seen) => (seen.isRepeated || this.fault.once) && this.#nextAt(seen) >= 0);
+  }
+
+  #end(): void {
+    this.isOver = true;
+    this.current?.armed.end();
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * A write under a `final-error` fault. It gets errors that its library retries, because a service
+ * need not survive any other. They last until the library has given up: the handling that sent it
+ * gets an error, the process ends, or no retry comes and the handling no longer waits for one.
+ */
+
+import type { Micros } from '../../../base/ids.ts';
+import { secondsToMicros } from '../../../base/time.ts';
+import type { Work } from '../../../node-runtime/probe/work.ts';
+import type { ServiceProcess } from '../../observed/processes.ts';
+import type { RequestFrame } from '../../observed/protocol.ts';
+import type { ArmedFault } from './armed.ts';
+import type { Exchange } from './tapped-connection.ts';
+
+const leastSilenceUs = secondsToMicros(5);
+/** A backoff doubles, and has jitter. */
+const mostGrowth = 4;
+
+/** Equal for a request and its retries. Empty if the protocol cannot tell them from others. */
+export const contentOf = (request: RequestFrame): string =>
+  request.records?.() ?? request.retryKey?.() ?? '';
+
+export class FailingWrite {
+  readonly armed: ArmedFault;
+  readonly #writer: ServiceProcess;
+  readonly #content: string;
+  /** The handling that sent it, if the process is instrumented. */
+  readonly #work: Work | null;
+  readonly #firstUs: Micros;
+  #lastUs: Micros;
+  #longestGapUs: Micros = 0;
+
+  constructor(
+    armed: ArmedFault,
+    writer: ServiceProcess,
+    { request, port }: Exchange,
+    nowUs: Micros,
+  ) {
+    this.armed = armed;
+    this.#work = writer.code.lastWrite(port)?.work ?? null;
+    this.#writer = writer;
+    this.#content = contentOf(request);
+    this.#firstUs = this.#lastUs = nowUs;
+  }
+
+  /** Other requests of its operation fail too, as in an outage, so that none overtakes it. */
+  rejects(request: RequestFrame, nowUs: Micros): boolean {
+    const { armed } = this;
+    if (armed.isOver || this.isGivenUp(nowUs) || request.effect?.operation !== armed.operation)
+      return false;
+    if (contentOf(request).includes(this.#content)) {
+      this.#longestGapUs = Math.max(this.#longestGapUs, nowUs - this.#lastUs);
+      this.#lastUs = nowUs;
+    }
+    return true;
+  }
+
+  isGivenUp(nowUs: Micros): boolean {
+    const { end } = this.#writer;
+    if (end !== null || this.#hasReachedCode) return true;
+    const silenceUs = Math.max(leastSilenceUs, mostGrowth * this.#longestGapUs);
+    return nowUs - this.#lastUs > silenceUs && !this.#isAwaited;
+  }
+
+  /** Whether the request shows that the fault has taken a long backoff for giving up. */
+  isLateRetry(request: RequestFrame): boolean {
+    return (
+      request.effect?.operation === this.armed.operation &&
+      !this.#hasReachedCode &&
+      this.#content !== '' &&
+      contentOf(request).includes(this.#content)
+    );
+  }
+
+  get #isAwaited(): boolean {
+    const last = this.#work?.steps.findLast(({ did }) => did === 'await');
+    return last !== undefined && last.atUs <= this.#firstUs && last.endUs === Infinity;
+  }
+
+  get #hasReachedCode(): boolean {
+    const { steps = [] } = this.#work ?? {};
+    return steps.some(
+      ({ did, atUs }) => atUs > this.#firstUs && (did === 'throw' || did === 'catch'),
+    );
+  }
+}

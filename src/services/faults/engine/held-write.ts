@@ -1,0 +1,88 @@
+/**
+ * A write that the first fault of a pair holds open, by a delay or by errors. A record is at risk
+ * from the moment at which its service promises it until the write is stored. The second fault
+ * comes at that promise, or else when the timers of the service have had their turn.
+ */
+
+import type { Micros } from '../../../base/ids.ts';
+import type { ServiceContext } from '../../context/context.ts';
+import type { Effect } from '../../observed/effect-kinds.ts';
+import type { ObservedEffect } from '../../observed/effects.ts';
+import type { ServiceProcess } from '../../observed/processes.ts';
+import type { RequestFrame } from '../../observed/protocol.ts';
+import type { ArmedFault } from './armed.ts';
+import { contentOf } from './failing-write.ts';
+
+/**
+ * How long the write stays open after the second fault. After SIGTERM, it outlasts the usual 10 s
+ * for which a service waits for its work. A heartbeat takes up to 5 s.
+ */
+const afterMs = { crash: 500, sigterm: 12_000, rebalance: 6_000 };
+/** Errors go on for most of the usual grace period, so that retries run out. */
+const errorsAfterSigtermMs = 25_000;
+/** A process that retries in a blocking loop lets no event run, so no timer can end its errors. */
+const mostErrorsAtOnce = 100;
+
+export class HeldWrite {
+  readonly armed: ArmedFault;
+  readonly second: keyof typeof afterMs;
+  readonly afterMs: number;
+  readonly isDelayed: boolean;
+  /** When another request of its operation last got past it. */
+  overtakenUs: Micros = -1;
+  readonly #content: string;
+  #errors = { atUs: -1, count: 0 };
+
+  /** `request` is null for a write to a file. */
+  constructor(armed: ArmedFault, request: RequestFrame | null) {
+    const [second, , first] = armed.action.split('-');
+    this.armed = armed;
+    this.second = second as HeldWrite['second'];
+    this.afterMs =
+      armed.action === 'sigterm-during-errors' ? errorsAfterSigtermMs : afterMs[this.second];
+    this.isDelayed = first === 'delay';
+    this.#content = request ? contentOf(request) : '';
+  }
+
+  /** A full disk fails the writes to every file. */
+  failsFile({ operation }: Effect, nowUs: Micros): boolean {
+    if (this.armed.isOver || operation !== this.armed.operation) return false;
+    if (this.#errors.atUs !== nowUs) this.#errors = { atUs: nowUs, count: 0 };
+    return ++this.#errors.count <= mostErrorsAtOnce;
+  }
+
+  /** Errors hit the whole operation. A delay hits only the retries, so later records overtake. */
+  holds(request: RequestFrame, nowUs: Micros): boolean {
+    if (this.armed.isOver || request.effect?.operation !== this.armed.operation) return false;
+    if (!this.isDelayed || (this.#content !== '' && contentOf(request).includes(this.#content)))
+      return true;
+    this.overtakenUs = nowUs;
+    return false;
+  }
+}
+
+interface LoadRequest extends ObservedEffect {
+  readonly sentUs: Micros;
+  readonly respondedUs: Micros;
+  readonly response: { readonly status: number } | null;
+}
+
+/** Responses within this time may belong to requests that did not wait for the held write. */
+const othersRespondUs = 250_000;
+
+/** Whether the process has since committed or accepted the input that it had at `sinceUs`. */
+export function hasPromised(
+  { effects, messaging, processes }: ServiceContext,
+  writer: ServiceProcess,
+  sinceUs: Micros,
+): boolean {
+  const isAccepted = (one: LoadRequest): boolean =>
+    one.sentUs <= sinceUs &&
+    one.respondedUs > sinceUs + othersRespondUs &&
+    (one.response?.status ?? 500) < 300 &&
+    processes.of(one) === writer;
+  return (
+    messaging.hasCommittedSince(writer, sinceUs) ||
+    effects.of<LoadRequest>('request').some(isAccepted)
+  );
+}

@@ -1,0 +1,52 @@
+/** Names a line of a service in a way that does not depend on its number or the project's place. */
+
+import { fnv1a } from '../../../base/fnv.ts';
+import { chainOf } from '../../../node-runtime/probe/call-chain.ts';
+import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
+import { sourceText } from '../../../node-runtime/source/sites.ts';
+import { brief } from '../../story/brief.ts';
+import type { Point } from '../point.ts';
+
+const occurrences = new WeakMap<SourceSite, number>();
+
+/** `entry` is the real path of the service's entry file. */
+export function lineOf(
+  site: SourceSite | null,
+  entry: string,
+): Omit<Point, 'effect' | 'operation'> {
+  if (site === null) return { file: '', code: '', occurrence: 1 };
+  if (!occurrences.has(site)) {
+    const earlier = (sourceText(site.file) ?? '').split('\n').slice(0, site.line - 1);
+    occurrences.set(
+      site,
+      1 + earlier.filter((one) => one.trim().slice(0, 200) === site.text).length,
+    );
+  }
+  const [from, to] = [entry.split('/').slice(0, -1), site.file.split('/')];
+  const shared = to.findIndex((name, at) => name !== from[at]);
+  const file = '../'.repeat(from.length - shared) + to.slice(shared).join('/');
+  return { file, code: site.text, occurrence: occurrences.get(site)! };
+}
+
+const via = ', via ';
+const mostPlaceLength = 500;
+
+/** The line of an effect, the line in another file that called it, and the start of its chain. */
+export function placeOf(site: SourceSite, entry: string): string {
+  const named = (one: SourceSite): string => {
+    const { file, code, occurrence } = lineOf(one, entry);
+    return `${file.slice(-100)}: ${brief(code)}${occurrence > 1 ? ` (${occurrence})` : ''}`;
+  };
+  const line = `at ${[site, site.caller ?? []].flat().map(named).join(' from ')}`;
+  const others = chainOf(site)
+    .slice(1)
+    .filter((one) => one !== site.caller);
+  if (others.length === 0) return line;
+  const names = others.map(named);
+  // The calls in between would fill a screen.
+  const between = names.length > 1 ? ` [${fnv1a(names.join()).toString(36)}]` : '';
+  return (line + via + names.at(-1)).slice(0, mostPlaceLength - between.length) + between;
+}
+
+/** The name of a place whose line has only one chain. Plans of 0.8.0 have no other names. */
+export const withoutChain = (place: string): string => place.split(via, 1)[0]!;

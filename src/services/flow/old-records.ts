@@ -1,0 +1,80 @@
+/**
+ * Decides whether a `read` or `file` end has records from before the trial. Such a record looks like an
+ * output, and so could hide a loss. Nothing shows where it came from, so controls with other inputs
+ * tell: an old record is there without its input.
+ */
+
+import { acceptLine } from '../../harness/run/accepted-gaps.ts';
+import type { End } from '../context/end.ts';
+import type { HasMachines } from '../context/machines.ts';
+
+export const oldRecords = 'old-records';
+
+/** What one run has left in one such end. For an `aggregate` or a `join`, the ids are keys. */
+export interface ReadIds {
+  readonly inputs: ReadonlySet<string>;
+  readonly outputs: ReadonlySet<string>;
+}
+
+/** A service may load an old file and write it again, so the time of a line shows little. */
+export const needsControl = ({ read, kind }: End): boolean => read !== undefined || kind === 'file';
+
+/** A `read` or `file` end of a flow, an aggregate or a join. */
+export interface CheckedRead {
+  readonly end: End;
+  /** Whether the check of this end has reported the violation. */
+  isAbout(violation: Readonly<Record<string, unknown>>): boolean;
+  /** Throws CallbackError. */
+  ids(): ReadIds;
+}
+
+/** A string is the error of a control that failed. */
+export type ControlIds = ReadIds | string;
+
+/** An id that the end had in a control without such an input. */
+export const oldId = (
+  ids: readonly string[],
+  controls: readonly ControlIds[],
+): string | undefined =>
+  ids.find((id) =>
+    controls.some((one) => typeof one !== 'string' && one.outputs.has(id) && !one.inputs.has(id)),
+  );
+
+/** A control that returned nothing for its own input may not show old records either. */
+const hasStored = (one: ControlIds): one is ReadIds =>
+  typeof one !== 'string' && !one.inputs.isDisjointFrom(one.outputs);
+
+/** An id that no control has shown to be absent. */
+export const undecidedId = (
+  ids: readonly string[],
+  controls: readonly ControlIds[],
+): string | undefined =>
+  ids.find((id) => controls.filter(hasStored).every(({ outputs }) => outputs.has(id)));
+
+/** Why the `ids` of a trial's outputs prove nothing; null if each is new. */
+export function doubtAbout(ids: readonly string[], controls: readonly ControlIds[]): string | null {
+  const old = oldId(ids, controls);
+  if (old !== undefined)
+    return `It had ${old} in a control run without that input. Delete the records of earlier runs from the project's files and the servers' data, unless the service itself writes that record. If it can hide nothing`;
+  const undecided = undecidedId(ids, controls);
+  if (undecided === undefined) return null;
+  const failure = controls.find((one) => typeof one === 'string');
+  const why =
+    failure === undefined
+      ? `each control run with one input either had ${undecided} or stored nothing there`
+      : `a control run with one input failed: ${failure}. Let it return [] while nothing is stored, and keep no state in read or ready`;
+  return `That could not be tested, because ${why}. If the files and servers start without outputs`;
+}
+
+export const keepsOutputs =
+  'With hostFiles, each trial finds the outputs of the one before it. If your service deletes them as it starts, or keeps none in files';
+
+export const hasHostFiles = ({ machines }: HasMachines): boolean =>
+  Object.values(machines).some(({ hostFiles }) => hostFiles);
+
+export const acceptsOldRecords = (subject: string, accepted: readonly string[]): boolean =>
+  accepted.includes(oldRecords) || accepted.includes(`${oldRecords}:${subject}`);
+
+/** `doubt` ends with the condition under which the user may accept `subject`. */
+export const whyMayBeOld = (doubt: string, subject: string, accepted: readonly string[]): string =>
+  `may have records from before the trial, which could hide a loss. ${doubt}, give the scenario ${acceptLine([...accepted, `${oldRecords}:${subject}`])}`;

@@ -1,0 +1,66 @@
+/** What stories ask about the calls to databases, caches and HTTP servers. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { ServiceContext } from '../context/context.ts';
+import { oncePer } from '../context/end.ts';
+import type { Call } from '../effects/table/call.ts';
+import type { EffectRow, ServiceCall } from '../effects/table/row.ts';
+import { hasAllCalls, tableOf } from '../effects/table/table.ts';
+import { byMention, hasWord } from '../effects/table/words.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
+
+const leastRepeats = 8;
+
+/** In order of time. Empty if some are missing, because an absence would then prove nothing. */
+const callsAmong = (context: ServiceContext, rows: readonly EffectRow[]): ServiceCall[] =>
+  hasAllCalls(context) ? rows.flatMap(({ call }) => call ?? []) : [];
+
+/** It keeps its result, so call it only when the trial has ended. */
+export const callsIn = oncePer((context: ServiceContext) => {
+  const all = callsAmong(context, tableOf(context));
+  return { all, mentioning: byMention(all, ({ request, reply }) => `${request}\n${reply ?? ''}`) };
+});
+
+/** Whether `call` names the table or queue to which `insert` added. */
+export const isReadOf = (insert: ServiceCall, call: ServiceCall): boolean =>
+  call.server === insert.server &&
+  call.operation !== insert.operation &&
+  hasWord(call.request, insert.addsTo!);
+
+/**
+ * For a process that is stuck since `sinceUs`. `repeated`: the first and last of a call that keeps
+ * getting one reply. `failed`: a call that failed since then, or was its last.
+ */
+export function callsOfStuck(
+  context: ServiceContext,
+  stuck: ServiceProcess,
+  sinceUs: Micros,
+): { repeated: Call[]; failed: Call | undefined } {
+  const own = callsAmong(context, tableOf(context)).filter(
+    ({ origin }) => context.processes.of(origin) === stuck,
+  );
+  const recent = own.filter(({ origin, reply }) => origin.atUs >= sinceUs && reply !== null);
+  const last = recent.at(-1);
+  const same = recent.filter((one) => one.request === last!.request && one.reply === last!.reply);
+  // A lookup for each record, or a poll in the background, has always had that reply.
+  const isRepeated =
+    same.length > leastRepeats &&
+    own.some(
+      (one) => one.operation === last!.operation && !one.isFailed && one.reply !== last!.reply,
+    );
+  // A counter's reply changes, so this also needs that the process has done nothing else.
+  const run = recent.slice(recent.findLastIndex((one) => one.request !== last!.request) + 1);
+  const sentUs =
+    context.effects.of('produce').findLast((one) => context.processes.of(one) === stuck)?.atUs ?? 0;
+  if (
+    !isRepeated &&
+    run.length > leastRepeats &&
+    sentUs < run[0]!.origin.atUs &&
+    run[0] !== recent[0]
+  )
+    return { repeated: [run[0]!, last!], failed: undefined };
+  const failed = own.findLast(
+    (one) => one.isFailed && (one === own.at(-1) || one.origin.atUs >= sinceUs),
+  );
+  return { repeated: isRepeated ? [same[0]!, last!] : [], failed };
+}

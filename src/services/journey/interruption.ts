@@ -1,0 +1,47 @@
+/** Tells the faults and the exit that hit a process while it worked for a record. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { ServiceContext } from '../context/context.ts';
+import type { EventOrigin } from '../observed/effects.ts';
+import type { StoryStep } from '../story/steps.ts';
+import type { Story } from '../story/story.ts';
+
+export const endsProcess = /crash|restart|power-loss|sigterm/;
+
+/** Adds the last fault on one of `machines` in this span, except one that ends the caller. */
+export function tellFault(
+  context: ServiceContext,
+  story: Story,
+  { machine: caller, atUs, site }: EventOrigin,
+  toUs: Micros,
+  isServer: (machine: string) => boolean,
+): StoryStep | undefined {
+  const faults = context.disturbances(atUs, toUs);
+  // A fault at an effect acts at one instant, and on one line.
+  const own = faults.findLast(
+    (one) =>
+      one.machines.includes(caller) &&
+      !endsProcess.test(one.kind) &&
+      (!one.site || !site || (one.site.line === site.line && one.site.file === site.file)),
+  );
+  if (own !== undefined) return story.fault(own, caller);
+  const other = faults.findLast(({ machines }) => machines.some(isServer));
+  return other && story.fault(other, other.machines.find(isServer));
+}
+
+/** Adds the end of the process of `event` until `toUs`, or else its eviction or SIGTERM. */
+export function tellInterruption(
+  context: ServiceContext,
+  story: Story,
+  event: EventOrigin,
+  toUs: Micros,
+): StoryStep | undefined {
+  const interrupted = context.processes.of(event);
+  if (interrupted === undefined) return undefined;
+  const { end, machine, incarnation } = interrupted;
+  if (end !== null && end.atUs <= toUs) return story.end(interrupted);
+  const evicted = context.messaging.tellEviction(story, event, toUs);
+  const since = { machine, incarnation, atUs: event.atUs };
+  const fault = tellFault(context, story, since, evicted?.atUs ?? toUs, () => false);
+  return evicted ?? story.sigterm(interrupted, toUs) ?? fault;
+}

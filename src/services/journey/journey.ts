@@ -1,0 +1,153 @@
+/**
+ * All that happened to one id: its copies, who received each, and what they then did. An effect
+ * belongs to the handling that is recorded for it. Without one, the id in its text is a match.
+ */
+
+import type { Handling, Work } from '../../node-runtime/probe/work.ts';
+import type { Item } from '../context/end.ts';
+import { isSameProcess } from '../observed/effects.ts';
+import { type Arrival, arrivalsOf, positionOf } from './arrivals.ts';
+import {
+  destination,
+  type Effect,
+  effectOfFailure,
+  effectOfItem,
+  effectsIn,
+  type FlowCase,
+  failedWrites,
+  serviceOf,
+  workOf,
+} from './effects.ts';
+
+/** An effect as a part of the journey. */
+export interface Hop {
+  readonly effect: Effect;
+  /** Null for an input, and for a copy whose writer got the record in an unseen way. */
+  readonly parent: Attempt | null;
+  /** No recorded handling connects it to its parent. */
+  readonly isMatch: boolean;
+  /** The number of records for which it was done. */
+  readonly batch: number;
+  readonly attempts: Attempt[];
+}
+
+export interface Attempt extends Arrival {
+  readonly hop: Hop;
+  readonly service: string;
+  /** The works of its handling, each with the number of records that share it. */
+  readonly works: ReadonlyMap<Work, number>;
+  /** In order of time. */
+  readonly effects: Hop[];
+  /** Batches that it wrote, in which the record cannot be told from the others. */
+  readonly unclear: Effect[];
+}
+
+const mostHops = 400;
+
+/** Rows that were read for a handling, as in a lookup, are part of it. */
+function worksOf(handling: Handling | undefined): Map<Work, number> {
+  const works = new Map(handling?.works.map((work) => [work, work.handlings.length]));
+  for (const [{ reads }, batch] of works)
+    for (const work of reads.flatMap((row) => row.works))
+      if (work.isWeak && !works.has(work)) works.set(work, batch);
+  return works;
+}
+
+export class Journey {
+  readonly given: FlowCase;
+  readonly id: string;
+  /** In order of time. */
+  readonly hops: Hop[] = [];
+  readonly attempts: Attempt[] = [];
+  readonly #pending: Effect[] = [];
+  readonly #seen = new Set<Effect | string>();
+
+  /** Without a flow, it begins at `start`. */
+  constructor(given: FlowCase, id: string, start?: Effect) {
+    this.given = given;
+    this.id = id;
+    const items = [...(given.inputs.get(id) ?? []), ...(given.outputs.get(id) ?? [])];
+    const others = given.destination.filter(({ kind }) => kind !== 'topic');
+    for (const item of items) this.#queue(effectOfItem(given.context, item));
+    for (const one of failedWrites(others, id)) this.#queue(effectOfFailure(one));
+    for (const one of effectsIn(given).byId.get(id) ?? []) this.#queue(one);
+    if (start) this.#queue(start);
+    while (this.#pending.length > 0) {
+      this.#pending.sort((a, b) => a.origin.atUs - b.origin.atUs);
+      const effect = this.#pending.shift()!;
+      if (this.hops.length < mostHops || effect.item) this.#add(effect);
+    }
+  }
+
+  hopOf(item: Item): Hop {
+    return this.hops.find(({ effect }) => effect.item === item)!;
+  }
+
+  /** The copies that lead to this one, and itself. */
+  pathTo(hop: Hop): Hop[] {
+    return [...(hop.parent ? this.pathTo(hop.parent.hop) : []), hop];
+  }
+
+  #queue(effect: Effect): void {
+    // A message that is an input or an output is queued as such.
+    const position = effect.isFailed ? undefined : positionOf(effect);
+    const key = position ? `${position.sequence} ${position.offset}` : effect;
+    if (this.#seen.has(key)) return;
+    this.#seen.add(key);
+    this.#pending.push(effect);
+  }
+
+  #add(effect: Effect): void {
+    const { given, attempts } = this;
+    const { origin, item, place, isFailed, call } = effect;
+    const work = workOf(given, origin);
+    const earlier = item?.sentUs === undefined ? attempts : [];
+    const owner = work && earlier.findLast(({ works }) => works.has(work));
+    const before = earlier.filter((one) => one.origin.atUs <= origin.atUs);
+    const service = serviceOf(given.context, origin);
+    const own = before.filter((one) => isSameProcess(one.origin, origin));
+    // Two copies with one id can arrive together. Each then gets one of the matches.
+    const latest = [...new Map(own.map((one) => [one.hop, one])).values()].filter(
+      ({ hop }) => hop.effect.place === own.at(-1)!.hop.effect.place,
+    );
+    const parent =
+      owner ??
+      latest.find(({ effects }) => !effects.some((one) => one.effect.place === place)) ??
+      own.at(-1) ??
+      before.findLast((one) => one.service === service) ??
+      null;
+    const batch = owner?.works.get(work!) ?? 1;
+    const hop: Hop = { effect, parent, isMatch: !owner, batch, attempts: [] };
+    this.hops.push(hop);
+    parent?.effects.push(hop);
+    // A request that failed may still have arrived.
+    if (place === null || place === destination || (isFailed && !call && this.hops.length > 1))
+      return;
+    for (const arrival of arrivalsOf(given, effect, this.id)) this.#attempt(hop, arrival);
+  }
+
+  #attempt(hop: Hop, arrival: Arrival): void {
+    const { given, id } = this;
+    const { byWork, idsOf } = effectsIn(given);
+    const service = serviceOf(given.context, arrival.origin);
+    const works = worksOf(arrival.handling);
+    const attempt: Attempt = { ...arrival, hop, service, works, effects: [], unclear: [] };
+    hop.attempts.push(attempt);
+    this.attempts.push(attempt);
+    const siblings = given.inputs.get(id)?.[0]?.ids ?? [];
+    for (const [work, batch] of works) {
+      for (const effect of byWork.get(work) ?? []) {
+        const ids = idsOf(effect);
+        // A library's queue can send one record in the context of another.
+        if (ids.length > 0 && !ids.some((one) => siblings.includes(one))) continue;
+        if (batch === 1 || ids.length > 0 || effect.isFailed || id === '') this.#queue(effect);
+        else attempt.unclear.push(effect);
+      }
+    }
+    // The writer of an input may have stored it before the input counted, as in a transaction.
+    if (arrival.by !== 'row') return;
+    for (const one of this.hops)
+      if (one !== hop && one.parent === null && isSameProcess(one.effect.origin, arrival.origin))
+        attempt.effects.push(Object.assign(one, { parent: attempt }));
+  }
+}

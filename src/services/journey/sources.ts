@@ -1,0 +1,46 @@
+/** Follows data backwards: who last wrote each key, row or cached value that a handling read. */
+import type { Work } from '../../node-runtime/probe/work.ts';
+import { idsOfHandlings, isHarmless } from './arrived.ts';
+import { type Effect, effectsIn, type FlowCase, workOf } from './effects.ts';
+import type { Attempt } from './journey.ts';
+
+/** The history does not have the rows of a write, so this goes by table and values. */
+function overlaps({ call: read }: Effect, { call: write }: Effect): boolean {
+  const { place, values } = read!.access!;
+  if (!write?.isWrite || write.access?.place !== place || write.server !== read!.server)
+    return false;
+  const keys = /^insert/i.test(read!.operation) ? values.slice(0, 1) : values;
+  return keys.length === 0 || write.access.values.some((one) => keys.includes(one));
+}
+
+/** The last write that a call saw, and the first that it missed before its handling wrote there. */
+export function writersOf(
+  given: FlowCase,
+  { effects, works }: Attempt,
+  read: Effect,
+): Record<'seen' | 'missed', Effect | undefined> | null {
+  // A write reads too if its reply is unusual, as that of a `SET NX` that fails.
+  const isRead = !read.isWrite || (given.outputs.size > 0 && !isHarmless(given, read));
+  const isRejected = read.isFailed && !/duplicate/i.test(read.call?.reply ?? '');
+  if (!read.call?.access || isRejected || !isRead || works.size === 0) return null;
+  const { snapshotUs } = read.call.access;
+  const visibleUs = ({ call }: Effect): number => call!.access!.visibleUs;
+  const others = effectsIn(given)
+    .all.filter((one) => overlaps(read, one) && !works.has(workOf(given, one.origin)!))
+    .sort((a, b) => visibleUs(a) - visibleUs(b));
+  const own = effects.findLast(({ effect }) => overlaps(read, effect))?.effect;
+  return {
+    seen: others.findLast((one) => visibleUs(one) <= snapshotUs),
+    missed:
+      own && others.find((one) => visibleUs(one) > snapshotUs && visibleUs(one) < visibleUs(own)),
+  };
+}
+
+export function nameOfWork(given: FlowCase, work: Work | undefined): string {
+  const [handling, another] = work?.handlings ?? [];
+  if (handling === undefined || another) return another ? 'a batch' : 'no known input';
+  const { input } = handling;
+  const place =
+    input.kind === 'message' && `offset ${input.offset} of ${input.topic}-${input.partition}`;
+  return idsOfHandlings(given)(handling) ?? (place || `another ${input.kind}`);
+}

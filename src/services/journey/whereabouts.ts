@@ -1,0 +1,152 @@
+/**
+ * Where a record of a flow has been, by the observed history alone. A verdict needs these facts: a
+ * slow host can delay only a record that was not given up, and a missing dependency excuses only
+ * the service that had the record.
+ */
+
+import type { Item } from '../context/end.ts';
+import type { FlowFailure } from '../findings/findings.ts';
+import { StoredRecords } from '../recovery/stored.ts';
+import { awaitsTimer } from '../recovery/timers.ts';
+import { positionOf } from './arrivals.ts';
+import { isReadOf } from './calls.ts';
+import { destination, effectsIn, type FlowCase, serviceOf, topicPlace } from './effects.ts';
+import { type Attempt, type Hop, Journey } from './journey.ts';
+import { routesOf } from './routes.ts';
+
+export interface Whereabouts extends Omit<FlowFailure, 'ids'> {
+  /** The services that can have caused the violation. */
+  readonly services: readonly string[];
+  /** A lost record: its service gave it up, and then had the time to finish. */
+  readonly isFinal: boolean;
+}
+
+/** `item` is an input that has no output, or an output that is wrong. */
+export function whereaboutsOf(given: FlowCase, id: string, item: Item): Whereabouts {
+  const { context } = given;
+  const writer = serviceOf(context, item.origin);
+  const unknown = { service: writer, cause: 'unexplained', machines: [], isFinal: false };
+  try {
+    const journey = new Journey(given, id);
+    const machines = [...new Set(journey.attempts.map(({ origin }) => origin.machine))];
+    if (item.end.isInput) return { machines, ...ofLoss(journey, item) };
+    const services = new Set([writer, ...journey.attempts.map(({ service }) => service)]);
+    return { ...unknown, machines, services: [...services] };
+  } catch {
+    // The violation stands. The story follows the same journey, and reports the error.
+    const services = Object.keys(context.machines);
+    return { ...unknown, service: item.end.isInput ? services[0]! : writer, services };
+  }
+}
+
+/** Whether a timer may still write the output of an input, from a process's memory or a store. */
+export function mayBeRetried(
+  given: FlowCase,
+  id: string,
+  { service, isFinal }: Whereabouts,
+): boolean {
+  const { context } = given;
+  const timed = context.processes.all.filter((one) => one.pendingTimerUs !== undefined);
+  if (timed.length === 0) return false;
+  const isStored = !isFinal || new StoredRecords(context).placeOf(id) !== null;
+  const holders = new Journey(given, id).attempts.map(({ origin }) => context.processes.of(origin));
+  return awaitsTimer(
+    context,
+    timed.filter((one) => holders.includes(one) || (isStored && one.service === service)),
+  );
+}
+
+function ofLoss(journey: Journey, input: Item): Omit<Whereabouts, 'machines'> {
+  const { messaging, processes } = journey.given.context;
+  const { stop, service, attempts } = lastHopOf(journey, input);
+  const { effect } = stop;
+  const position = positionOf(effect);
+  const effects = attempts.flatMap((one) => one.effects.map((hop) => hop.effect));
+  const isRemoved = effects.some(
+    ({ call }) => call?.isWrite && effect.call && isReadOf(effect.call, call),
+  );
+  const isReleased = position
+    ? messaging.commitOf(position, service) !== undefined
+    : attempts.some(({ by }) => by !== 'read') || isRemoved;
+  const holder = attempts[0] && processes.of(attempts.at(-1)!.origin);
+  const wasCutShort = holder?.wasKilled === true && holder.sigtermUs !== null;
+  const isUncommitted = effects.some(({ failure }) => /^(open|aborted)$/.test(failure?.fate ?? ''));
+  const waits = position === undefined ? 'left-in-store' : attempts[0] ? 'unprocessed' : 'unread';
+  return {
+    service,
+    services: [service],
+    cause: isUncommitted ? 'output-open' : isReleased ? 'lost-on-the-way' : waits,
+    isFinal: isReleased && !wasCutShort,
+  };
+}
+
+/** Whether the trial deleted the last copy of a lost input before its service had finished it. */
+export function wasDeleted(given: FlowCase, id: string, input: Item): boolean {
+  const { messaging } = given.context;
+  if (!messaging.hasDeleted()) return false;
+  const { stop, service } = lastHopOf(new Journey(given, id), input);
+  const position = positionOf(stop.effect);
+  return position !== undefined && messaging.removalOf(position, service) === 'deleted-by-trial';
+}
+
+interface LastHop {
+  readonly stop: Hop;
+  /** The service that should have passed that copy on, and each time that it received it. */
+  readonly service: string;
+  readonly attempts: readonly Attempt[];
+  /** Records are known to get from that copy to the destination. */
+  readonly isOnRoute: boolean;
+}
+
+export function lastHopOf(journey: Journey, input: Item): LastHop {
+  const stop = stopOf(journey, input);
+  const leading = routesOf(journey.given).get(stop.effect.place!);
+  const service = holderOf(journey.given, stop, leading);
+  const attempts = stop.attempts.filter((one) => one.service === service);
+  return { stop, service, attempts, isOnRoute: leading !== undefined };
+}
+
+function leadsOn(given: FlowCase, { effect: { place, isFailed } }: Hop): boolean {
+  return !isFailed && place !== null && place !== destination && routesOf(given).has(place);
+}
+
+/** The last copy on a way to the destination that has not become the output for another id. */
+function stopOf(journey: Journey, input: Item): Hop {
+  const { given, id, hops, attempts } = journey;
+  const { outputWorks, idsOf } = effectsIn(given);
+  const spent = new Set(
+    attempts
+      .filter(({ works }) =>
+        [...works].some(([work, batch]) => batch === 1 && outputWorks.has(work)),
+      )
+      .flatMap(({ hop }) => hop),
+  );
+  const isOpen = (hop: Hop): boolean =>
+    leadsOn(given, hop) &&
+    !hop.effect.item?.isOptional &&
+    (!spent.has(hop) || idsOf(hop.effect).includes(id));
+  // A row is an input from its commit on, which is later than the other writes of its transaction.
+  const last = hops.findLast(
+    (hop) => isOpen(hop) && !hop.attempts.some(({ effects }) => effects.some(isOpen)),
+  );
+  return last ?? journey.hopOf(input);
+}
+
+function holderOf(
+  given: FlowCase,
+  { effect, attempts }: Hop,
+  leading?: ReadonlySet<string>,
+): string {
+  const { context } = given;
+  const services = context.processes.all.map(({ service }) => service);
+  const readers = services.filter((one) =>
+    context.messaging.topicsReadBy(one).some((topic) => topicPlace(topic) === effect.place),
+  );
+  const receivers = attempts.map(({ service }) => service);
+  const writers = effectsIn(given).outputs.map(({ origin }) => serviceOf(context, origin));
+  const [found] = leading
+    ? [...receivers.filter((one) => leading.has(one)), ...leading]
+    : [...receivers, ...readers];
+  const [lacking] = context.findings.lacks.keys();
+  return found ?? writers[0] ?? lacking ?? services[0] ?? 'no service';
+}

@@ -1,0 +1,40 @@
+/** The files of a real service as effects. */
+
+import type { FileWatcher } from '../../commands/runner.ts';
+import type { FileRecorder } from '../../effects/file-writes.ts';
+import type { ProcessPoints } from '../../faults/engine/process-points.ts';
+
+/** Runtimes unpack libraries and keep caches there. */
+const temporary = /^\/(tmp|run|var\/tmp|ordeal\/tmp)(\/|$)|\/(\.cache|__pycache__)(\/|$)/;
+
+export class ServiceFiles implements FileWatcher {
+  /** Those of the current process. */
+  points: ProcessPoints | undefined;
+  recorder: FileRecorder | undefined;
+  readonly #folders: readonly string[];
+
+  /** `ends` are the paths at which flows end. Their folders count even if they are temporary. */
+  constructor(ends: readonly string[]) {
+    this.#folders = ends
+      .filter((one) => temporary.test(one))
+      .map((one) => one.replace(/[^/*]*(\*.*)?$/, ''));
+  }
+
+  before(call: string, path: string): (() => void) | undefined {
+    if (!/^(write|rename|remove|sync)$/.test(call) || !this.#counts(path)) return undefined;
+    const effect = call === 'sync' ? 'file-sync' : 'file-write';
+    return this.points?.beforeFile({ effect, operation: call }, path);
+  }
+
+  recorderOf(path: string): FileRecorder | undefined {
+    return this.#counts(path) ? this.recorder : undefined;
+  }
+
+  onEnd(): void {
+    this.recorder?.closeAll();
+  }
+
+  #counts(path: string): boolean {
+    return !temporary.test(path) || this.#folders.some((one) => path.includes(one));
+  }
+}

@@ -1,0 +1,75 @@
+/** Waits for real processes to start, and ends a trial early if one cannot take part. */
+
+import type { Micros } from '../../../base/ids.ts';
+import { secondsToMicros } from '../../../base/time.ts';
+import { Inconclusive } from '../../../harness/system.ts';
+import { isUnconnected, unconnectedHint } from '../../commands/advice.ts';
+import { bootsAheadUs, canUseSnapshots, firstStartsEveryUs } from '../../commands/snapshots.ts';
+import type { ServiceContext } from '../../context/context.ts';
+import type { ServiceProcess } from '../../observed/processes.ts';
+import { pollWhile } from '../poll.ts';
+import type { ServiceTrial } from '../trial.ts';
+
+/** A JVM on a busy host takes minutes. */
+export const startsWithinUs = secondsToMicros(130);
+/** A client may log its defaults before it applies its settings. */
+const connectsWithinUs = secondsToMicros(10);
+const usualBroker = /(localhost|127\.0\.0\.1|\[::1\]):9092\b/;
+
+/** A producer is never ready, and has started when it has an effect. */
+export const isAnyStarting = ({ processes, machines }: ServiceContext): boolean =>
+  processes.all.some(
+    ({ end, isReady, hasEffect, service }) =>
+      end === null && !isReady && !hasEffect && !machines[service]!.mayIdle,
+  );
+
+/** Waits until the machines of services can start, if one of them starts from a snapshot. */
+export async function awaitSnapshotTime(trial: ServiceTrial): Promise<Micros> {
+  const { scenario, commands, world } = trial;
+  const { snapshots, sharedFiles, machines } = scenario;
+  const applies = snapshots && !sharedFiles && Object.values(machines).some(canUseSnapshots);
+  if (!applies || commands?.isRealTime !== false) return 0;
+  const waitUs = firstStartsEveryUs - ((world.now + bootsAheadUs) % firstStartsEveryUs);
+  await trial.runUntil(world.now + waitUs);
+  return waitUs;
+}
+
+/** Waits for the first start-ups with snapshots, which take longer. Returns for how long. */
+export async function awaitFirstSnapshots(trial: ServiceTrial): Promise<Micros> {
+  const { commands, world } = trial;
+  const fromUs = world.now;
+  if (!commands?.snapshots?.size) return 0;
+  await trial.runUntil(fromUs + 1);
+  await pollWhile(trial, () => commands.isAtFirstSnapshot === true, startsWithinUs);
+  return world.now - fromUs;
+}
+
+/** Call it before the load, and after the last fault. Throws Inconclusive. */
+export async function awaitCommands(trial: ServiceTrial, context: ServiceContext): Promise<void> {
+  if (trial.commands === null) return;
+  const { processes, machines, now } = context;
+  const starting = (): ServiceProcess[] =>
+    processes.all.filter(
+      (one) => one.end === null && isUnconnected(one) && !machines[one.service]!.mayIdle,
+    );
+  // A process that hangs only after a restart is left to the checks.
+  const neverConnected = (): ServiceProcess[] =>
+    starting().filter(({ machine }) => processes.on(machine).every(isUnconnected));
+  const misled = (): ServiceProcess | undefined =>
+    neverConnected().find(
+      ({ log, service }) =>
+        trial.commands!.shared.has(service) &&
+        log!.some(({ atUs, text }) => now() - atUs > connectsWithinUs && usualBroker.test(text)),
+    );
+  await trial.runUntil(now() + 1);
+  await pollWhile(trial, () => starting().length > 0 && !misled(), startsWithinUs);
+  const stuck = misled() ?? neverConnected()[0];
+  if (stuck === undefined) return;
+  const hint = trial.commands.shared.has(stuck.service)
+    ? unconnectedHint
+    : `it has opened no connection and no port${machines[stuck.service]!.image ? ' on an address other than loopback' : ''}`;
+  const output = stuck.output.at(-1)?.text ?? 'none';
+  throw new Inconclusive(
+    `${stuck.machine} runs, but ${hint}. If it starts slowly, set startUpMs. Its last output: ${output}`,
+  );
+}

@@ -1,0 +1,120 @@
+/** The state of the user's services in one trial, and the checks that every service gets. */
+
+import { atRisk } from '../../base/mark.ts';
+import { secondsToMicros } from '../../base/time.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { CodeObservers } from '../../node-runtime/probe/probe.ts';
+import { serviceRuns, serviceStops } from '../checks/properties.ts';
+import { RunsCheck } from '../checks/runs.ts';
+import { reportNotStopped } from '../checks/stops.ts';
+import type { CommandRunner } from '../commands/runner.ts';
+import type { ReportedFact, ServiceContext } from '../context/context.ts';
+import type { EndSource } from '../context/end.ts';
+import { keyOfFields, oncePer } from '../context/end.ts';
+import type { DeclaredEnd } from '../declared/ends.ts';
+import { addWrite } from '../effects/table/table.ts';
+import { writtenEnd } from '../flow/written.ts';
+import { LoadState } from '../load/pace.ts';
+import type { Entry } from '../observed/entry.ts';
+import type { ServiceProcess } from '../observed/processes.ts';
+import { ReadEnd } from './real/read-end.ts';
+
+const exitsAgainWithinUs = secondsToMicros(30);
+
+const stops = { name: 'services/stops', properties: [serviceStops] };
+
+export interface ProcessWatcher extends Pick<CodeObservers, 'onStart' | 'onListen'> {
+  onOutput(text: string): void;
+}
+
+export class Services<Context extends ServiceContext = ServiceContext> {
+  /** How much later the services were ready, because they started from snapshots. */
+  snapshotDelayUs = 0;
+  readonly context: Context;
+  readonly runs: RunsCheck;
+  /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
+  finalStop: 'checked' | 'unchecked' | null = null;
+  readonly load = new LoadState();
+  readonly readEnds: ReadEnd[] = [];
+  /** Machines that exited with 0 and are not started again. */
+  readonly completed = new Set<string>();
+  /** Services with a reported failure to make progress. */
+  readonly stuck = new Set<string>();
+  /** A service keeps exiting: the trial has its verdict and can end. */
+  isHopeless = false;
+  /** Called when all dependencies are first ready. */
+  readonly onServersReady: (() => void)[] = [];
+  /** The real servers that have opened a connection, and their peers. */
+  readonly connectedServers = new Set<string>();
+  /** The servers that have not started yet, because of their `dependsOn`. */
+  readonly waitingServers = new Set<string>();
+  /** The paths of the `file` ends. */
+  readonly fileEnds: string[] = [];
+  /** Only `init` sets it, to learn what the processes of a machine serve, read and print. */
+  watcherOf?: (machine: string) => ProcessWatcher;
+
+  constructor(context: Context) {
+    this.context = context;
+    this.runs = new RunsCheck(context);
+    context.effects.writes.onWrite = (store, write) => addWrite(context, store, write);
+  }
+
+  /** The source of a `report`, `read`, `file` or `dependency` end. Throws InvalidInputError. */
+  sourceOf(end: DeclaredEnd, commands: CommandRunner | null): EndSource {
+    const { reports, dependencies, declared } = this.context;
+    if (end.read !== undefined) {
+      this.readEnds.push(new ReadEnd(this.context, end, commands!));
+      return this.readEnds.at(-1)!;
+    }
+    if (end.kind === 'report') {
+      const entryOf = oncePer((origin: ReportedFact): Entry => {
+        const { facts } = origin;
+        return { origin, record: { facts, key: keyOfFields(facts), value: JSON.stringify(facts) } };
+      });
+      return {
+        entries: () => reports.filter(({ kind }) => kind === end.name).map(entryOf),
+        unchangedSinceUs: ({ origin }) => origin.atUs,
+      };
+    }
+    if (end.kind === 'file') {
+      this.fileEnds.push(end.name);
+      return writtenEnd(this.context, end);
+    }
+    const source = dependencies.get(end.at!)!.end?.(end);
+    if (source !== undefined) return source;
+    const { reportsWrites, protocol } = declared.get(end.at!)!;
+    if (reportsWrites || protocol === undefined) return writtenEnd(this.context, end);
+    throw new InvalidInputError(
+      `expect: no flow can end in ${end.at}, which has no method end() and no reportsWrites: use { report }`,
+    );
+  }
+
+  /** Whether a service has exited repeatedly and recently. Only time without faults tells why. */
+  get keepsExiting(): boolean {
+    const { processes, now } = this.context;
+    const failed = processes.all.filter(({ hasFailed }) => hasFailed);
+    return failed.some(
+      ({ service, end }) =>
+        now() - end!.atUs < exitsAgainWithinUs &&
+        !this.context.findings.isRelaxed(serviceRuns, service) &&
+        failed.filter((one) => one.service === service).length > 1,
+    );
+  }
+
+  exited(exited: ServiceProcess): void {
+    if (exited.sigtermUs !== null && !exited.probeFailure) atRisk(serviceStops);
+    if (this.context.isolated(this.runs, () => this.runs.exited(exited))) this.isHopeless = true;
+  }
+
+  failedProbe(probed: ServiceProcess): void {
+    if (this.context.isolated(this.runs, () => this.runs.failedProbe(probed)))
+      this.isHopeless = true;
+  }
+
+  /** `isFinal`: it is the SIGTERM at the end of the trial. */
+  notStopped(hung: ServiceProcess, isFinal: boolean): void {
+    atRisk(serviceStops);
+    if (!this.stuck.has(hung.service))
+      this.context.isolated(stops, () => reportNotStopped(this.context, hung, isFinal));
+  }
+}
