@@ -1,6 +1,6 @@
 /** What a sweep covered: which effects met which faults, and how often services recovered. */
 
-import { isPair } from '../services/faults/point.ts';
+import { isPair } from '../services/faults/actions.ts';
 import { rounds } from '../services/faults/table.ts';
 import type { TrialResult } from '../trial/run/result.ts';
 import { printable } from './printable.ts';

@@ -4,7 +4,7 @@ import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import { FlowCheck } from '../../services/checks/flow/check.ts';
 import type { ServiceContext } from '../../services/context/context.ts';
-import { isHang } from '../../services/faults/point.ts';
+import { isHang } from '../../services/faults/actions.ts';
 import { StoredRecords } from '../../services/recovery/stored.ts';
 import { serviceMakesProgress } from '../checks/properties.ts';
 import type { KafkaServices } from '../services.ts';

@@ -9,7 +9,7 @@ import { atRisk } from '../../base/mark.ts';
 import { microsToMs, msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../../services/context/context.ts';
 import { catchUpMsOf, usualCatchUpMs } from '../../services/context/machines.ts';
-import { isHang } from '../../services/faults/point.ts';
+import { isHang } from '../../services/faults/actions.ts';
 import { isOfCluster } from '../../services/faults/reach.ts';
 import type { Disturbance } from '../../services/observed/disturbance.ts';
 import { sustainedUs } from '../../services/recovery/sustained.ts';

@@ -6,7 +6,7 @@
 import { secondsToMicros } from '../../base/time.ts';
 import { reported } from '../../harness/check/exit.ts';
 import type { ServiceContext } from '../context/context.ts';
-import { isHang } from '../faults/point.ts';
+import { isHang } from '../faults/actions.ts';
 import { faultsReaching } from '../faults/reach.ts';
 import { killedDuringFault } from '../findings/excuses.ts';
 import { captured, type Narrated } from '../findings/findings.ts';

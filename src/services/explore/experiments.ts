@@ -1,13 +1,7 @@
 /** The trials of an exploration, as faults for a plan. Pure: it runs nothing. */
 
-import {
-  type Action,
-  actionNames,
-  actions,
-  appliesTo,
-  keyOfPoint,
-  type ReachedPoint,
-} from '../faults/point.ts';
+import { type Action, actionNames, actions, appliesTo } from '../faults/actions.ts';
+import { keyOfPoint, type ReachedPoint } from '../faults/point.ts';
 import type { MixedFault } from '../observed/disturbance.ts';
 import { onlyReads } from '../observed/effect-kinds.ts';
 

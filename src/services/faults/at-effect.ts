@@ -1,8 +1,8 @@
+import { effectActions } from './actions.ts';
 import { eachEffectFields } from './engine/each-effect.ts';
 import { effectFaultFields } from './engine/effect-faults.ts';
 import type { FaultPoints } from './engine/fault-points.ts';
 import { kindWith, unlessService } from './kind.ts';
-import { effectActions } from './point.ts';
 
 export const atEffect = kindWith<{ readonly faultPoints: FaultPoints }>()({
   name: 'at-effect',

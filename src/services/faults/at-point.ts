@@ -1,7 +1,8 @@
 import type { Topology } from '../../harness/faults/topology.ts';
+import { actionNames, appliesTo } from './actions.ts';
 import type { FaultPoints } from './engine/fault-points.ts';
 import { kindWith } from './kind.ts';
-import { actionNames, appliesTo, pointFaultFields } from './point.ts';
+import { pointFaultFields } from './point.ts';
 
 export const atPoint = kindWith<{ readonly faultPoints: FaultPoints }>()({
   name: 'at-point',

@@ -7,6 +7,7 @@ import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { HasMachines } from '../context/machines.ts';
 import { dependenciesOf, ownMachinesOf } from '../context/machines.ts';
+import { infoOf } from './actions.ts';
 import { isLeftOut, type PartName } from './parts.ts';
 import type { Finale, MixPart, Pattern, PatternFault } from './patterns.ts';
 import {
@@ -18,7 +19,6 @@ import {
   scaleOut,
   serviceParts,
 } from './patterns.ts';
-import { effectActions } from './point.ts';
 import { needsWork, partsOf, tableActions } from './table.ts';
 
 export interface Mix extends HasMachines {
@@ -161,7 +161,7 @@ const effectFinales = (without: readonly string[]): Finale[] =>
           target: `every ${service}`,
           actions: [action],
           choice: random.int(1_000_000),
-          durationMs: effectActions[action].forMs(mostWaitMs, undefined),
+          durationMs: infoOf(action).forMs(mostWaitMs),
         },
       ],
     }));

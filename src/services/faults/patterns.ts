@@ -4,8 +4,8 @@ import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Dependency } from '../context/dependency.ts';
 import type { MixedFault } from '../observed/disturbance.ts';
+import type { EffectAction } from './actions.ts';
 import type { PartName } from './parts.ts';
-import type { EffectAction } from './point.ts';
 
 export interface Choices {
   readonly random: RandomStream;

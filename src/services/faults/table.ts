@@ -1,55 +1,52 @@
 /** The table that the first seeds cover: which faults apply to an effect, and in which seed. */
 
 import { type Effect, onlyReads } from '../observed/effect-kinds.ts';
+import { appliesTo, type EffectAction, infoOf, isHang, isPair } from './actions.ts';
 import { isLeftOut, type PartName } from './parts.ts';
-import { appliesTo, type EffectAction, isHang, isPair } from './point.ts';
 
-/** By action, the part of the mix that `without` names to leave it out. A pair has several. */
-const parts = {
-  'crash-after': 'crashes',
-  'crash-before': 'crashes',
-  'power-loss': 'power-losses',
-  'retriable-error': 'errors',
-  'lost-response': 'errors',
-  'repeated-error': 'errors',
-  'error-after': 'errors',
-  'failed-retries': 'errors',
-  'final-error': 'errors',
-  cut: 'errors',
-  delay: 'delays',
-  'late-request': 'delays',
-  pause: 'pauses',
-  sigterm: 'deploys',
-  'crash-during-delay': ['pairs', 'crashes', 'delays'],
-  'crash-during-errors': ['pairs', 'crashes', 'errors'],
-  'sigterm-during-delay': ['pairs', 'deploys', 'delays'],
-  'sigterm-during-errors': ['pairs', 'deploys', 'errors'],
-  'rebalance-during-delay': ['pairs', 'deploys', 'scaling', 'delays'],
-  'rebalance-during-errors': ['pairs', 'deploys', 'scaling', 'errors'],
-  'crash-twice': ['pairs', 'crashes'],
-  'no-response': 'hangs',
-  'silent-connection': 'silent-connections',
-} as const satisfies Partial<Record<EffectAction, PartName | readonly PartName[]>>;
+/** The actions of the mix. A seed picks them by their index, so a new order changes its plan. */
+const inTable = [
+  'crash-after',
+  'crash-before',
+  'power-loss',
+  'retriable-error',
+  'lost-response',
+  'repeated-error',
+  'error-after',
+  'failed-retries',
+  'final-error',
+  'cut',
+  'delay',
+  'late-request',
+  'pause',
+  'sigterm',
+  'crash-during-delay',
+  'crash-during-errors',
+  'sigterm-during-delay',
+  'sigterm-during-errors',
+  'rebalance-during-delay',
+  'rebalance-during-errors',
+  'crash-twice',
+  'no-response',
+  'silent-connection',
+] as const satisfies readonly EffectAction[];
 
-export type TableAction = keyof typeof parts;
+export type TableAction = (typeof inTable)[number];
 
-export const partsOf = (action: EffectAction): PartName[] =>
-  [parts[action as TableAction] ?? []].flat();
+export const partsOf = (action: EffectAction): readonly PartName[] => infoOf(action).parts ?? [];
 
 export const tableActions = (without: readonly string[] = []): TableAction[] =>
-  (Object.keys(parts) as TableAction[]).filter(
-    (action) => !partsOf(action).some((part) => isLeftOut(part, without)),
-  );
+  inTable.filter((action) => !partsOf(action).some((part) => isLeftOut(part, without)));
 
-/** To stop a process at a read is to stop it before its next write. A read has no outcome. */
-export const isInTable = (action: EffectAction, effect: Effect): boolean =>
-  appliesTo(action, effect.effect) &&
-  !(onlyReads(effect) && /^(crash|sigterm|pause|error-after|failed-retries|final)/.test(action)) &&
-  !(onlyReads(effect) && isPair(action)) &&
-  // It writes no record, and librdkafka retries it for ever.
-  !(action === 'final-error' && effect.operation === 'InitProducerId') &&
+export function isInTable(action: EffectAction, effect: Effect): boolean {
+  const { skipsReads, rejects, holds } = infoOf(action);
+  if (!appliesTo(action, effect.effect) || (skipsReads && onlyReads(effect))) return false;
+  // That request writes no record, and librdkafka retries it for ever.
+  if (action === 'final-error' && effect.operation === 'InitProducerId') return false;
   // A full disk fails no rename and no removal.
-  !(/-errors?$/.test(action) && effect.effect === 'file-write' && effect.operation !== 'write');
+  const isError = rejects !== undefined || holds?.by === 'errors';
+  return !(isError && effect.effect === 'file-write' && effect.operation !== 'write');
+}
 
 /** Pairs and hangs aim at the work of a service, and not at its start-up or shutdown. */
 export const needsWork = (action: EffectAction): boolean => isPair(action) || isHang(action);

@@ -5,7 +5,7 @@ import { loadMachine } from '../../kafka-services/load/load.ts';
 import { hasPlacement } from '../../kafka-suite/config/placement.ts';
 import { clusterSchema } from '../../kafka-suite/config/scenario.ts';
 import { ownMachinesOf } from '../../services/context/machines.ts';
-import { isHang } from '../../services/faults/point.ts';
+import { isHang } from '../../services/faults/actions.ts';
 import { needsWork, type Round, rounds, tableActions } from '../../services/faults/table.ts';
 import type { MixedFault } from '../../services/observed/disturbance.ts';
 import { type Fault, faultSchema } from '../faults/registry.ts';

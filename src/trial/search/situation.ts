@@ -6,7 +6,7 @@
 import { ownMachinesOf } from '../../services/context/machines.ts';
 import type { Cell, Survey } from '../../services/explore/experiments.ts';
 import { Experiments } from '../../services/explore/experiments.ts';
-import type { Action } from '../../services/faults/point.ts';
+import type { Action } from '../../services/faults/actions.ts';
 import { waitsForEffect } from '../../services/machines/fault-points.ts';
 import type { Fault } from '../faults/registry.ts';
 import { faultSchema } from '../faults/registry.ts';

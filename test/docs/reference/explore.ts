@@ -1,4 +1,4 @@
-import { actions } from '../../../src/services/faults/point.ts';
+import { actions } from '../../../src/services/faults/actions.ts';
 import { glossary, type Parts } from './markdown.ts';
 
 export const exploreParts = (): Parts => ({

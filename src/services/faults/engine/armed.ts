@@ -2,7 +2,7 @@
 
 import type { Micros } from '../../../base/ids.ts';
 import type { ActiveFault, Injection } from '../../../harness/faults/kind.ts';
-import type { EffectAction } from '../point.ts';
+import { type EffectAction, infoOf } from '../actions.ts';
 
 export type Announce = Injection<unknown>['announce'];
 
@@ -31,7 +31,7 @@ export class ArmedFault {
 
   /** Whether it acts at every visit until its end. */
   get repeats(): boolean {
-    return ['repeated-error', 'cut', 'crash-twice'].includes(this.action);
+    return infoOf(this.action).repeats === true;
   }
 
   /** Called once for each target machine. */

@@ -9,7 +9,7 @@ import type { Micros } from '../../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../../base/time.ts';
 import type { ActiveFault, Turn } from '../../../harness/faults/kind.ts';
 import type { Machine } from '../../../sim/machine.ts';
-import { type EffectAction, effectActions, holdsWrite, isHang } from '../point.ts';
+import { type EffectAction, infoOf, isHang } from '../actions.ts';
 import { needsWork, partsOf } from '../table.ts';
 import { type Announce, ArmedFault } from './armed.ts';
 import { type KnownEffect, knownEffectSchema, mostKnownEffects } from './baseline.ts';
@@ -62,13 +62,6 @@ const returnsWithinUs = secondsToMicros(75);
 const mostRestarts = 12;
 const mostMisses = 3;
 const mostHoldMs = 65_000;
-/** Errors must outlast the retries of most clients. What happens at once holds up no other turn. */
-export const lengthsMs: Partial<Record<EffectAction, number>> = {
-  'repeated-error': 25_000,
-  'retriable-error': 1,
-  'lost-response': 1,
-  'error-after': 1,
-};
 
 export class EachEffect {
   readonly fault: EachEffectFault;
@@ -191,7 +184,8 @@ export class EachEffect {
       return undefined;
     const action = fault.actions[nth]!;
     if (needsWork(action) && this.#points.effects.isRestarting(machine)) return undefined;
-    const forMs = holdsWrite(action) ? this.#holdMs(action) : lengthsMs[action];
+    const { holds, turnMs } = infoOf(action);
+    const forMs = holds ? this.#holdMs(action) : turnMs;
     const armed = new ArmedFault(action, seen.operation, forMs);
     armed.variant =
       Math.floor(fault.choice / 1_000) +
@@ -261,10 +255,7 @@ export class EachEffect {
   /** A write stays open for longer than the service's interval of commits. */
   #holdMs(action: EffectAction): number {
     const commit = this.fault.effects?.find(({ effect }) => effect === 'offset-commit');
-    return Math.min(
-      mostHoldMs,
-      Math.max(effectActions[action].forMs(0, undefined), (commit?.withinMs ?? 0) + 1_000),
-    );
+    return Math.min(mostHoldMs, Math.max(infoOf(action).forMs(0), (commit?.withinMs ?? 0) + 1_000));
   }
 
   /** Whether an effect of the baseline still lacks an action, and can be expected to come. */

@@ -10,8 +10,8 @@ import { secondsToMicros } from '../../../base/time.ts';
 import type { ActiveFault } from '../../../harness/faults/kind.ts';
 import type { Effect } from '../../observed/effect-kinds.ts';
 import { onlyReads } from '../../observed/effect-kinds.ts';
-import type { EffectAction } from '../point.ts';
-import { appliesTo, effectActions, pointFaultFields } from '../point.ts';
+import { appliesTo, type EffectAction, effectActions, infoOf } from '../actions.ts';
+import { pointFaultFields } from '../point.ts';
 import { isInTable, needsWork, tableActions } from '../table.ts';
 import { type Announce, ArmedFault } from './armed.ts';
 import type { KnownEffect } from './baseline.ts';
@@ -85,7 +85,7 @@ export const isStartUpRead = (seen: Seen): boolean =>
 export const isDueAt = (action: EffectAction, seen: Seen): boolean =>
   isInTable(action, seen) &&
   (!needsWork(action) || (seen.isKnownWork ?? seen.isRepeated)) &&
-  (!action.startsWith('rebalance-') ||
+  (infoOf(action).holds?.second !== 'rebalance' ||
     [...seen.by.keys()].some(({ sessionMs }) => sessionMs !== null) ||
     seen.by.size === 0);
 

@@ -8,10 +8,11 @@ import type { World } from '../../../sim/world.ts';
 import type { Disturbance } from '../../observed/disturbance.ts';
 import type { Effect } from '../../observed/effect-kinds.ts';
 import type { ServiceProcess } from '../../observed/processes.ts';
+import { effectActions } from '../actions.ts';
 import { keyOfPoint, type PointFault, type ReachedPoint } from '../point.ts';
 import { type Announce, ArmedFault } from './armed.ts';
 import { Baseline } from './baseline.ts';
-import { EachEffect, type EachEffectFault, lengthsMs } from './each-effect.ts';
+import { EachEffect, type EachEffectFault } from './each-effect.ts';
 import { EffectFaults } from './effect-faults.ts';
 
 export type Visit = Pick<ReachedPoint, 'service' | 'point' | 'source'> & {
@@ -110,7 +111,7 @@ export class FaultPoints {
 
   /** Minutes of retries must not leave a larger backlog than the other errors do. */
   get holdsLoad(): boolean {
-    const beforeUs = this.#world.now - msToMicros(lengthsMs['repeated-error']!);
+    const beforeUs = this.#world.now - msToMicros(effectActions['repeated-error'].turnMs);
     return this.effects.each.some(
       ({ current }) => current?.armed.action === 'final-error' && current.sinceUs < beforeUs,
     );

@@ -10,22 +10,16 @@ import type { Effect } from '../../observed/effect-kinds.ts';
 import type { ObservedEffect } from '../../observed/effects.ts';
 import type { ServiceProcess } from '../../observed/processes.ts';
 import type { RequestFrame } from '../../observed/protocol.ts';
+import { type Hold, infoOf } from '../actions.ts';
 import type { ArmedFault } from './armed.ts';
 import { contentOf } from './failing-write.ts';
 
-/**
- * How long the write stays open after the second fault. After SIGTERM, it outlasts the usual 10 s
- * for which a service waits for its work. A heartbeat takes up to 5 s.
- */
-const afterMs = { crash: 500, sigterm: 12_000, rebalance: 6_000 };
-/** Errors go on for most of the usual grace period, so that retries run out. */
-const errorsAfterSigtermMs = 25_000;
 /** A process that retries in a blocking loop lets no event run, so no timer can end its errors. */
 const mostErrorsAtOnce = 100;
 
 export class HeldWrite {
   readonly armed: ArmedFault;
-  readonly second: keyof typeof afterMs;
+  readonly second: Hold['second'];
   readonly afterMs: number;
   readonly isDelayed: boolean;
   /** When another request of its operation last got past it. */
@@ -35,12 +29,11 @@ export class HeldWrite {
 
   /** `request` is null for a write to a file. */
   constructor(armed: ArmedFault, request: RequestFrame | null) {
-    const [second, , first] = armed.action.split('-');
+    const { by, second, afterMs } = infoOf(armed.action).holds!;
     this.armed = armed;
-    this.second = second as HeldWrite['second'];
-    this.afterMs =
-      armed.action === 'sigterm-during-errors' ? errorsAfterSigtermMs : afterMs[this.second];
-    this.isDelayed = first === 'delay';
+    this.second = second;
+    this.afterMs = afterMs;
+    this.isDelayed = by === 'delay';
     this.#content = request ? contentOf(request) : '';
   }
 

@@ -5,7 +5,7 @@ import type { Supervisor } from '../../../harness/faults/controls/supervisor.ts'
 import type { Machine } from '../../../sim/machine.ts';
 import type { Warnings } from '../../findings/warnings.ts';
 import type { RejectedSend, ServiceProcess } from '../../observed/processes.ts';
-import type { EffectAction } from '../point.ts';
+import type { EffectAction } from '../actions.ts';
 import type { ArmedFault } from './armed.ts';
 import type { FaultPoints } from './fault-points.ts';
 

@@ -9,7 +9,8 @@ import type { WrittenResponse } from '../../effects/http/serving.ts';
 import type { Disturbance } from '../../observed/disturbance.ts';
 import { type Effect, onlyReads } from '../../observed/effect-kinds.ts';
 import type { Failure, RequestFrame } from '../../observed/protocol.ts';
-import { effectActions, holdsWrite, isHang, type Point } from '../point.ts';
+import { infoOf } from '../actions.ts';
+import type { Point } from '../point.ts';
 import type { ArmedFault } from './armed.ts';
 import { FailingWrite } from './failing-write.ts';
 import { HeldWrite } from './held-write.ts';
@@ -126,11 +127,11 @@ export class ProcessPoints {
       throw new DiskError('ENOSPC', path, effect.operation);
     const due = this.#visit(effect, currentSite(), this.#parts.machine.name);
     const isSync = effect.effect === 'file-sync';
-    if (due?.action === 'fatal-error' || due?.action === 'final-error') {
+    if (due !== null && infoOf(due.action).rejects) {
       due.begin();
       throw new DiskError(isSync ? 'EIO' : 'ENOSPC', path, effect.operation);
     }
-    if (due !== null && holdsWrite(due.action)) {
+    if (due !== null && infoOf(due.action).holds) {
       this.#beginPair(due, null);
       throw new DiskError('ENOSPC', path, effect.operation);
     }
@@ -142,19 +143,19 @@ export class ProcessPoints {
   #onRequest(due: Due, exchange: Exchange, reject: Reject): void {
     const { machine, supervisor } = this.#parts;
     const { armed, action, begin } = due;
+    const { holds, isHang, rejects } = infoOf(action);
     if (action === 'crash-before') this.#crash(due);
     else if (action === 'crash-twice') crashTwice(this.#parts, due);
-    else if (holdsWrite(action))
-      this.#hold(this.#beginPair(due, exchange.request), exchange, reject);
-    else if (isHang(action)) this.#hang(due, exchange);
-    else if (action.endsWith('-error') || action === 'cut') {
+    else if (holds) this.#hold(this.#beginPair(due, exchange.request), exchange, reject);
+    else if (isHang) this.#hang(due, exchange);
+    else if (rejects) {
       if (!this.#met.has(armed)) begin();
       if (action === 'final-error') this.#failRetries(armed, exchange);
-      if (action === 'cut') reject(armed);
+      if (rejects === 'reset') reject(armed);
       else
         reject(
           armed,
-          exchange.request.fail?.(action !== 'fatal-error', armed.variant, armed.repeats),
+          exchange.request.fail?.(rejects === 'retriable', armed.variant, armed.repeats),
         );
     } else if (action === 'late-request') {
       begin();
@@ -266,7 +267,7 @@ export class ProcessPoints {
     if (armed === undefined || (points.isCutOff && armed.actedOn === null)) return null;
     const {
       action,
-      forMs = effectActions[action].forMs(watched.sessionMs ?? defaultSessionMs, effect.effect),
+      forMs = infoOf(action).forMs(watched.sessionMs ?? defaultSessionMs, effect.effect),
     } = armed;
     // A lasting fault spares the same operation at another place, and no line shows that here.
     const isNarrow = watched.log !== null && armed === atEffect && armed.repeats && place !== '';

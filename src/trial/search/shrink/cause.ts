@@ -6,7 +6,7 @@
 import { microsToMs } from '../../../base/time.ts';
 import type { Failing, Pass } from '../../../harness/search/shrink/attempts.ts';
 import type { ServiceStep } from '../../../kafka-services/steps.ts';
-import { lengthsMs } from '../../../services/faults/engine/each-effect.ts';
+import { infoOf } from '../../../services/faults/actions.ts';
 import { type Fault, faultSchema } from '../../faults/registry.ts';
 import type { FaultReport, TrialResult } from '../../run/result.ts';
 import type { Plan } from '../../scenario/plan.ts';
@@ -69,7 +69,7 @@ function narrowed(plan: Plan, reports: readonly FaultReport[]): Plan[] {
   const { once: _, effects: __, ...common } = fault;
   const { operation, affected } = turn;
   const actions = [...new Set(fault.actions)].filter((action) => action in affected[0]!.effect);
-  const forMs = lengthsMs[actions[0]!];
+  const forMs = actions[0] && infoOf(actions[0]).turnMs;
   const single = {
     ...common,
     kind: 'at-effect',
