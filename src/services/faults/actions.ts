@@ -20,7 +20,7 @@ export interface ActionInfo {
   readonly parts?: readonly PartName[];
   /** Replaces `forMs` in `at-each-effect`, where a fault that is over must not hold up the next. */
   readonly turnMs?: number;
-  /** The mix spares reads: a read has no outcome, and a stop there is a stop before the next write. */
+  /** The mix spares reads. They have no outcome, and a stop there precedes the next write. */
   readonly skipsReads?: true;
   /** The effect does not happen, and fails with such an error or with a reset of its connection. */
   readonly rejects?: 'retriable' | 'fatal' | 'reset';

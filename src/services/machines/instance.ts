@@ -133,7 +133,7 @@ export class Instance {
         context.now(),
       );
       if (this.#settings.command !== undefined) watched.log = [];
-      watched.isRealTime = watched.log !== null && trial.commands!.isRealTime;
+      watched.isRealTime = watched.log !== null && !trial.commands!.can.replays;
       this.#current = watched;
       context.processes.add(watched);
       this.#record('start');

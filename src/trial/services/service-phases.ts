@@ -17,6 +17,7 @@ import type { KafkaServices } from '../../kafka-services/services.ts';
 import { brokersOf, type Orders } from '../../kafka-suite/run/clients.ts';
 import { abortProgram } from '../../kafka-suite/workload/abort-transactions.ts';
 import { serviceRecovers } from '../../services/checks/properties.ts';
+import { abilitiesOf } from '../../services/commands/abilities.ts';
 import { catchUpMsOf } from '../../services/context/machines.ts';
 import {
   awaitDependencies,
@@ -73,15 +74,13 @@ const longestCatchUpUs = ({ context }: KafkaServices): Micros =>
   msToMicros(Math.max(0, ...Object.values(context.machines).map(catchUpMsOf)));
 
 /** Call it before the first fault. */
-export function beginRecovery(
-  experiment: Experiment,
-  { isRealTime, shortWait }: KafkaOptions,
-): void {
+export function beginRecovery(experiment: Experiment, { shortWait }: KafkaOptions): void {
   const { services, scenario, plan, faultContext } = experiment;
   const { breaks = serviceRecovers.name, checks } = scenario;
   if (breaks === scenario.breaks && checks.properties.some(({ name }) => name === breaks)) return;
   // A scenario that must break another property relies on the times of its faults.
-  if (services === null || isRealTime || breaks !== serviceRecovers.name) return;
+  const { skipsIdleTime } = abilitiesOf(experiment.commands);
+  if (services === null || !skipsIdleTime || breaks !== serviceRecovers.name) return;
   const { recovery } = services;
   recovery.begin(
     Math.max(shortWait ? 0 : recoversWithinUs, longestCatchUpUs(services)),
@@ -114,7 +113,7 @@ export async function watchServices(experiment: Experiment): Promise<void> {
   };
   await awaitCommands(experiment, services.context);
   // In real time no fault waits for a recovery, but the end of the trial does.
-  if (experiment.commands?.isRealTime && experiment.scenario.breaks === undefined)
+  if (!abilitiesOf(experiment.commands).skipsIdleTime && experiment.scenario.breaks === undefined)
     services.recovery.begin(longestCatchUpUs(services), false);
   const isRecovering = (): boolean => {
     abort(experiment, services.takeOrphans());

@@ -9,6 +9,7 @@ import type { Spoiling } from '../../kafka-services/load/spoil.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import { nodeSettings } from '../../kafka-suite/config/settings.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
+import { abilitiesOf } from '../../services/commands/abilities.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { RowLoad } from '../../services/load/rows.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
@@ -79,7 +80,7 @@ export async function startLoad(
   await pollWhile(experiment, () => true, msToMicros(startUpMs));
   await awaitCommands(experiment, context);
   // In real time, nobody should wait for services that all start late.
-  const awaited = experiment.commands?.isRealTime ? context.processes.all : machines;
+  const awaited = abilitiesOf(experiment.commands).skipsIdleTime ? machines : context.processes.all;
   await pollWhile(experiment, () => awaited.length > 0 && !services.areListening, listenWithinUs);
   await pollWhile(
     experiment,

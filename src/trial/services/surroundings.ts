@@ -10,6 +10,7 @@ import { kafkaProtocol } from '../../kafka-services/protocol.ts';
 import type { Orders } from '../../kafka-suite/run/clients.ts';
 import { onForeignExit } from '../../kafka-suite/run/foreign-exits.ts';
 import { removeMembersProgram } from '../../kafka-suite/workload/remove-members.ts';
+import { abilitiesOf } from '../../services/commands/abilities.ts';
 import type { OpenOperation } from '../../services/declared/process-trial.ts';
 import { HttpDecoder } from '../../services/effects/http/decoder.ts';
 import type { Surroundings } from '../../services/machines/trial.ts';
@@ -92,7 +93,11 @@ const removedAfterUs = 2_000_000;
 /** While faults take turns, a trial in real time does not wait for each session timeout. */
 function removeDeadMembers(experiment: Experiment, machine: string): void {
   const { world, cluster, observer, plan, commands, services } = experiment;
-  if (!commands?.isRealTime || !plan.faults.some(({ kind }) => kind === 'at-each-effect')) return;
+  if (
+    abilitiesOf(commands).skipsIdleTime ||
+    !plan.faults.some(({ kind }) => kind === 'at-each-effect')
+  )
+    return;
   const members = [...(observer.processes.on(machine).at(-1)?.groups ?? [])].flatMap(
     ([groupId, { memberIds, leftUs }]) =>
       leftUs === null ? [...memberIds].map((memberId) => ({ groupId, memberId })) : [],

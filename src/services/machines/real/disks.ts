@@ -5,10 +5,10 @@ import type { ServiceTrial } from '../trial.ts';
 
 export function noteDiskLimits({ commands, world }: ServiceTrial, services: Services): void {
   const { findings, declared, queries } = services.context;
-  const { machines, isRealTime, sparedFiles } = commands!;
+  const { machines, can, sparedFiles } = commands!;
   for (const name of Object.keys(machines)) {
     const { powerLosses, writesLost, writesTorn, entriesLost } = world.machine(name).disk.effects;
-    const why = isRealTime
+    const why = !can.simulatesDevices
       ? 'all that it had written, because the trial ran in real time'
       : sparedFiles?.has(name) &&
         `${sparedFiles.get(name)}, which it shares with the host or with other machines: keep its data in {{scratch}}`;
