@@ -7,36 +7,30 @@ import { roundingUs } from '../services/observed/disturbance.ts';
 import { controlOf, prefixOf } from '../trial/controls/control.ts';
 import { lagsIn, recursIn } from '../trial/controls/guesses.ts';
 import type { FinishedTrial } from '../trial/run/experiment.ts';
-import { runOnce } from '../trial/run/outcome.ts';
 import type { ViolationReport } from '../trial/run/result.ts';
-import type { Scenario } from '../trial/scenario/scenario.ts';
 import { isOfFlow } from '../trial/search/shrink/signature.ts';
 
 /** `unknown`: the control threw, ended early, lagged, or never sent the record. */
 export type Answer = 'recurs' | 'passes' | 'unknown';
 
 export interface Controls {
-  /** The same run until `fromUs`, with no new fault from then on. With 0, it has no fault at all. */
+  /**
+   * The same run until `fromUs`, with no new fault from then on. With 0, it has no fault at all.
+   */
   withoutFaults(fromUs: Micros): Promise<Answer>;
   /** The same run, in which the power loss at `atUs` is the last fault, and spares all writes. */
   withSyncedDisks(atUs: Micros): Promise<Answer>;
 }
 
-export function controlsOf(
-  scenario: Scenario,
-  done: FinishedTrial,
-  violation: ViolationReport,
-): Controls {
+export function controlsOf(done: FinishedTrial, violation: ViolationReport): Controls {
   const ask = async (control: Promise<FinishedTrial | Error>, forAny = false): Promise<Answer> =>
     answerOf(await control, violation, forAny);
   return {
     withoutFaults: (fromUs) =>
-      fromUs === 0
-        ? ask(controlOf(scenario, done, runOnce), true)
-        : ask(prefixOf(scenario, done, runOnce, { noFaultFromUs: fromUs })),
+      fromUs === 0 ? ask(controlOf(done), true) : ask(prefixOf(done, { noFaultFromUs: fromUs })),
     withSyncedDisks: (atUs) =>
       ask(
-        prefixOf(scenario, done, runOnce, {
+        prefixOf(done, {
           noFaultFromUs: atUs + roundingUs + 1,
           syncsFromUs: atUs,
         }),

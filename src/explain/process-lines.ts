@@ -12,10 +12,8 @@ import { Warnings } from '../services/findings/warnings.ts';
 import { isMarked } from '../services/story/steps.ts';
 import { withSource } from '../services/story/story.ts';
 import { rerun } from '../trial/once/rerun.ts';
-import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
-import { runOnce } from '../trial/run/outcome.ts';
+import type { FinishedTrial } from '../trial/run/experiment.ts';
 import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
-import type { Scenario } from '../trial/scenario/scenario.ts';
 import type { Explanation } from '../trial/steps/stories.ts';
 import { intervalOf } from './commit-interval.ts';
 import { type CallKind, lineIn, linesIn, writeKinds } from './waiting-call.ts';
@@ -47,7 +45,6 @@ const kindsOf = (step: ServiceStep): readonly CallKind[] | undefined =>
 
 /** Only the first story of a service gets lines. */
 export async function processLines(
-  scenario: Scenario,
   done: FinishedTrial,
   { violations }: TrialResult,
 ): Promise<Explanation> {
@@ -73,7 +70,7 @@ export async function processLines(
   const hasLine = (): boolean => evidence.some((one) => isMarked(one) && one.site);
   const warnings = new Warnings();
   const read = async (step: ServiceStep, follows = false): Promise<Stacks | undefined> => {
-    const found = await stacksAt(scenario, done, step, follows);
+    const found = await stacksAt(done, step, follows);
     if (found.problem === null) return found;
     const { service } = processes.on(step.machine)[0]!;
     warnings.add(
@@ -103,7 +100,7 @@ export async function processLines(
     ({ did, machine }) => did === 'receive' && machine === followed,
   );
   // Beside any other output, a send may be for something else.
-  const isSent = scenario.topics.some(({ name }) => name === violation.about.to);
+  const isSent = done.start.scenario.topics.some(({ name }) => name === violation.about.to);
   const lines = evidence.filter(({ isFromStack }) => isFromStack);
   const isLost = violation.property === flowAtLeastOnce.name;
   if (isSent && arrival && (marked || isLost) && lines.every(({ did }) => did === 'commit')) {
@@ -149,12 +146,10 @@ function waitOf(
 }
 
 async function stacksAt(
-  scenario: Scenario,
   done: FinishedTrial,
   { machine, atUs }: ServiceStep,
   followsDelivery: boolean,
 ): Promise<Stacks> {
-  const [{ seed, plan }, options] = [done.trial, done.trial.options as KafkaOptions];
   let found: Stacks = {
     stacks: [],
     canFollow: false,
@@ -164,8 +159,6 @@ async function stacksAt(
     found = stacks;
   };
   const wantedStacks = { machine, atUs, followsDelivery, onStacks };
-  const commands: KafkaOptions['commands'] = (world) =>
-    Object.assign(options.commands!(world), { wantedStacks });
   const unwatched = {
     purpose: 'a replay for a source line',
     trace: null,
@@ -174,10 +167,9 @@ async function stacksAt(
     recordDigests: false,
     brokerChecks: false,
   };
-  const replay = await rerun(
-    { scenario, seed, options, run: runOnce },
-    { options: { ...unwatched, plan, commands } },
-  );
+  const replay = await rerun(done.start, {
+    options: { ...unwatched, plan: done.trial.plan, wantedStacks },
+  });
   if (replay instanceof Error) return { ...found, problem: `its replay failed: ${replay.message}` };
   const timesIn = ({ experiment }: FinishedTrial): string =>
     experiment.history.observed.events.flatMap((one) => (one.atUs < atUs ? one.atUs : [])).join();

@@ -27,7 +27,7 @@ export interface System<S extends BaseScenario = BaseScenario, P extends BasePla
   validate(scenario: S): void;
   generatePlan(scenario: S, seed: string, random: RandomSource, options?: TrialOptions): P;
   /** The scenario with the plan's configuration. Throws InvalidInputError if they do not fit. */
-  configure(scenario: S, plan: P): S;
+  configure(scenario: S, plan: P, options?: TrialOptions): S;
   /** Builds the parts of one trial. It must not start anything. */
   create(trial: TrialContext<S, P>, options: TrialOptions): Running;
   /** The properties whose messages reports know. Results include the messages of any other. */

@@ -71,7 +71,9 @@ export async function anyTrial(
   try {
     const options = { plan: checkedPlan(plan), watch, strict, complete };
     const scenario = anyScenario(given);
-    const { outcome } = await timedTrial(scenario, seedOf(scenario, seed, plan), options, true);
+    const { outcome } = await timedTrial(scenario, seedOf(scenario, seed, plan), options, {
+      locates: true,
+    });
     // An abort during the replay of a failure ends only that replay.
     signal?.throwIfAborted();
     return outcome;

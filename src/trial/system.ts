@@ -3,6 +3,7 @@
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { System } from '../harness/system.ts';
 import { checkClient } from '../kafka-suite/run/foreign-clients.ts';
+import { abilitiesOf } from '../services/commands/abilities.ts';
 import { checkEntries } from '../services/machines/lifecycle.ts';
 import { propertyNames } from './checks/registry.ts';
 import { Coverage } from './coverage/coverage.ts';
@@ -23,15 +24,15 @@ export const kafka: System<Scenario, Plan> = {
   planSchema,
   validate: checkScenario,
   generatePlan: (scenario, seed, random, options?: KafkaOptions) =>
-    generatePlan(scenario, seed, random, false, options?.apache?.version),
-  configure(scenario, plan) {
+    generatePlan(scenario, seed, random, options),
+  configure(scenario, plan, options?: KafkaOptions) {
     if ('system' in plan)
       throw new InvalidInputError(`system: the plan is for "${plan.system}", not for Kafka`);
     const [refused] = hasCluster(scenario) ? [] : kafkaFieldProblems(plan);
     if (refused !== undefined) throw new InvalidInputError(`the plan's ${refused}`);
     if (scenario.workload.producers > 0 && isPlanWithoutKafka(plan))
       throw new InvalidInputError('workload: the plan has none, and the scenario needs it: add it');
-    const whole = configured(scenario, plan);
+    const whole = configured(scenario, plan, abilitiesOf(options?.engine));
     checkPlan(whole, plan);
     checkClient(whole);
     checkEntries(whole);

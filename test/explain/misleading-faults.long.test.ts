@@ -34,7 +34,7 @@ async function storyOf(machines, script, more = {}) {
     faults: { script },
     expect: more.expect ?? [],
   });
-  const { record: result } = await timedTrial(given, '1', {}, true);
+  const { record: result } = await timedTrial(given, '1', {}, { locates: true });
   return { ...result.violations[0], text: describeFailure(result, '') };
 }
 

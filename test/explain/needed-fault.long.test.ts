@@ -25,7 +25,7 @@ it('does not mark a fault as needed if it only changes which record is lost', as
     load: [{ ...from, perSecond: 4, request: (n) => ({ body: `o${n}` }) }],
     expect: [flow({ from, to, id: ({ value }) => value })],
   });
-  const { record } = await timedTrial(given, '1', {}, true);
+  const { record } = await timedTrial(given, '1', {}, { locates: true });
   const [{ about, evidence }] = record.violations;
   expect(about.id).not.toBe('o19');
   expect(evidence.filter(({ isNeeded }) => isNeeded)).toEqual([]);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { verdictOf } from '../../src/harness/run/verdict.ts';
+import { noAbilities } from '../../src/services/commands/abilities.ts';
 import { builtInDiagnostics, isChecked } from '../../src/trial/apache/unchecked.ts';
 import { propertyOf } from '../../src/trial/checks/registry.ts';
 
@@ -167,8 +168,8 @@ it('fails a strict trial on Apache Kafka for everything but a built-in diagnosti
   const definition = { ...found('wakes-waiting-requests').definition, name: 'own' };
   const own = { ...found('wakes-waiting-requests'), property: 'own', definition };
   expect(checked(own).verdict).toBe('fail');
-  expect(isChecked(definition, true)).toBe(true);
-  expect(isChecked({ name: 'wakes-waiting-requests' }, true)).toBe(false);
+  expect(isChecked(definition, noAbilities)).toBe(true);
+  expect(isChecked({ name: 'wakes-waiting-requests' }, noAbilities)).toBe(false);
   expect(checked(found('lost-write')).verdict).toBe('fail');
   expect(checked(found('converges', { isLate: true })).verdict).toBe('fail');
 });

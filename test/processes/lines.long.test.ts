@@ -121,7 +121,7 @@ async function run(api, fault = at('retriable-error'), locates = true) {
     load: [{ ...from, perSecond: 9, request: (n) => ({ body: { id: `o${n}` } }) }],
     expect: [flow({ from, to, id: ({ value }) => (value ? JSON.parse(value).id : []) })],
   });
-  const { record } = await timedTrial(given, '1', {}, locates);
+  const { record } = await timedTrial(given, '1', {}, { locates });
   const [{ about, evidence }] = record.violations;
   const warned = record.warnings?.find(({ rule }) => rule === 'no-source-line')?.message;
   const line = causeOf(evidence)?.site?.text;

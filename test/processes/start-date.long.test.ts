@@ -9,7 +9,8 @@ it.runIf(hasSupervisor())(
     const command = ['sh', '-c', `${check}; exec "$@"`, 'sh', ...node('billing.mjs')];
     const { result } = await trial(billing({ command }));
     expect(result.verdict).toBe('inconclusive');
-    const [, startDate] = /set startDate: '([\d-]+)'/.exec(result.reason);
+    expect(result.reason).toContain('set startDate in the scenario');
+    const startDate = '2027-03-01';
     expect((await trial(billing({ command }, { startDate }))).result.verdict).toBe('pass');
   },
 );

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import register from '../../examples/register/register-chaos.ts';
 import { hunt, property, run, scenario, shrink, trial } from '../../src/index.ts';
-import { runOnce } from '../../src/trial/run/outcome.ts';
+import { runOnce } from '../../src/trial/once/once.ts';
 import { gapsOf } from '../../src/trial/steps/gaps.ts';
 import { base, billing, crashAfter, paid, script } from '../kafka-services/kit.ts';
 
@@ -85,7 +85,11 @@ it("counts the exception of a scenario's own diagnostic as a gap", async () => {
 
 it('reports a fault kind that --kafka cannot inject only if faults.random lists it', async () => {
   const faults = { random: { everyMs: 60_000, kinds: ['pause', 'bit-rot'] } };
-  const done = await runOnce(scenario({ ...checked, faults }), '1', {});
+  const done = await runOnce({
+    scenario: scenario({ ...checked, faults }),
+    seed: '1',
+    options: {},
+  });
   const without = (kind) => gapsOf({ ...done, measured: { apacheKafka: { notInjected: [kind] } } });
   expect(without('bit-rot')).toMatchObject([{ name: 'fault-without-effect' }]);
   expect(without('reconfigure')).toEqual([]);

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
 import { OutOfTime } from '../../harness/search/explain/needs.ts';
-import { whyRealTime } from '../../processes/virtual/availability.ts';
+import { whyRealTime } from '../../processes/engine.ts';
 import { explanationInWords } from '../../report/explanation.ts';
 import { atSecond, counted, duration } from '../../report/format.ts';
 import { printable } from '../../report/printable.ts';

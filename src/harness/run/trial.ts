@@ -62,7 +62,7 @@ export class Trial implements TrialContext {
       (fixed && { ...fixed, scenario: scenario.name, seed }) ??
       system.generatePlan(scenario, seed, new SimRandom(worldSeed, 'plan/'), options);
     this.system = system;
-    this.scenario = system.configure(scenario, this.#plan);
+    this.scenario = system.configure(scenario, this.#plan, options);
     this.given = scenario;
     this.seed = seed;
     this.options = options;

@@ -3,18 +3,19 @@
 import { portablePath } from '../../base/paths.ts';
 import { withImages } from '../../processes/images/with-images.ts';
 import { realServers } from '../../processes/lock-step/servers.ts';
-import { SimRandom } from '../../sim/random.ts';
 import type { TraceEntry } from '../../sim/trace.ts';
-import { runWithProcesses } from '../../sweep/processes.ts';
+import { withRealProcesses } from '../../sweep/processes.ts';
 import { hasProcesses } from '../../sweep/systems.ts';
-import { guarded, type Watch } from '../../sweep/trial/timed-trial.ts';
+import { guarded } from '../../sweep/trial/guard.ts';
+import type { Watch } from '../../sweep/trial/timed-trial.ts';
 import { withoutOwnChecks } from '../../trial/controls/control.ts';
 import { smallOf } from '../../trial/generate/cover.ts';
-import { generatePlan } from '../../trial/generate/plan.ts';
+import { planOfSeed } from '../../trial/generate/plan.ts';
+import { KeptTrace } from '../../trial/once/kept-trace.ts';
+import { runOnce } from '../../trial/once/once.ts';
 import type { FinishedTrial, KafkaOptions } from '../../trial/run/experiment.ts';
-import { runOnce } from '../../trial/run/outcome.ts';
-import { KeptTrace } from '../../trial/run/wiring.ts';
 import type { Scenario } from '../../trial/scenario/scenario.ts';
+import { usualAddress, withKnownAddress } from '../../trial/steps/usual-address.ts';
 
 export interface CalmTrial extends FinishedTrial {
   readonly log: readonly {
@@ -36,27 +37,28 @@ export function calmTrial(given: Scenario, watch: Watch): Promise<CalmTrial> {
     faults: { ...given.faults, script: [], random: undefined, service: undefined },
     phases: { ...given.phases, warmUpMs: 0, chaosMs: 0, calmMs },
   };
-  const plan = generatePlan(scenario, '1', new SimRandom(`${scenario.name}/1`, 'plan/'));
-  const run = async (options: KafkaOptions): Promise<CalmTrial> => {
-    const log: CalmTrial['log'][number][] = [];
-    const write = ({ fact, machine, time: atUs }: TraceEntry): void => {
-      if (fact.is === 'log' && machine && log.length < mostLines)
-        log.push({ atUs, machine, text: fact.message });
-    };
-    const done = await runOnce(scenario, '1', { ...options, trace: { write } });
-    const { trace } = done.trial.options;
-    if (trace instanceof KeptTrace) trace.entries.forEach(write);
-    return { ...done, log };
+  const log: CalmTrial['log'][number][] = [];
+  const write = ({ fact, machine, time: atUs }: TraceEntry): void => {
+    if (fact.is === 'log' && machine && log.length < mostLines)
+      log.push({ atUs, machine, text: fact.message });
   };
-  const options: KafkaOptions = {
-    plan: { ...plan, faults: [] },
+  const plain: KafkaOptions = {
+    plan: { ...planOfSeed(scenario, '1'), faults: [] },
     watch,
     callSites: true,
     brokerChecks: false,
     servers: realServers,
     sourceRoot: portablePath(process.cwd()),
   };
-  return hasProcesses(scenario)
-    ? runWithProcesses(scenario, options, run)
-    : guarded(() => run(options));
+  const own = hasProcesses(scenario) ? withRealProcesses(plain, scenario) : plain;
+  // In real time, a second run may take the place of the first.
+  const keepsTrace = own.engine?.can.replays === false;
+  const start = { scenario, seed: '1', options: { ...own, keepsTrace, trace: { write } } };
+  const run = async (): Promise<CalmTrial> => {
+    const done = await usualAddress(await runOnce(withKnownAddress(start)));
+    const { trace } = done.trial.options;
+    if (trace instanceof KeptTrace) trace.copyTo({ write });
+    return { ...done, log };
+  };
+  return guarded(run, own.engine?.guard());
 }

@@ -17,9 +17,9 @@ import { redactFor } from '../../sweep/credentials.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { inFile, loadScenario } from '../../sweep/scenarios.ts';
 import { isKafka } from '../../sweep/systems.ts';
-import { withStories } from '../../sweep/trial/steps.ts';
 import type { Watch } from '../../sweep/trial/timed-trial.ts';
 import type { TrialResult } from '../../trial/run/result.ts';
+import { verdict } from '../../trial/steps/verdict.ts';
 import { isLog } from '../run/outputs.ts';
 import { type CalmTrial, calmTrial } from './calm-trial.ts';
 import { type Caused, causedBy, type SentInput, sentInputOf } from './caused.ts';
@@ -46,7 +46,7 @@ export async function tryInput(request: TryRequest, watch: Watch): Promise<TryRe
   const input = sentInputOf(done.experiment.services!, load);
   const caused = input ? causedBy(done.experiment.services!, input) : [];
   const services = Object.keys(servicesIn(given)).map((name) => serviceOf(context, name));
-  const { result } = withStories(done);
+  const { result } = verdict(done);
   const reason = whyUnhandled(done, result, services, input, caused);
   const flows = given.expect.filter((one): one is Flow => 'id' in one && 'to' in one);
   const log = done.log.flatMap(({ atUs, machine, text }) => {

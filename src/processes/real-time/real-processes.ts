@@ -58,8 +58,7 @@ export class RealProcesses implements CommandRunner {
   readonly isRealTime = true;
   readonly can = noAbilities;
   readonly whyInexact: string;
-  /** Grows while it waits for a fixed port, as a sign of life. */
-  waits = 0;
+  readonly #onWait: () => void;
   readonly #world: World;
   readonly #ports = new Ports();
   /** The latest one of each machine. */
@@ -74,9 +73,10 @@ export class RealProcesses implements CommandRunner {
   #sharedFiles: SharedFiles | undefined;
   #pacer: Pacer | undefined;
 
-  /** It starts nothing. */
-  constructor(world: World, why: string) {
+  /** It starts nothing. It keeps calling `onWait` while it waits for its turn at a fixed port. */
+  constructor(world: World, why: string, onWait: () => void) {
     this.whyInexact = why;
+    this.#onWait = onWait;
     this.#world = world;
     world.network.kernel.epochMs = Date.now() - setUpMs;
   }
@@ -263,7 +263,7 @@ export class RealProcesses implements CommandRunner {
       );
     if (fixed.length === 0) return;
     await awaitTurn(this.#ports, () => {
-      this.waits++;
+      this.#onWait();
       if (this.#world.failure !== null) throw this.#world.failure;
     });
     for (const address of fixed)

@@ -14,14 +14,6 @@ import { Sandbox } from './sandbox.ts';
 /** By user, and by directory, because not every file system can be part of an overlay. */
 const known = new Map<string, string | null>();
 
-/** Null unless the user has asked for real time. A trial has one clock, so one machine decides. */
-export function whyRealTime({ machines }: HasMachines): string | null {
-  for (const [name, machine] of Object.entries(machines))
-    for (const field of ['realTime', 'realNetwork'] as const)
-      if (machine[field]) return `${name} sets ${field}`;
-  return process.env.ORDEAL_REAL_TIME === '1' ? 'ORDEAL_REAL_TIME is set' : null;
-}
-
 /** Throws InvalidInputError, with the remedy of `doctor`, if the virtual clock is unavailable. */
 export function requireSupervisor({ machines }: HasMachines): void {
   const folders = Object.values(machines).flatMap((one) => (one.command ? cwdOf(one) : []));

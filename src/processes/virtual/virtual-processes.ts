@@ -49,9 +49,8 @@ export class VirtualProcesses implements CommandRunner {
   readonly isRealTime = false;
   readonly can = allAbilities;
   whyInexact: string | null = null;
-  sharesJavaFiles = false;
   toolchain: Toolchain | undefined;
-  wantedStacks: StackRequest | undefined;
+  readonly #wantedStacks: StackRequest | undefined;
   readonly refusedCalls = new Map<string, Set<string>>();
   readonly sparedFiles = new Map<string, string>();
   readonly #hiddenPaths = new HiddenPaths();
@@ -71,7 +70,8 @@ export class VirtualProcesses implements CommandRunner {
   #problem: string | null = null;
 
   /** It starts nothing. */
-  constructor(world: World) {
+  constructor(world: World, wantedStacks?: StackRequest) {
+    this.#wantedStacks = wantedStacks;
     this.#world = world;
     this.#outside = new OutsideCalls(world.network.kernel, (why) => {
       this.whyInexact ??= `the scenario's own code ${why}`;
@@ -88,7 +88,7 @@ export class VirtualProcesses implements CommandRunner {
     await this.#sharedFiles?.start();
     this.#world.pacer = {
       run: async (limit, condition = () => true) => {
-        const endUs = (this.wantedStacks?.atUs ?? Infinity) + deliveredWithinUs;
+        const endUs = (this.#wantedStacks?.atUs ?? Infinity) + deliveredWithinUs;
         const isOver = (): boolean => this.#world.now >= endUs;
         await this.#outside.run(limit, () => this.#problem === null && !isOver() && condition());
         if (isOver()) throw new Inconclusive('the replay has reached the step');
@@ -219,13 +219,9 @@ export class VirtualProcesses implements CommandRunner {
         (result) => (result === false ? 'server.ready did not succeed' : null),
         (error: unknown) => `server.ready threw ${String(error)}`,
       );
-    const sharesFiles = usesHostFiles || (this.#sharedFiles !== undefined && !isImage);
     const snapshots =
-      given.snapshots && !sharesFiles
-        ? new SnapshotLauncher(sandbox, sandboxParts, given.snapshots.newMasks)
-        : undefined;
+      given.snapshots && new SnapshotLauncher(sandbox, sandboxParts, given.snapshots.newMasks);
     if (snapshots) this.#launchers.set(name, snapshots);
-    else if (given.snapshots) this.sharesJavaFiles = true;
     const stepOf = (launch: Launch) => (seed: number) => (snapshots ?? sandbox).start(launch, seed);
     const steps = first.map(stepOf);
     const onProblem = (problem: string): void => {
@@ -265,9 +261,9 @@ export class VirtualProcesses implements CommandRunner {
         given.fileWatcher?.onEnd();
       },
       isFrozen: () =>
-        this.wantedStacks?.machine === name && this.#world.now >= this.wantedStacks.atUs,
+        this.#wantedStacks?.machine === name && this.#world.now >= this.#wantedStacks.atUs,
       readStacks: (link) => {
-        const { onStacks, followsDelivery } = this.wantedStacks!;
+        const { onStacks, followsDelivery } = this.#wantedStacks!;
         onStacks(readStacks(link, sandbox.files, followsDelivery));
       },
       onPreempted: () => {

@@ -9,7 +9,6 @@ import type { RealMachine } from '../declared/command-fields.ts';
 import type { FileRecorder } from '../effects/file-writes.ts';
 import type { ResponseMask } from '../observed/protocol.ts';
 import type { Abilities } from './abilities.ts';
-import type { StackRequest } from './stacks.ts';
 import type { Toolchain } from './toolchain.ts';
 import type { Wiring } from './wiring.ts';
 
@@ -87,12 +86,8 @@ export interface CommandRunner {
   readonly sparedFiles?: ReadonlyMap<string, string>;
   /** The instances that began with snapshots, each with the reason if it went on without them. */
   readonly snapshots?: ReadonlyMap<string, string | undefined>;
-  /** Whether an instance got no snapshots, because other processes can change its files. */
-  readonly sharesJavaFiles?: boolean;
   /** Whether the first start-up of an instance with snapshots is under way. */
   readonly isAtFirstSnapshot?: boolean;
-  /** On the virtual clock, the trial ends at that moment, because reading disturbs the process. */
-  wantedStacks?: StackRequest | undefined;
   /** Throws InvalidInputError if this host cannot run the processes. The first call counts. */
   open(wiring: Wiring): Promise<void>;
   /** In real time, from the first call on, virtual time follows the wall clock. */
@@ -126,6 +121,8 @@ export interface Job extends Pick<OwnMachine, 'mounts' | 'image'> {
 export interface DeniedPath {
   /** It ends with the remedy. */
   readonly message: string;
-  /** `certain`: a write failed, or the process printed the path. `shared`: another service has it. */
+  /**
+   * `certain`: a write failed, or the process printed the path. `shared`: another service has it.
+   */
   readonly need: 'certain' | 'shared' | 'possible';
 }

@@ -12,6 +12,12 @@ export const firstStartsEveryUs = 5_000_000;
 /** The machine boots this long before the JVM's first start, to cover its random start delay. */
 export const bootsAheadUs = 200_000;
 
+/** A snapshot is of no use to a machine whose files another process can change. */
+export const hasOwnFiles = (
+  { hostFiles, image }: OwnMachine,
+  { sharedFiles }: { readonly sharedFiles?: boolean | undefined },
+): boolean => !hostFiles && (!sharedFiles || image !== undefined);
+
 /** Other programs start quickly, and a server or a set-up program seldom starts again. */
 export function canUseSnapshots(machine: OwnMachine): boolean {
   const { command = [], image, env, server, setUp, realTime } = machine;

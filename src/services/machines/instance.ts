@@ -11,7 +11,7 @@ import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/assertions.ts';
 import { noteRefusal } from '../checks/works.ts';
 import type { RunningCommand } from '../commands/runner.ts';
-import { canUseSnapshots } from '../commands/snapshots.ts';
+import { canUseSnapshots, hasOwnFiles } from '../commands/snapshots.ts';
 import { kindsOf } from '../context/dependency.ts';
 import type { OwnMachine } from '../context/machines.ts';
 import type { LivenessProbe } from '../declared/probe-fields.ts';
@@ -265,7 +265,9 @@ export class Instance {
       },
       fileWatcher: this.#files,
       snapshots:
-        trial.scenario.snapshots && canUseSnapshots(this.#settings)
+        trial.scenario.snapshots &&
+        canUseSnapshots(this.#settings) &&
+        hasOwnFiles(this.#settings, trial.scenario)
           ? {
               newMasks: () =>
                 kindsOf(services.context).flatMap((one) => one.responseMask?.() ?? []),

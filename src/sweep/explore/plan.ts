@@ -3,9 +3,8 @@
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { ownMachinesOf } from '../../services/context/machines.ts';
 import type { MixedFault } from '../../services/observed/disturbance.ts';
-import { SimRandom } from '../../sim/random.ts';
 import { faultSchema } from '../../trial/faults/registry.ts';
-import { generatePlan } from '../../trial/generate/plan.ts';
+import { planOfSeed } from '../../trial/generate/plan.ts';
 import type { Plan } from '../../trial/scenario/plan.ts';
 import { type AnyScenario, isKafka } from '../systems.ts';
 
@@ -19,10 +18,9 @@ export function explorationPlan(
     throw new InvalidInputError('machines: explore needs a service: add one, or use ordeal hunt');
   if (scenario.breaks !== undefined)
     throw new InvalidInputError('breaks: explore replaces the faults that cause it: remove it');
-  const random = new SimRandom(`${scenario.name}/${seed}`, 'plan/');
   const { service: _mix, ...rest } = scenario.faults;
   const unmixed = { ...scenario, faults: rest };
-  const { points: _, limp: __, ...plan } = generatePlan(unmixed, seed, random);
+  const { points: _, limp: __, ...plan } = planOfSeed(unmixed, seed);
   // The fault-free trial has the whole length, so that it reaches rare points too.
   const isWhole = faults.length === 0 || plan.activities !== undefined;
   return {

@@ -1,6 +1,6 @@
 /** One sweep: replays the known failures, runs the trials, triages the failures, and reports. */
 
-import { whyRealTime } from '../../processes/virtual/availability.ts';
+import { whyRealTime } from '../../processes/engine.ts';
 import { outcomeOf } from '../../report/outcome.ts';
 import { printableLines } from '../../report/printable.ts';
 import {

@@ -4,6 +4,7 @@ import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Failing, NamedPass } from '../../harness/search/shrink/attempts.ts';
 import { shrink } from '../../harness/search/shrink/shrink.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
+import { withRealStarts } from '../../trial/scenario/snapshots.ts';
 import { servicePasses } from '../../trial/search/rules.ts';
 import {
   breaks,
@@ -137,8 +138,6 @@ export async function shrinkFailure(
     );
   throw new Error('the smallest plan violates a different property');
 }
-
-const withRealStarts = (plan: BasePlan): BasePlan => ({ ...plan, snapshots: false }) as BasePlan;
 
 /** Runs it twice to its end, with the same digest, and once to the violation for its marks. */
 async function proven(

@@ -75,7 +75,7 @@ export function candidateOptions(
   plan: BasePlan,
   { property }: Signature,
   survives: boolean,
-): Pick<AnyOptions, 'until' | 'isConfirmed'> {
+): Pick<AnyOptions, 'until'> {
   // The passes of other systems keep a plan valid.
   if (isKafka(scenario) && !fits(scenario, plan as Plan, survives))
     throw new UsageError('the plan is invalid, or exceeds the fault budget');
@@ -83,5 +83,5 @@ export function candidateOptions(
     .properties as readonly OwnProperty[];
   // A violation whose cause may be detected later does not end the trial.
   const causes = propertyOf(property as PropertyName, custom)?.follows ?? [];
-  return { until: causes.length === 0 ? property : null, isConfirmed: () => true };
+  return { until: causes.length === 0 ? property : null };
 }

@@ -8,8 +8,8 @@ import type { RunRecord } from '../../trial/run/result.ts';
 import type { Signature } from '../../trial/search/shrink/signature.ts';
 import type { Origin } from '../results/result-file.ts';
 import type { AnyOptions, AnyScenarioInput } from '../systems.ts';
-import type { Advice } from './advised-trial.ts';
 import type { Fact, Facts, Failure } from './facts.ts';
+import type { Advice } from './replay.ts';
 
 export interface TrialRequest<F extends Fact = Fact> {
   /** A file, the name of a built-in scenario, or the scenario itself. */

@@ -24,7 +24,6 @@ import { inFile, loadScenario, nameToGive } from '../scenarios.ts';
 import { candidateOptions } from '../shrink/start.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { anyScenario, checkTrial, isKafka, systemOf } from '../systems.ts';
-import { advisedTrial } from './advised-trial.ts';
 import { type Fact, type FinishedTrial, factsOf, failureIn } from './facts.ts';
 import { impliesStrict, injectedRules, shadowRules } from './injected-bugs.ts';
 import {
@@ -33,6 +32,7 @@ import {
   type TrialRequest,
   type TrialResponse,
 } from './request.ts';
+import type { Wanted } from './steps.ts';
 import { timedTrial, type Watch, withoutCredentials } from './timed-trial.ts';
 
 /** Throws a UsageError for an invalid scenario or plan, or a trace that cannot be opened. */
@@ -53,18 +53,24 @@ export async function runRequest<F extends Fact = never>(
     watch,
     ...(request.candidate && { purpose: 'a trial of the shrink' }),
     ...(files?.trace !== undefined && { purpose: 'the replay' }),
-    ...(request.announces && report && { onVerdict: announcer(scenario, report) }),
     coverage,
     ...optionsOf(request, scenario, plan),
     ...shadowRules(scenario, request.shadowBugs, decidingBugs),
     ...(traceEvent !== undefined && { trace: eventSink(scenario, traceEvent, eventLines) }),
+    ...(advice && { callSites: advice.callSites, brokerChecks: false }),
+  };
+  const wanted: Wanted = {
+    locates: request.locates || advice !== undefined,
+    isOfSweep: advice !== undefined,
+    advice,
+    // A shrink confirms only its smallest plan.
+    confirmed: request.candidate ? 'any' : advice?.confirmed,
+    announce: request.announces && report ? announcer(scenario, report) : undefined,
   };
   const trace = files?.trace === undefined ? null : openTrace(files.trace, scenario, seed);
   try {
     const { outcome, replay, ...timed } = await inFile(file, () =>
-      advice
-        ? advisedTrial(scenario, seed, options, advice)
-        : timedTrial(scenario, seed, trace ? { ...options, trace } : options, request.locates),
+      timedTrial(scenario, seed, trace ? { ...options, trace } : options, wanted),
     );
     const record = request.bug ? { ...timed.record, bug: request.bug } : timed.record;
     const trial = { file, scenario, record, outcome, coverage, decidingBugs, eventLines };

@@ -137,7 +137,7 @@ export class ApacheNodes {
       voters: cluster.voters,
       assignor: assignors.split(',')[0]!,
       realNodes,
-      seesWrites: !commands!.isRealTime,
+      seesWrites: commands!.can.seesSystemCalls,
       model,
       wallMs: (node) => world.machine(cluster.topology.machineOf(node)).clock.wallAt(world.now),
       observe: (observation) => nodes.report(world, observation),
@@ -145,7 +145,7 @@ export class ApacheNodes {
     (model.logs.storage as RealStorage).folderOf = (...replica) => watcher.folderOf(...replica);
     realNodes.readers.push((node, line) => this.#read(() => watcher.onOutput(node, line)));
     const poll = (): void => {
-      if (commands!.isRealTime) this.#read(() => watcher.poll());
+      if (!commands!.can.seesSystemCalls) this.#read(() => watcher.poll());
       this.#apache.onProgress(
         `${world.seed} on Apache Kafka: at ${Math.floor(world.now / 1e6)} s of virtual time`,
       );

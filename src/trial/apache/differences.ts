@@ -7,6 +7,7 @@ import type { Micros, NodeId } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import { offsetsTopic } from '../../kafka/metadata/internal-topics.ts';
 import type { Finding, Report } from '../../kafka-suite/checks/contract.ts';
+import type { Abilities } from '../../services/commands/abilities.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import { isBefore } from '../scenario/apache-versions.ts';
 import type { Scene } from './known/finding.ts';
@@ -153,7 +154,7 @@ export function reportOnApache(
   report: Report,
   { impairments, cluster, realNodes, trial }: Omit<Scene, 'model' | 'view' | 'events'>,
   version: string,
-  isRealTime?: boolean,
+  can?: Abilities,
   expected?: string,
 ): Report {
   const firstUs = new Map<string, Micros>();
@@ -176,7 +177,7 @@ export function reportOnApache(
       givenUpUs.set(`${node} ${step.transactionalId} ${step.status}`, trial.world.now);
   });
   return (property, finding) => {
-    if (!isChecked(property, isRealTime, expected)) return;
+    if (!isChecked(property, can, expected)) return;
     const [about, { atUs }] = [finding.about as About, finding];
     const [proof] = finding.evidence;
     const seen = proof.is === 'observation' ? proof.observation : undefined;

@@ -1,5 +1,6 @@
 /** The scenarios, faults and triggers that need the simulation. */
 
+import { type Abilities, allAbilities } from '../../services/commands/abilities.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { hasServices } from '../scenario/service-fields.ts';
 import { lackedFeature } from './features.ts';
@@ -43,9 +44,11 @@ interface PlannedFault {
 }
 
 /** The fault's kind or trigger, if a real node cannot have it. */
-export function simulatedPartOf({ kind, when }: PlannedFault, isRealTime = false): string | null {
-  const name = kind;
-  if (simulatedKinds.has(name) || (isRealTime && virtualKinds.has(name))) return name;
+export function simulatedPartOf(
+  { kind, when }: PlannedFault,
+  can: Abilities = allAbilities,
+): string | null {
+  if (simulatedKinds.has(kind) || (!can.simulatesDevices && virtualKinds.has(kind))) return kind;
   return when && internalEvents.has(when.event) ? when.event : null;
 }
 
@@ -54,7 +57,7 @@ const mostNodes = 9;
 /** Why the scenario cannot run on Apache Kafka; null if it can. */
 export function whySimulatedOnly(
   scenario: Scenario,
-  isRealTime = false,
+  can: Abilities = allAbilities,
   version = '4.4',
 ): string | null {
   const { faults, cluster, topics, requires = [], checks } = scenario;
@@ -63,7 +66,7 @@ export function whySimulatedOnly(
     ...faults.script,
     ...(faults.random?.kinds?.slice(0, 1) ?? []).map((kind) => ({ kind })),
   ];
-  const part = main.map((one) => simulatedPartOf(one, isRealTime)).find(Boolean);
+  const part = main.map((one) => simulatedPartOf(one, can)).find(Boolean);
   const nodes = cluster.brokers + (cluster.spareBrokers ?? 0) + (Number(cluster.controllers) || 0);
   const isCompacted = topics.some(({ configs }) => configs['cleanup.policy']?.includes('compact'));
   const lacked = lackedFeature(scenario, version);
@@ -72,11 +75,14 @@ export function whySimulatedOnly(
       part,
       `it is about ${part}${virtualKinds.has(part ?? '') ? ', which needs the virtual clock' : ''}`,
     ],
-    [scenario.swarm && isRealTime, 'its disk faults and stalled threads need the virtual clock'],
+    [
+      scenario.swarm && !can.simulatesDevices,
+      'its disk faults and stalled threads need the virtual clock',
+    ],
     [scenario.swarm && hasServices(scenario), 'it is a swarm with services'],
     [requires.length > 0 || cluster.spareControllers, 'it is about the internals of the quorum'],
     [
-      isCompacted && scenario.workload.producers > 0 && isRealTime,
+      isCompacted && scenario.workload.producers > 0 && !can.seesSystemCalls,
       'its checks must see each compaction, which needs the virtual clock',
     ],
     [checks.invariants.length > 0, "its invariants read the nodes' own events"],

@@ -1,5 +1,6 @@
 /** The properties that a trial on Apache Kafka cannot check, each with the reason. */
 
+import { type Abilities, allAbilities } from '../../services/commands/abilities.ts';
 import { type PropertyName, properties } from '../checks/registry.ts';
 
 type Reasons = readonly (readonly [why: string, names: readonly PropertyName[]])[];
@@ -124,8 +125,8 @@ const onRequest: ReadonlySet<string> = new Set(ofOwnBroker.flatMap(([, names]) =
  */
 export const isChecked = (
   { name }: { name: string },
-  isRealTime = false,
+  { seesSystemCalls }: Abilities = allAbilities,
   expected?: string,
 ): boolean =>
   (!unchecked.has(name) || (name === expected && onRequest.has(name))) &&
-  !(isRealTime && builtInDiagnostics.has(name));
+  (seesSystemCalls || !builtInDiagnostics.has(name));

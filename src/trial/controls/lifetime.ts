@@ -2,12 +2,10 @@
  * A fault comes shortly before almost any exit, so it may excuse one that needs no fault. This
  * control runs the scenario without faults for as long as the excused process lived.
  *
- * It has a seed of its own, and its length is `chaosMs` times a power of two. So seeds share its
- * result, and no verdict depends on which seed a worker ran first.
+ * Its length is `chaosMs` times a power of two, so that seeds can share its result.
  */
 
 import type { Micros } from '../../base/ids.ts';
-import { projectCache } from '../../base/project-cache.ts';
 import { microsToMs } from '../../base/time.ts';
 import type { BaseViolation } from '../../harness/check/check.ts';
 import { uncommittedCause } from '../../kafka-services/checks/uncommitted.ts';
@@ -15,12 +13,10 @@ import { serviceRuns } from '../../services/checks/properties.ts';
 import { shutdownErrorCause } from '../../services/checks/stops.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
 import type { Tell } from '../../services/findings/findings.ts';
-import { rerun, type TrialStart } from '../once/rerun.ts';
-import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
 import { environmentOf } from '../scenario/environment.ts';
-import type { Scenario } from '../scenario/scenario.ts';
-import { controlOptions, sharedKey, sharedPlan, sharedSeed, withoutOwnChecks } from './control.ts';
 import { guessBehind } from './guesses.ts';
+import { SharedControls, sharedPlan } from './shared.ts';
 
 /** A violation of the control. */
 interface Repeated extends Pick<BaseViolation, 'definition' | 'about'> {
@@ -28,8 +24,7 @@ interface Repeated extends Pick<BaseViolation, 'definition' | 'about'> {
   readonly guess: string | null;
 }
 
-const results = projectCache<readonly Repeated[]>();
-const mostKept = 16;
+const controls = new SharedControls<readonly Repeated[]>(16);
 const dayMs = 86_400_000;
 
 export function controlLengthMs(lifetimeUs: Micros, chaosMs: number): number {
@@ -43,28 +38,29 @@ const isRepetition = ({ property, about }: BaseViolation): boolean =>
   about.cause === shutdownErrorCause ||
   about.cause === uncommittedCause;
 
-async function repeatedIn(
-  trial: TrialStart,
-  done: FinishedTrial,
+function repeatedIn(
+  { start, experiment }: FinishedTrial,
   lifetimeUs: Micros,
 ): Promise<readonly Repeated[] | Error> {
-  const { scenario } = trial;
+  const { scenario } = start;
   const chaosMs = controlLengthMs(lifetimeUs, scenario.phases.chaosMs);
-  const environment = environmentOf(done.experiment.plan);
-  const key = sharedKey(trial, [chaosMs, environment]);
-  if (results.has(key)) return results.get(key)!;
-  const plan = { ...sharedPlan(trial, chaosMs), ...environment };
+  const environment = environmentOf(experiment.plan);
   // To bound its cost, a longer control spreads the inputs of `chaosMs`, down to one a second.
   const share = Math.min(1, scenario.phases.chaosMs / chaosMs);
   const load = scenario.load.map((one) => ({
     ...one,
     perSecond: Math.max(one.perSecond * share, Math.min(1, one.perSecond)),
   }));
-  const control = await rerun(trial, {
-    scenario: { ...withoutOwnChecks(scenario), load },
-    options: { ...controlOptions(trial, plan), shortWait: true },
+  return controls.resultOf(start, {
+    dependsOn: [chaosMs, environment],
+    plan: { ...sharedPlan(start, chaosMs), ...environment },
+    scenario: { load },
+    options: { shortWait: true },
+    read: repetitionsIn,
   });
-  if (control instanceof Error) return control;
+}
+
+function repetitionsIn(control: FinishedTrial): Repeated[] | Error {
   const { stories } = control.experiment.services!.context.findings;
   const repeated = (control.facts.violations ?? []).filter(isRepetition).map((one) => ({
     definition: one.definition,
@@ -73,17 +69,12 @@ async function repeatedIn(
     guess: guessBehind(control, one),
   }));
   if (repeated.length === 0 && control.facts.unfinished) return new Error(control.facts.unfinished);
-  if (results.size === mostKept) results.clear();
-  results.set(key, repeated);
   return repeated;
 }
 
 /** Fails the trial if something that a fault has excused also happens without faults. */
-export async function withLifetimeControl(
-  scenario: Scenario,
-  done: FinishedTrial,
-  run: TrialStart['run'],
-): Promise<FinishedTrial> {
+export async function withLifetimeControl(done: FinishedTrial): Promise<FinishedTrial> {
+  const { scenario } = done.start;
   const { services } = done.experiment;
   const { facts, measured, trial } = done;
   const excused = services?.runs.excused ?? [];
@@ -91,9 +82,8 @@ export async function withLifetimeControl(
     (one) => one.services.length > 0 && !scenario.mayBreak.some((name) => name === one.property),
   );
   if (excused.length === 0 || hasFailed || facts.unfinished) return done;
-  const start = { scenario, seed: sharedSeed, options: trial.options as KafkaOptions, run };
   const lifetimeUs = excused.reduce((most, one) => Math.max(most, one.lifetimeUs), 0);
-  const repeated = await repeatedIn(start, done, lifetimeUs);
+  const repeated = await repeatedIn(done, lifetimeUs);
   if (repeated instanceof Error) {
     const unchecked = facts.unchecked ?? `the run without faults failed: ${repeated.message}`;
     return { ...done, facts: { ...facts, unchecked } };

@@ -2,11 +2,8 @@
  * Tests whether a `read` or `file` end has records from before the trial. Each control runs the
  * scenario without faults, and with at most one input of each load. Only a preload for look-ups
  * stays whole.
- *
- * The controls have a seed of their own, so all seeds share their results.
  */
 
-import { projectCache } from '../../base/project-cache.ts';
 import { decide } from '../../harness/run/execute.ts';
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import { flowAtLeastOnce } from '../../services/checks/properties.ts';
@@ -26,11 +23,9 @@ import {
   whyMayBeOld,
 } from '../../services/flow/old-records.ts';
 import { ReadEnd } from '../../services/machines/real/read-end.ts';
-import { rerun, type TrialStart } from '../once/rerun.ts';
-import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
 import { environmentOf } from '../scenario/environment.ts';
-import type { Scenario } from '../scenario/scenario.ts';
-import { controlOptions, sharedKey, sharedPlan, sharedSeed, withoutOwnChecks } from './control.ts';
+import { SharedControls, sharedPlan, withUsualStarts } from './shared.ts';
 
 const noInput = -1;
 /**
@@ -38,9 +33,8 @@ const noInput = -1;
  * stores nothing for one of their inputs, or they have the same id.
  */
 const sentInputs = [0, 1, 2, 3];
-/** By control, the ids of each such end. */
-const results = projectCache<readonly ControlIds[]>();
-const mostKept = 80;
+/** The result of a control has the ids of each `read` or `file` end. */
+const shared = new SharedControls<readonly ControlIds[]>(80);
 
 const readsOf = ({ experiment }: FinishedTrial): CheckedRead[] =>
   (experiment.services?.flows ?? []).flatMap((one) => ('reads' in one ? one.reads : []));
@@ -58,18 +52,11 @@ function idsIn(run: FinishedTrial, at: number): ControlIds {
   }
 }
 
-async function idsWith(
-  trial: TrialStart,
-  done: FinishedTrial,
-  onlyInput: number,
-): Promise<readonly ControlIds[]> {
-  const { scenario } = trial;
+async function idsWith(done: FinishedTrial, onlyInput: number): Promise<readonly ControlIds[]> {
+  const { start } = done;
+  const { scenario } = start;
   const environment = environmentOf({ ...done.experiment.plan, snapshots: undefined });
-  const key = sharedKey(trial, [onlyInput, environment]);
-  if (results.has(key)) return results.get(key)!;
-  const { activities: _, ...plan } = sharedPlan(trial, 0);
-  const phases = { ...plan.phases!, warmUpMs: 0 };
-  const snapshots = plan.snapshots !== undefined && { snapshots: scenario.snapshots ?? true };
+  const { activities: _, ...plan } = withUsualStarts(sharedPlan(start, 0), scenario);
   const checked = scenario.expect.flatMap(endsOfExpected).map(({ name }) => name);
   // A service may need all the records that a preload gives it for look-ups.
   const onlyInputs = scenario.load.map(({ preload, topic }) =>
@@ -82,27 +69,19 @@ async function idsWith(
       ? one
       : { ...one, count: Math.min(one.count ?? length, length), perSecond: 100 },
   );
-  const control = await rerun(trial, {
-    scenario: { ...withoutOwnChecks(scenario), load, acceptGaps: [oldRecords] },
-    options: {
-      ...controlOptions(trial, { ...plan, ...environment, ...snapshots, phases }),
-      purpose: 'a control for old records',
-      onlyInputs,
-    },
+  const ids = await shared.resultOf(start, {
+    dependsOn: [onlyInput, environment],
+    plan: { ...plan, ...environment, phases: { ...plan.phases!, warmUpMs: 0 } },
+    scenario: { load, acceptGaps: [oldRecords] },
+    options: { purpose: 'a control for old records', onlyInputs },
+    read: (control) => readsOf(done).map((_, at) => idsIn(control, at)),
   });
-  if (control instanceof Error) return readsOf(done).map(() => control.message);
-  const ids = readsOf(done).map((_, at) => idsIn(control, at));
-  if (results.size === mostKept) results.clear();
-  results.set(key, ids);
-  return ids;
+  return ids instanceof Error ? readsOf(done).map(() => ids.message) : ids;
 }
 
 /** Old records can hide a loss, and can look like a duplicate or a wrong output. */
-export async function withOldRecordsControl(
-  scenario: Scenario,
-  done: FinishedTrial,
-  run: TrialStart['run'],
-): Promise<FinishedTrial> {
+export async function withOldRecordsControl(done: FinishedTrial): Promise<FinishedTrial> {
+  const { scenario } = done.start;
   const accepted = scenario.acceptGaps ?? [];
   // A control would change the host's files, so none runs with them.
   const isOnHost = hasHostFiles(scenario);
@@ -112,7 +91,6 @@ export async function withOldRecordsControl(
   if (!reads.some(isOpen)) return done;
   const { verdict } = decide(done).result;
   if (verdict === 'inconclusive') return done;
-  const trial = { scenario, seed: sharedSeed, options: done.trial.options as KafkaOptions, run };
   const { facts, measured } = done;
   for (const [at, read] of reads.entries()) {
     const own = idsIn(done, at);
@@ -130,7 +108,7 @@ export async function withOldRecordsControl(
     const controls: ControlIds[] = [];
     for (const input of isOnHost ? [] : inputs)
       if (oldId(ids, controls) === undefined && undecidedId(ids, controls) !== undefined)
-        controls.push((await idsWith(trial, done, input))[at]!);
+        controls.push((await idsWith(done, input))[at]!);
     const doubt = isOnHost && ids.length > 0 ? keepsOutputs : doubtAbout(ids, controls);
     // Only evidence overturns a failure.
     if (doubt === null || (verdict === 'fail' && oldId(ids, controls) === undefined)) continue;

@@ -1,32 +1,16 @@
-/** Adds the facts that only the control of a trial can give. It runs only if they are needed. */
+/** Compares a trial with the run of the same inputs without faults, if its verdict needs that. */
 
 import { lacksOfServices } from '../../services/checks/works.ts';
-import type { TrialStart } from '../once/rerun.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
-import type { Scenario } from '../scenario/scenario.ts';
 import { controlOf } from './control.ts';
 import { guessBehind, hasGuesses, lagsIn, recursIn } from './guesses.ts';
-import { withLifetimeControl } from './lifetime.ts';
-import { withOldRecordsControl } from './old-records.ts';
 
-/** With `explains`, a failure gets a control even if its verdict does not depend on one. */
-export const compared = async (
-  scenario: Scenario,
+/** With `explains`, a failure gets the control even if its verdict does not depend on it. */
+export async function withSameInputs(
   done: FinishedTrial,
-  run: TrialStart['run'],
   explains = false,
-): Promise<FinishedTrial> => {
-  const same = await withSameInputs(scenario, done, run, explains);
-  if (explains) return same;
-  return withOldRecordsControl(scenario, await withLifetimeControl(scenario, same, run), run);
-};
-
-async function withSameInputs(
-  scenario: Scenario,
-  done: FinishedTrial,
-  run: TrialStart['run'],
-  explains: boolean,
 ): Promise<FinishedTrial> {
+  const { scenario } = done.start;
   const { services } = done.experiment;
   if (services === null || done.measured.needsFault !== undefined) return done;
   const { findings } = services.context;
@@ -37,7 +21,7 @@ async function withSameInputs(
   const { check: recovery } = services.recovery;
   const isOpen = recovery.needsControl || services.handled.some((one) => one.needsControl);
   if (!isOpen && (failures().length === 0 || !(explains || hasGuesses(scenario)))) return done;
-  const control = await controlOf(scenario, done, run);
+  const control = await controlOf(done);
   // A replay from stored responses may have no server for it.
   if (control instanceof Error) {
     const unchecked = `the run without faults failed: ${control.message}`;

@@ -1,6 +1,5 @@
 /** Generates a plan from a seed: the configuration of a swarm, activities, faults, delay points. */
 
-import { hashOfText } from '../../base/digest.ts';
 import { pickOne } from '../../base/pick.ts';
 import type { RandomSource } from '../../host/random.ts';
 import { generateActivities } from '../../kafka-suite/swarm/activities.ts';
@@ -20,13 +19,16 @@ import {
   withTransactions,
 } from '../../kafka-suite/swarm/transactions.ts';
 import { generateWatchedHandOvers } from '../../kafka-suite/swarm/watched-hand-overs.ts';
-import { canUseSnapshots } from '../../services/commands/snapshots.ts';
+import { abilitiesOf } from '../../services/commands/abilities.ts';
+import { SimRandom } from '../../sim/random.ts';
+import type { KafkaOptions } from '../run/experiment.ts';
 import { environmentOf } from '../scenario/environment.ts';
 import { castOf } from '../scenario/machines.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import { hasTimedClients, withSmallInternalTopics } from '../scenario/service-fields.ts';
+import { withSmallInternalTopics } from '../scenario/service-fields.ts';
+import { snapshotsOf } from '../scenario/snapshots.ts';
 import { guaranteesUnder } from '../scenario/survives.ts';
 import { generateApachePlan } from './apache/plan.ts';
 import { faultsOfRound, roundOf, smallOf } from './cover.ts';
@@ -34,21 +36,26 @@ import { generateFaults } from './faults/generate-faults.ts';
 import { withSnapshots, withVoterChanges } from './quorum.ts';
 import { generateServiceFaults } from './service-faults.ts';
 
+type PlanOptions = Pick<KafkaOptions, 'engine' | 'apache'>;
+
+/** The plan that a trial with this seed gets. */
+export const planOfSeed = (scenario: Scenario, seed: string, options?: PlanOptions): Plan =>
+  generatePlan(scenario, seed, new SimRandom(`${scenario.name}/${seed}`, 'plan/'), options);
+
 /**
- * Choices all that the seed decides before the trial begins, from streams of their own. With
- * `apacheVersion`, a swarm gets a plan that this release of Apache Kafka can run.
+ * Generates all that the seed decides before the trial begins, each part from its own random
+ * stream. With `apache`, a swarm gets a plan that this release of Apache Kafka can run.
  */
 export function generatePlan(
   scenario: Scenario,
   seed: string,
   random: RandomSource,
-  isRealTime = false,
-  apacheVersion?: string,
+  { engine, apache }: PlanOptions = {},
 ): Plan {
-  if (scenario.swarm && apacheVersion)
-    return generateApachePlan(scenario, seed, random, apacheVersion);
+  if (scenario.swarm && apache) return generateApachePlan(scenario, seed, random, apache.version);
+  const can = abilitiesOf(engine);
   // In real time, a user would sit through every wait. `breaks` relies on the faults of its seeds.
-  const isBrief = isRealTime || scenario.breaks !== undefined;
+  const isBrief = !can.skipsIdleTime || scenario.breaks !== undefined;
   const round = roundOf(scenario, seed, random.stream('round'), isBrief);
   const sized = 'parts' in round ? scenario : smallOf(scenario);
   const sharing = random.stream('share-groups');
@@ -99,23 +106,13 @@ export function generatePlan(
     phases,
     network,
     ...environmentOf(scenario),
-    ...(!isRealTime && snapshotsOf(generated, seed)),
+    ...snapshotsOf(generated, seed, can),
     workload,
     faults: [...faults.script, ...injections].sort((a, b) => a.atMs - b.atMs),
     ...(activities.length > 0 ? { activities } : {}),
     ...(limp.length > 0 ? { limp } : {}),
     ...(holds ? { points: points() } : {}),
   };
-}
-
-/**
- * One seed in ten starts for real, because restored processes share what a start-up has generated.
- */
-function snapshotsOf(scenario: Scenario, seed: string): Pick<Plan, 'snapshots'> {
-  if (!Object.values(scenario.machines).some(canUseSnapshots)) return {};
-  if (hasTimedClients(scenario)) return { snapshots: false };
-  const digit = /^\d+$/.test(seed) ? Number(seed.at(-1)) : (hashOfText(seed) >>> 0) % 10;
-  return { snapshots: scenario.snapshots ?? digit !== 0 };
 }
 
 const rackAware = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';

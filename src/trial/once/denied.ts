@@ -1,7 +1,7 @@
 /** What a real service needed, and a setting of the scenario would give it. */
 
 import { hasWorked } from '../../services/checks/works.ts';
-import type { Experiment, KafkaOptions } from '../run/experiment.ts';
+import type { Experiment } from '../run/experiment.ts';
 
 /** How TLS and JWT libraries report that their input was issued after the present date. */
 const notYetValid =
@@ -11,10 +11,7 @@ const notYetValid =
  * By service. Programs probe for many files that they do not need, so a path that was merely looked
  * for counts only if the service never worked. Call it when the real processes have ended.
  */
-export function deniedByTrial(
-  { services, commands, scenario }: Experiment,
-  { today }: KafkaOptions,
-): Map<string, string> {
+export function deniedByTrial({ services, commands, scenario }: Experiment): Map<string, string> {
   const denied = new Map<string, string>();
   if (!services || !commands) return denied;
   const byService = Map.groupBy(services.context.processes.all, ({ service }) => service);
@@ -26,12 +23,12 @@ export function deniedByTrial(
       (need === 'shared' && scenario.sharedFiles === undefined) ||
       (need === 'possible' && !own.some(hasWorked));
     if (counts) denied.set(service, `${message}. Its last output: ${output.at(-1) ?? 'none'}`);
-    const isOnDefaultDate = today !== undefined && scenario.startDate === undefined;
+    const isOnDefaultDate = commands.can.simulatesDevices && scenario.startDate === undefined;
     const early = isOnDefaultDate && output.find((line) => notYetValid.test(line));
     if (early)
       denied.set(
         service,
-        `${service} printed "${early}", and its clock starts on 2026-01-01: set startDate: '${today}' in the scenario`,
+        `${service} printed "${early}", and its clock starts on 2026-01-01: set startDate in the scenario to a day on which it is valid, such as tomorrow's date`,
       );
   }
   return denied;

@@ -1,11 +1,12 @@
 /** Warns of a field that had no effect, and of a setting that may explain a failure. */
 
 import type { Facts } from '../../harness/run/verdict.ts';
-import { canUseSnapshots } from '../../services/commands/snapshots.ts';
+import { abilitiesOf } from '../../services/commands/abilities.ts';
 import { type Warning, Warnings } from '../../services/findings/warnings.ts';
 import type { Experiment } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { hasTimedClients } from '../scenario/service-fields.ts';
+import { whyRealStarts } from '../scenario/snapshots.ts';
 
 /** Call it when the trial's real processes have ended. */
 export function settingWarnings(experiment: Experiment, facts: Facts): Warning[] {
@@ -35,16 +36,9 @@ export function settingWarnings(experiment: Experiment, facts: Facts): Warning[]
 
 /** Null unless the user asked for snapshots, and every service started for real. */
 function whySnapshotsAreIdle({ scenario, given, plan, commands }: Experiment): string | null {
-  const isAsked = (given as Scenario | undefined)?.snapshots;
-  if ((isAsked || plan.snapshots) && hasTimedClients(scenario))
-    return 'activities and workload.script need real starts';
-  if (!isAsked) return null;
-  if (commands?.isRealTime) return 'the trial ran in real time';
-  if (!Object.values(scenario.machines).some(canUseSnapshots))
-    return 'no service has a command that begins with java, or an image with a JVM';
-  if (commands?.sharesJavaFiles && !commands.snapshots?.size)
-    return "a service that shares files, or uses the host's, needs real starts";
-  return null;
+  const isAsked =
+    (given as Scenario | undefined)?.snapshots || (plan.snapshots && hasTimedClients(scenario));
+  return isAsked ? whyRealStarts(scenario, abilitiesOf(commands)) : null;
 }
 
 function noteStrictDisks(warnings: Warnings, { world }: Experiment): void {

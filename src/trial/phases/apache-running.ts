@@ -13,6 +13,7 @@ import { sendsFinish } from '../../kafka-suite/checks/liveness/answers.ts';
 import { transactionsFinish } from '../../kafka-suite/checks/transactions/progress.ts';
 import { topicsToCreate } from '../../kafka-suite/config/placement.ts';
 import { closeMembers } from '../../kafka-suite/run/clients.ts';
+import { type Abilities, abilitiesOf } from '../../services/commands/abilities.ts';
 import { ApacheNodes } from '../apache/apache-nodes.ts';
 import { isOfSwarm, simulatedPartOf, whySimulatedOnly } from '../apache/limits.ts';
 import { topicFor } from '../apache/node-command.ts';
@@ -34,19 +35,18 @@ export class ApacheRunning extends KafkaRunning {
   readonly doubted = builtInDiagnostics;
   override readonly faults: FaultRules;
   override readonly isHopeless: () => boolean;
-  readonly #whySkipped: string | null;
+  /** Why the scenario needs the simulation; null if it can run on Apache Kafka. */
+  readonly whySkipped: string | null;
+  readonly #can: Abilities;
   readonly #upgrade: Upgrade | undefined;
 
   constructor(trial: TrialContext<Scenario, Plan>, options: KafkaOptions) {
     super(trial, options);
     const { experiment } = this;
-    this.#whySkipped = whySimulatedOnly(
-      experiment.scenario,
-      options.isRealTime,
-      options.apache!.version,
-    );
+    this.#can = abilitiesOf(options.engine);
+    this.whySkipped = whySimulatedOnly(experiment.scenario, this.#can, options.apache!.version);
     // No node starts, so there is nothing to check.
-    if (this.#whySkipped !== null) this.checks.length = 0;
+    if (this.whySkipped !== null) this.checks.length = 0;
     this.nodes = new ApacheNodes(experiment, options.apache!);
     this.#upgrade = options.apache!.upgrade && new Upgrade(experiment, this.nodes);
     this.isHopeless = () => this.nodes.problem !== null || experiment.services?.isHopeless === true;
@@ -58,8 +58,8 @@ export class ApacheRunning extends KafkaRunning {
     const usual = this.usualFaults;
     this.faults = {
       ...usual,
-      place(fault, machines) {
-        const part = simulatedPartOf({ kind: fault.kind }, options.isRealTime);
+      place: (fault, machines) => {
+        const part = simulatedPartOf({ kind: fault.kind }, this.#can);
         if (
           part === null ||
           !machines.some((one) => experiment.cluster.topology.nodes.includes(one))
@@ -71,7 +71,7 @@ export class ApacheRunning extends KafkaRunning {
   }
 
   #isChecked(property: { readonly name: string }): boolean {
-    return isChecked(property, this.options.isRealTime, this.experiment.scenario.breaks);
+    return isChecked(property, this.#can, this.experiment.scenario.breaks);
   }
 
   knownFindingOf(property: string, finding: BaseFinding): string | undefined {
@@ -81,7 +81,7 @@ export class ApacheRunning extends KafkaRunning {
 
   override async setUp(): Promise<void> {
     const { experiment, nodes } = this;
-    const why = this.#whySkipped;
+    const why = this.whySkipped;
     if (why !== null) throw new Inconclusive(`skipped on Apache Kafka, because ${why}`);
     if (experiment.scenario.apache?.upgrade && !this.#upgrade)
       throw new InvalidInputError('apache.upgrade: it needs two releases, as in --kafka 3.9:4.4');
@@ -128,11 +128,9 @@ export class ApacheRunning extends KafkaRunning {
 
   override summarize(): Summary {
     const summary = super.summarize();
-    if (this.#whySkipped !== null) return { ...summary, extra: {} };
+    if (this.whySkipped !== null) return { ...summary, extra: {} };
     const { plan, scenario } = this.experiment;
-    const planned = plan.faults.flatMap(
-      (one) => simulatedPartOf(one, this.options.isRealTime) ?? [],
-    );
+    const planned = plan.faults.flatMap((one) => simulatedPartOf(one, this.#can) ?? []);
     const generated = (scenario.swarm && scenario.faults.random?.kinds) || [];
     const apacheKafka: ApacheReport = {
       version: this.options.apache!.version,

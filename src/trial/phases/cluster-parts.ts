@@ -25,6 +25,7 @@ import type { ClusterEvent } from '../../kafka-suite/model/seen.ts';
 import { SimStorage } from '../../kafka-suite/model/stored/storage.ts';
 import type { NodesWatch } from '../../kafka-suite/run/nodes.ts';
 import { Nodes } from '../../kafka-suite/run/nodes.ts';
+import { abilitiesOf } from '../../services/commands/abilities.ts';
 import { FaultPoints } from '../../services/faults/engine/fault-points.ts';
 import { Warnings } from '../../services/findings/warnings.ts';
 import type { SimDisk } from '../../sim/disk.ts';
@@ -117,7 +118,7 @@ export function clusterParts(
       storage,
       facts,
       topicDefaults,
-      !(options.apache && options.isRealTime),
+      !options.apache || abilitiesOf(options.engine).seesSystemCalls,
     ),
     impairments: new Impairments(trial, topology),
     faultContext: {

@@ -35,6 +35,7 @@ import { closeMembers, startClients } from '../../kafka-suite/run/clients.ts';
 import { ForeignClients } from '../../kafka-suite/run/foreign-clients.ts';
 import { ShareGroups } from '../../kafka-suite/run/share-groups.ts';
 import { administratorProgram } from '../../kafka-suite/workload/administrator.ts';
+import { abilitiesOf } from '../../services/commands/abilities.ts';
 import { hasPointFaults, namesLines } from '../../services/explore/survey.ts';
 import { chaosEndOf } from '../../services/machines/fault-points.ts';
 import { reportOnApache } from '../apache/differences.ts';
@@ -43,7 +44,6 @@ import { properties } from '../checks/registry.ts';
 import { kafkaFaultRules } from '../faults/rules.ts';
 import type { Experiment, KafkaOptions, Setting } from '../run/experiment.ts';
 import { RealNodeFacts } from '../run/node-facts.ts';
-import { withHostDevices } from '../run/wiring.ts';
 import { checkApplies, checkPlan } from '../scenario/check-plan.ts';
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -59,6 +59,7 @@ import {
 } from '../services/service-phases.ts';
 import { clusterParts } from './cluster-parts.ts';
 import { checksBrokers, checksOf } from './create-checks.ts';
+import { withHostDevices } from './host-devices.ts';
 import { awaitedApis, overhear, subscribeObservers } from './overhear.ts';
 import { summarize } from './summary.ts';
 
@@ -117,7 +118,8 @@ export class KafkaRunning implements Running {
       // A late start has held its machine since the beginning, and must release it.
       isCutOff: ({ kind }) => faultContext.faultPoints.isCutOff && kind !== 'late-start',
     };
-    this.usualFaults = options.isRealTime ? withHostDevices(rules, experiment) : rules;
+    const { simulatesDevices } = abilitiesOf(options.engine);
+    this.usualFaults = simulatesDevices ? rules : withHostDevices(rules, experiment);
     this.faults = this.usualFaults;
     this.promises = promisesOf(experiment.guarantees, experiment.model, properties);
     this.areFaultsOver = chaosEndOf(experiment);
@@ -288,7 +290,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
           report,
           scene,
           options.apache!.version,
-          options.isRealTime,
+          abilitiesOf(options.engine),
           trial.scenario.breaks,
         )
       : report,
@@ -317,7 +319,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
   return Object.assign(setting, {
     observer,
     services,
-    commands: options.commands?.(trial.world) ?? null,
+    commands: options.engine?.createRunner(trial.world, options.wantedStacks) ?? null,
     servers: options.servers,
     findsPoints,
     codeCounts: options.coverage?.countCode(options.sourceRoot),

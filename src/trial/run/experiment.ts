@@ -1,6 +1,6 @@
 /** The parts of one Kafka trial, as its phases and audits see them. */
 
-import type { BaseOutcome, Finished } from '../../harness/run/execute.ts';
+import type { Finished } from '../../harness/run/execute.ts';
 import type { TrialOptions } from '../../harness/run/options.ts';
 import type { FaultContext } from '../../kafka-services/faults/context.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
@@ -8,11 +8,12 @@ import type { Observer } from '../../kafka-services/observe/observer.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import type { ClusterSetting } from '../../kafka-suite/run/setting.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
+import type { ProcessEngine } from '../../services/commands/engine.ts';
 import type { CommandRunner } from '../../services/commands/runner.ts';
+import type { StackRequest } from '../../services/commands/stacks.ts';
 import type { Architecture } from '../../services/commands/toolchain.ts';
 import type { ServerRunner } from '../../services/context/real-server.ts';
 import type { Warnings } from '../../services/findings/warnings.ts';
-import type { World } from '../../sim/world.ts';
 import type { Coverage } from '../coverage/coverage.ts';
 import type { RulesOnTrial } from '../coverage/decisions.ts';
 import type { Plan } from '../scenario/plan.ts';
@@ -37,14 +38,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly callSites?: boolean;
   /** Whether a service's trial checks the brokers too. Default: with `callSites` or a trace. */
   readonly brokerChecks?: boolean;
-  /** Called before a failure is replayed for its story. Null skips the replay. */
-  readonly replayWith?: (result: TrialResult) => Pick<TrialOptions, 'trace'> | null;
-  /** Called once the verdict is final, before the trials that explain it. */
-  readonly onVerdict?: (outcome: BaseOutcome) => void;
-  /** Whether such a failure with snapshots needs no trial with real starts. */
-  readonly isConfirmed?: (result: TrialResult) => boolean;
-  /** The result with its stories, which show the faults that such a trial needs. */
-  readonly withStories?: (done: FinishedTrial) => TrialResult;
+  /** In place of `trace`, the run keeps its trace in memory, because it cannot be replayed. */
+  readonly keepsTrace?: boolean;
   /** For a control: no fault begins from this time on. Until then, the run is the same. */
   readonly noFaultFromUs?: number;
   /** With `noFaultFromUs`: `at-each-effect` ends at that time, so the chaos phase is shorter. */
@@ -53,6 +48,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly syncsFromUs?: number;
   /** For a control: by entry of `load`, the number of the only input to send. Null sends all. */
   readonly onlyInputs?: readonly (number | null)[];
+  /** For a source line: the run reads the stacks of a real process at that moment, and ends. */
+  readonly wantedStacks?: StackRequest;
   /** Runs only the saved plan of a regression, as a trial with a trace does. */
   readonly isExact?: boolean;
   /** Treats `plan` like the plan of a regression file. */
@@ -65,14 +62,10 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly sourceRoot?: string;
   readonly memory?: MemoryGauge;
   /** Required to run a scenario that has a `command`. */
-  readonly commands?: (world: World) => CommandRunner;
-  /** Whether those commands run in real time. */
-  readonly isRealTime?: boolean;
-  /** The `startDate` to propose if a real process needs a later date than the default. */
-  readonly today?: string | undefined;
+  readonly engine?: ProcessEngine;
   /** Required to run a scenario that has a real server in lock-step. */
   readonly servers?: ServerRunner;
-  /** Runs the nodes as processes of Apache Kafka. It requires `commands`. */
+  /** Runs the nodes as processes of Apache Kafka. It requires `engine`. */
   readonly apache?: ApacheKafka;
 }
 
@@ -101,7 +94,18 @@ export interface Experiment extends Setting {
   readonly findsPoints: boolean;
 }
 
+/** All that determines one run. */
+export interface TrialStart {
+  readonly scenario: Scenario;
+  readonly seed: string;
+  readonly options: KafkaOptions;
+  /** Set if Ordeal has added `localhost:9092` to the addresses of the scenario's cluster. */
+  readonly hasUsualAddress?: true;
+}
+
+/** A run that has ended, with the facts that the steps of its trial have added so far. */
 export interface FinishedTrial extends Finished {
+  readonly start: TrialStart;
   readonly experiment: Experiment;
   readonly measured: Finished['measured'] &
     Pick<

@@ -8,7 +8,7 @@ import type { Cast } from '../../kafka-suite/faults/targets/target.ts';
 import { pointProblems } from '../../kafka-suite/swarm/points.ts';
 import { isLoad, unsupportedPair, unsupportedTarget } from '../faults/placement.ts';
 import { type Fault, kindOf } from '../faults/registry.ts';
-import { contentTargets, isOfContent } from '../generate/faults/content.ts';
+import { contentTargets, isOfContent } from './content-targets.ts';
 import { castOf } from './machines.ts';
 import { hasCluster } from './no-cluster.ts';
 import type { Plan } from './plan.ts';

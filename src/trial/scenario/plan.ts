@@ -16,11 +16,12 @@ import { clusterSchema, topicSchema } from '../../kafka-suite/config/scenario.ts
 import { mostTopics } from '../../kafka-suite/config/size.ts';
 import { workloadSchema } from '../../kafka-suite/config/workload.ts';
 import { pointSchema } from '../../kafka-suite/swarm/points.ts';
+import { type Abilities, allAbilities } from '../../services/commands/abilities.ts';
 import { faultSchema } from '../faults/registry.ts';
 import { environmentFields, environmentOf } from './environment.ts';
 import { noWorkload } from './no-cluster.ts';
 import type { Scenario } from './scenario.ts';
-import { hasTimedClients } from './service-fields.ts';
+import { whyRealStarts, withRealStarts } from './snapshots.ts';
 
 /** As many as there are names, for each of as many machines as a cluster may have. */
 const mostPoints = 200;
@@ -47,8 +48,12 @@ export const planSchema = z.strictObject({
 /** The generated faults, workload and configuration of a trial: the content of `plan.json`. */
 export type Plan = z.output<typeof planSchema>;
 
-/** The scenario as the plan has it run. */
-export function configured(scenario: Scenario, plan: Plan): Scenario {
+/** The scenario as the plan has it run. Its `snapshots` is final, also for an edited plan. */
+export function configured(
+  scenario: Scenario,
+  plan: Plan,
+  can: Abilities = allAbilities,
+): Scenario {
   const planned = {
     ...scenario,
     ...environmentOf(plan),
@@ -59,7 +64,7 @@ export function configured(scenario: Scenario, plan: Plan): Scenario {
     workload: plan.workload,
     activities: { script: plan.activities ?? [] },
   };
-  return planned.snapshots && hasTimedClients(planned) ? { ...planned, snapshots: false } : planned;
+  return planned.snapshots && whyRealStarts(planned, can) ? withRealStarts(planned) : planned;
 }
 
 /** The file of a plan for `cluster: false` has no workload. */

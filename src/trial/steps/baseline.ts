@@ -1,53 +1,47 @@
-/** Gives the faults of a seed the list of effects that the scenario has without faults. */
+/** The step that gives the faults of a seed the effects that the scenario has without faults. */
 
-import { projectCache } from '../../base/project-cache.ts';
 import type { Baseline } from '../../services/faults/engine/baseline.ts';
-import { controlOptions, keyOf, withoutOwnChecks } from '../controls/control.ts';
-import { type Change, rerun, type TrialStart } from '../once/rerun.ts';
+import { SharedControls, withUsualStarts } from '../controls/shared.ts';
+import { isCovered } from '../generate/cover.ts';
+import { runOnce } from '../once/once.ts';
+import { changed } from '../once/rerun.ts';
+import type { FinishedTrial, TrialStart } from '../run/experiment.ts';
 import type { Plan } from '../scenario/plan.ts';
+import { withRealStarts } from '../scenario/snapshots.ts';
+import type { Course } from './plan.ts';
+import { usualAddress, withKnownAddress } from './usual-address.ts';
 
-const baselines = projectCache<Baseline>();
-const mostKept = 16;
+const baselines = new SharedControls<Baseline>(16);
 
 /** Seeds 1 and 3 do without it, so that a plain bug is reported at once. */
-export const needsBaseline = ({ faults }: Plan): boolean =>
+const needsBaseline = ({ faults }: Plan): boolean =>
   faults.some((one) => one.kind === 'at-each-effect' && one.once);
 
-/** The baseline has a seed of its own, so it is the same for every seed and every worker. */
-export async function withBaseline(trial: TrialStart, plan: Plan): Promise<Plan> {
-  const { scenario } = trial;
-  const key = keyOf(scenario);
-  if (!baselines.has(key)) {
-    const phases = { ...plan.phases!, chaosMs: scenario.phases.chaosMs };
-    const mode = plan.snapshots !== undefined && { snapshots: scenario.snapshots ?? true };
-    const whole = { ...plan, seed: 'baseline', phases, ...mode };
-    const change: Change = {
-      scenario: withoutOwnChecks(scenario),
-      seed: whole.seed,
-      options: {
-        ...controlOptions(trial, whole),
-        purpose: 'the baseline',
-        findsPoints: true,
-        shortWait: true,
-        strict: true,
-      },
-    };
-    let done = await rerun(trial, change);
-    if (!(done instanceof Error) && done.measured.snapshots && done.facts.violations?.length) {
-      const real = { ...change.options!.plan!, snapshots: false };
-      done = await rerun(trial, { ...change, options: { ...change.options, plan: real } });
-    }
-    // The seed has no verdict yet, and would be another run without its baseline.
-    if (done instanceof Error) throw done;
-    if (baselines.size === mostKept) baselines.clear();
-    baselines.set(key, done.experiment.faultContext.faultPoints.baseline);
-  }
+export async function baseline({ start, generated: plan }: Course): Promise<TrialStart> {
+  const { scenario, options } = start;
+  if (plan === null || options.apache || !isCovered(scenario) || !needsBaseline(plan)) return start;
+  const phases = { ...plan.phases!, chaosMs: scenario.phases.chaosMs };
+  const found = await baselines.resultOf(withKnownAddress(start), {
+    plan: withUsualStarts({ ...plan, seed: 'baseline', phases }, scenario),
+    options: { purpose: 'the baseline', findsPoints: true, shortWait: true, strict: true },
+    read: effectsIn,
+  });
+  // The seed has no verdict yet, and would be another run without its baseline.
+  if (found instanceof Error) throw found;
   const services = Object.keys(scenario.machines);
   const faults = plan.faults.map((one) => {
     const service = services.find((name) => one.target === `every ${name}`);
-    return one.kind === 'at-each-effect'
-      ? { ...one, effects: baselines.get(key)!.effectsOf(service!) }
-      : one;
+    return one.kind === 'at-each-effect' ? { ...one, effects: found.effectsOf(service!) } : one;
   });
-  return { ...plan, faults };
+  return changed(start, { options: { plan: { ...plan, faults } } });
+}
+
+async function effectsIn(first: FinishedTrial): Promise<Baseline> {
+  let done = await usualAddress(first);
+  // A service that fails because of its snapshots may not have reached all its effects.
+  if (done.measured.snapshots && done.facts.violations?.length) {
+    const plan = withRealStarts(done.experiment.plan);
+    done = await runOnce(changed(done.start, { options: { plan } }));
+  }
+  return done.experiment.faultContext.faultPoints.baseline;
 }

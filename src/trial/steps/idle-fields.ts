@@ -1,6 +1,7 @@
 /** Refuses a scenario that asks for something which its trial would not do. */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { abilitiesOf } from '../../services/commands/abilities.ts';
 import { instancesOf } from '../../services/context/machines.ts';
 import type { KafkaOptions } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -8,7 +9,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 /** Throws InvalidInputError. */
 export function checkFieldsInUse(
   scenario: Scenario,
-  { apache, commands, isRealTime }: Pick<KafkaOptions, 'apache' | 'commands' | 'isRealTime'>,
+  { apache, engine }: Pick<KafkaOptions, 'apache' | 'engine'>,
 ): void {
   const refuse = (field: string, why: string, or = ''): never => {
     throw new InvalidInputError(`${field} has no effect, because ${why}: ${or}remove the field`);
@@ -16,9 +17,9 @@ export function checkFieldsInUse(
   const [ofApache] = Object.keys(scenario.apache ?? {});
   if (ofApache && !apache)
     refuse(`apache.${ofApache}`, 'the brokers are simulated', 'run with --kafka, or ');
-  if (scenario.fileSystem === 'ext4' && !commands && instancesOf(scenario).size === 0)
+  if (scenario.fileSystem === 'ext4' && !engine && instancesOf(scenario).size === 0)
     refuse('fileSystem', 'simulated brokers always get posix');
-  if (scenario.hostPath && !commands) refuse('hostPath', 'no machine has a command');
-  if (scenario.startDate !== undefined && isRealTime)
+  if (scenario.hostPath && !engine) refuse('hostPath', 'no machine has a command');
+  if (scenario.startDate !== undefined && !abilitiesOf(engine).simulatesDevices)
     refuse('startDate', "a trial in real time has the host's date");
 }

@@ -1,49 +1,45 @@
 /**
- * Runs the regression of a service. A harmless edit can move a bug's window by milliseconds, so a
- * saved plan that passes proves nothing alone. Its situation is then tried in a few more trials.
+ * The step that tries a regression's situation. A harmless edit can move a bug's window by
+ * milliseconds, so a saved plan that passes proves nothing alone. A few plans near it run too.
  */
 
 import { decide } from '../../harness/run/execute.ts';
-import { planOfScenario } from '../../harness/scenario/regression.ts';
-import { ownMachinesOf } from '../../services/context/machines.ts';
 import { hasPointFaults, surveyOf } from '../../services/explore/survey.ts';
-import { rerun } from '../once/rerun.ts';
-import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
-import { finishTrial } from '../run/outcome.ts';
-import { configured, planSchema } from '../scenario/plan.ts';
-import type { Scenario } from '../scenario/scenario.ts';
+import { runOnce } from '../once/once.ts';
+import { asError, changed } from '../once/rerun.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
+import { configured, type Plan } from '../scenario/plan.ts';
 import { nearbyPlans, plansAtEffects } from '../search/situation.ts';
+import { confirm } from './confirm.ts';
+import { control } from './control.ts';
+import type { Course } from './plan.ts';
+import { usualAddress } from './usual-address.ts';
 
-/** A plan with more faults was not shrunk to one situation. */
-const mostFaults = 3;
-
-/** Returns the trial that stands for the regression. Any other scenario has just one trial. */
-export async function finishRegression(
-  scenario: Scenario,
-  seed: string,
-  options: KafkaOptions,
-): Promise<FinishedTrial> {
-  const done = await triedSituation(scenario, seed, options);
-  const { failedOn } = options;
+/** Returns the run that stands for the regression. For any other trial, that is `exact`. */
+export async function regression(exact: FinishedTrial, course: Course): Promise<FinishedTrial> {
+  const done = course.triesSituation ? await triedSituation(exact, course) : exact;
+  const { failedOn } = course.start.options;
   if (failedOn === undefined || decide(done).result.verdict !== 'pass') return done;
   const unfinished = `the failure from ${failedOn} did not recur on this architecture, where the timing differs. Replay it on ${failedOn}, or search for it here with ordeal run or ordeal explore`;
   return { ...done, facts: { ...done.facts, unfinished } };
 }
 
-async function triedSituation(
-  scenario: Scenario,
-  seed: string,
-  options: KafkaOptions,
+/** A variant takes the steps that come before this one. */
+async function runVariant(
+  { start }: FinishedTrial,
+  plan: Plan,
+  course: Course,
 ): Promise<FinishedTrial> {
-  const saved = options.plan ?? planOfScenario(scenario, planSchema);
-  const { length } = saved?.faults ?? [];
-  const { failedOn, isRegression } = options;
-  const isShrunk = length <= mostFaults && ownMachinesOf(scenario).size > 0;
-  const isSituation = saved?.seed === seed && length > 0 && (isShrunk || failedOn);
-  const isExact = options.isExact || options.trace || (options.plan && !isRegression && !failedOn);
-  if (!isSituation || isExact || scenario.breaks) return finishTrial(scenario, seed, options);
+  const purpose = 'a variant of the regression';
+  let done = await runOnce(
+    changed(start, { options: { purpose, plan, coverage: null, findsPoints: false } }),
+  );
+  done = await usualAddress(done);
+  done = await control(done);
+  return confirm(done, course);
+}
 
-  const exact = await finishTrial(scenario, seed, { ...options, findsPoints: true });
+async function triedSituation(exact: FinishedTrial, course: Course): Promise<FinishedTrial> {
   const { plan, observer } = exact.experiment;
   const { verdict, reason } = decide(exact).result;
   const hasOccurred = ({ measured: { faults } }: FinishedTrial): boolean =>
@@ -59,15 +55,13 @@ async function triedSituation(
 
   const undecided = (unfinished: string): FinishedTrial =>
     ending({ ...exact, facts: { ...exact.facts, unfinished } });
-  const start = { scenario, seed, options, run: finishTrial };
-  const whole = configured(scenario, plan);
+  const whole = configured(exact.start.scenario, plan);
   const nearby = nearbyPlans(plan, whole);
   const survey = surveyOf(exact.experiment, observer.processes);
   // A crash at another effect can show the bug, but it is not the saved situation.
-  const isOnePoint = length === 1 && hasPointFaults(plan);
+  const isOnePoint = plan.faults.length === 1 && hasPointFaults(plan);
   for (const other of [...plansAtEffects(plan, whole, survey), ...nearby]) {
-    const purpose = 'a variant of the regression';
-    const done = await rerun(start, { options: { purpose, plan: other, coverage: null } });
+    const done = await runVariant(exact, other, course).catch(asError);
     if (done instanceof Error) return undecided(`a trial of its situation failed: ${done.message}`);
     trials++;
     const { verdict, faults } = decide(done).result;

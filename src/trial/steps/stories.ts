@@ -16,6 +16,9 @@ export interface Explanation {
   readonly suspicions?: readonly ViolationReport[];
 }
 
+/** Whether it is the violation of a service. */
+export const hasStory = ({ evidence }: ViolationReport): boolean => evidence[0]?.is === 'service';
+
 /** The only way from an explanation into a result. It cannot add or remove a violation. */
 export function explained(
   result: TrialResult,

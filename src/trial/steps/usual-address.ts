@@ -1,6 +1,7 @@
 /**
- * A service on the host's network that never reaches a broker may have `localhost:9092` in its
- * source. Serving that port makes trials take turns, so it needs an attempt without it first.
+ * The step for a service on the host's network that never reaches a broker. It may have
+ * `localhost:9092` in its source. Serving that port makes trials take turns, so the first run does
+ * not.
  */
 
 import { projectCache } from '../../base/project-cache.ts';
@@ -9,8 +10,8 @@ import { endsOfExpected } from '../../kafka-services/results/declare.ts';
 import type { ServiceContext } from '../../services/context/context.ts';
 import type { ServiceProcess } from '../../services/observed/processes.ts';
 import { addressName } from '../../services/observed/router.ts';
-import { rerun, type TrialStart } from '../once/rerun.ts';
-import type { FinishedTrial } from '../run/experiment.ts';
+import { rerun } from '../once/rerun.ts';
+import type { FinishedTrial, TrialStart } from '../run/experiment.ts';
 import { routesOf } from '../scenario/addresses.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -24,19 +25,33 @@ const standIn = {
 /** Whether the services needed it in an earlier trial, by their settings. */
 const needed = projectCache<boolean>();
 
-export async function withUsualAddress(trial: TrialStart): Promise<FinishedTrial> {
-  const { scenario, seed, options, run } = trial;
-  const { machines, addresses = {} } = scenario;
-  const key = JSON.stringify(Object.values(machines).filter(({ command }) => command));
-  const isRouted = routesOf(scenario).some(({ address }) => addressName(address) === usual);
-  if (isRouted || !hasCluster(scenario) || needed.get(key) === false)
-    return run(scenario, seed, options);
-  const served = { addresses: { ...addresses, cluster: [...(addresses.cluster ?? []), usual] } };
-  if (needed.get(key)) return withStandIn(await run({ ...scenario, ...served }, seed, options));
-  const first = await run(scenario, seed, options);
-  const suspect = cutOff(first);
+const keyOf = ({ machines }: Scenario): string =>
+  JSON.stringify(Object.values(machines).filter(({ command }) => command));
+
+const lacksIt = (scenario: Scenario): boolean =>
+  hasCluster(scenario) &&
+  Object.values(scenario.machines).some(({ realNetwork }) => realNetwork) &&
+  !routesOf(scenario).some(({ address }) => addressName(address) === usual);
+
+function served(start: TrialStart): TrialStart {
+  const { addresses = {} } = start.scenario;
+  const cluster = [...(addresses.cluster ?? []), usual];
+  const scenario = { ...start.scenario, addresses: { ...addresses, cluster } };
+  return { ...start, scenario, hasUsualAddress: true };
+}
+
+/** Serves the address from the first run on, if an earlier trial of this worker has needed it. */
+export const withKnownAddress = (start: TrialStart): TrialStart =>
+  lacksIt(start.scenario) && needed.get(keyOf(start.scenario)) ? served(start) : start;
+
+export async function usualAddress(first: FinishedTrial): Promise<FinishedTrial> {
+  const { start } = first;
+  if (start.hasUsualAddress) return withStandIn(first);
+  if (!lacksIt(start.scenario)) return first;
+  const key = keyOf(start.scenario);
+  const suspect = needed.get(key) === false ? undefined : cutOff(first);
   if (suspect === undefined) return first;
-  const second = await rerun(trial, { scenario: served });
+  const second = await rerun(served(start), {});
   if (second instanceof Error) {
     const { facts } = first;
     const reason = `${suspect.service} never reached a broker, and may have ${usual} in its source. But ${second.message.replace('addresses: ', '')}. Its last output: ${suspect.output.at(-1)?.text ?? 'none'}`;

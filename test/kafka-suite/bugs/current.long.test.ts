@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import restarted from '../../../scenarios/restarted-coordinator.ts';
-import { runAnyTrial } from '../../../src/sweep/systems.ts';
+import { runAnyTrial } from '../../../src/sweep/trial/any-trial.ts';
 import { injectedRules } from '../../../src/sweep/trial/injected-bugs.ts';
 
 const resultOf = async (scenario, seed, id) =>

@@ -10,7 +10,7 @@ import leaderCrash from '../../../scenarios/leader-crash.ts';
 import powerLoss from '../../../scenarios/power-loss.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { apacheKafkaIn } from '../../../src/sweep/apache-kafka.ts';
-import { runAnyTrial } from '../../../src/sweep/systems.ts';
+import { runAnyTrial } from '../../../src/sweep/trial/any-trial.ts';
 import { whySimulatedOnly } from '../../../src/trial/apache/limits.ts';
 import { LogTail } from '../../../src/trial/apache/log-tail.ts';
 import { nodeMachine, nodeProperties } from '../../../src/trial/apache/node-command.ts';

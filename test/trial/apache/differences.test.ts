@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { allAbilities } from '../../../src/services/commands/abilities.ts';
 import { differences, reportOnApache } from '../../../src/trial/apache/differences.ts';
 import { isChecked } from '../../../src/trial/apache/unchecked.ts';
 import { properties } from '../../../src/trial/checks/registry.ts';
@@ -119,7 +120,7 @@ it('leaves no guarantee and at most 60 diagnostics unchecked on Apache Kafka', (
 });
 
 it("checks a diagnostic of Ordeal's own broker if the scenario expects its violation", () => {
-  const isCheckedFor = (name, expected) => isChecked({ name }, false, expected);
+  const isCheckedFor = (name, expected) => isChecked({ name }, allAbilities, expected);
   expect(isCheckedFor('responds-at-timeout', 'responds-at-timeout')).toBe(true);
   expect(isCheckedFor('responds-at-timeout', 'lost-write')).toBe(false);
   expect(isCheckedFor('isr-superset', 'isr-superset')).toBe(false);

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { runAnyTrial } from '../../../src/sweep/systems.ts';
+import { runAnyTrial } from '../../../src/sweep/trial/any-trial.ts';
 import { expectedOn } from '../../../src/trial/scenario/apache-versions.ts';
 import type { Scenario } from '../../../src/trial/scenario/scenario.ts';
 

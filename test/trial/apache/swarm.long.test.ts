@@ -4,8 +4,10 @@ import { describe, expect, it } from 'vitest';
 import coordinatorFailover from '../../../scenarios/coordinator-failover.ts';
 import shareSteady from '../../../scenarios/share-steady.ts';
 import swarm from '../../../scenarios/swarm.ts';
+import { allAbilities } from '../../../src/services/commands/abilities.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { checkTrial, runAnyTrial } from '../../../src/sweep/systems.ts';
+import { checkTrial } from '../../../src/sweep/systems.ts';
+import { runAnyTrial } from '../../../src/sweep/trial/any-trial.ts';
 import { simulatedPartOf, whySimulatedOnly } from '../../../src/trial/apache/limits.ts';
 import { topicFor } from '../../../src/trial/apache/node-command.ts';
 import { generatePlan } from '../../../src/trial/generate/plan.ts';
@@ -13,13 +15,15 @@ import { configured } from '../../../src/trial/scenario/plan.ts';
 
 const plansFor = (version) =>
   Array.from({ length: 60 }, (_, seed) =>
-    generatePlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/'), false, version),
+    generatePlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/'), {
+      apache: { version },
+    }),
   );
 
 it.each(['3.9.1', '4.0.0', '4.2.0', '4.4.0'])('generates plans that %s can run', (version) => {
   for (const plan of plansFor(version)) {
     checkTrial(swarm, plan.seed, { plan });
-    expect(whySimulatedOnly(configured(swarm, plan), false, version)).toBeNull();
+    expect(whySimulatedOnly(configured(swarm, plan), allAbilities, version)).toBeNull();
     expect(plan.faults.flatMap((one) => simulatedPartOf(one) ?? [])).toEqual([]);
     expect(plan.cluster.brokers + (Number(plan.cluster.controllers) || 0)).toBeLessThanOrEqual(4);
   }
@@ -53,10 +57,12 @@ describe('a scenario that needs a later release', () => {
   });
 
   it('runs on that release, and during an upgrade to it', () => {
-    expect(whySimulatedOnly(coordinatorFailover, false, '4.0.0')).toBeNull();
+    expect(whySimulatedOnly(coordinatorFailover, allAbilities, '4.0.0')).toBeNull();
     const upgraded = { ...coordinatorFailover, apache: { upgrade: 'finalize' } };
-    expect(whySimulatedOnly(upgraded, false, '3.9.1')).toBeNull();
-    expect(whySimulatedOnly(shareSteady, false, '4.1.2')).toContain('share groups (KIP-932)');
+    expect(whySimulatedOnly(upgraded, allAbilities, '3.9.1')).toBeNull();
+    expect(whySimulatedOnly(shareSteady, allAbilities, '4.1.2')).toContain(
+      'share groups (KIP-932)',
+    );
   });
 });
 

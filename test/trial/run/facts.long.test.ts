@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { decide } from '../../../src/harness/run/execute.ts';
 import { flow, scenario, trial } from '../../../src/index.ts';
 import { notCheckedLines } from '../../../src/report/checked-note.ts';
-import { finishTrial } from '../../../src/trial/run/outcome.ts';
+import { runOnce } from '../../../src/trial/once/once.ts';
 import { base, billing, id, paid, run, topics } from '../../kafka-services/kit.ts';
 
 const drops = (options?) =>
@@ -20,7 +20,11 @@ describe('on a slow host', () => {
   ])('%s', async (_, program, verdict) => {
     const mayBreak = ['service-makes-progress'];
     const machines = { billing: { program, catchUpWithinMs: 2_000, mayBreak } };
-    const done = await finishTrial(scenario({ ...base, machines, expect: paid() }), '1', {});
+    const done = await runOnce({
+      scenario: scenario({ ...base, machines, expect: paid() }),
+      seed: '1',
+      options: {},
+    });
     expect(decide(done).result.verdict).toBe('fail');
     const facts = { ...done.facts, strain: { level: 'busy', reason: 'late' } };
     expect(decide({ ...done, facts }).result.verdict).toBe(verdict);
@@ -35,7 +39,11 @@ describe('a service that lacks a server', () => {
     };
     const given = { ...base, topics: topics('orders', 'checked', 'payments'), machines };
     const expected = [flow({ from: 'orders', to: 'payments', id })];
-    const done = await finishTrial(scenario({ ...given, expect: expected }), '1', {});
+    const done = await runOnce({
+      scenario: scenario({ ...given, expect: expected }),
+      seed: '1',
+      options: {},
+    });
     const lacks = new Map([[lacking, 'it never reached cache:6379']]);
     return decide({ ...done, facts: { ...done.facts, lacks } }).result.verdict;
   }

@@ -4,7 +4,7 @@ import type { Micros } from '../../../base/ids.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import { Inconclusive } from '../../../harness/system.ts';
 import { isUnconnected, unconnectedHint } from '../../commands/advice.ts';
-import { bootsAheadUs, canUseSnapshots, firstStartsEveryUs } from '../../commands/snapshots.ts';
+import { bootsAheadUs, firstStartsEveryUs } from '../../commands/snapshots.ts';
 import type { ServiceContext } from '../../context/context.ts';
 import type { ServiceProcess } from '../../observed/processes.ts';
 import { pollWhile } from '../poll.ts';
@@ -25,10 +25,8 @@ export const isAnyStarting = ({ processes, machines }: ServiceContext): boolean 
 
 /** Waits until the machines of services can start, if one of them starts from a snapshot. */
 export async function awaitSnapshotTime(trial: ServiceTrial): Promise<Micros> {
-  const { scenario, commands, world } = trial;
-  const { snapshots, sharedFiles, machines } = scenario;
-  const applies = snapshots && !sharedFiles && Object.values(machines).some(canUseSnapshots);
-  if (!applies || commands?.isRealTime !== false) return 0;
+  const { scenario, world } = trial;
+  if (!scenario.snapshots || scenario.sharedFiles) return 0;
   const waitUs = firstStartsEveryUs - ((world.now + bootsAheadUs) % firstStartsEveryUs);
   await trial.runUntil(world.now + waitUs);
   return waitUs;

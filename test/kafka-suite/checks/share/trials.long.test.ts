@@ -5,6 +5,7 @@ import lateInitialization from '../../../../scenarios/apache/late-share-initiali
 import chaos from '../../../../scenarios/share-chaos.ts';
 import { scenario } from '../../../../src/index.ts';
 import * as properties from '../../../../src/kafka-suite/checks/share/properties.ts';
+import { allAbilities } from '../../../../src/services/commands/abilities.ts';
 import { runTrial } from '../../../../src/sweep/trial/steps.ts';
 import { whySimulatedOnly } from '../../../../src/trial/apache/limits.ts';
 import { smaller } from '../../../../src/trial/search/shrink/smaller.ts';
@@ -37,9 +38,11 @@ describe('trials with share groups', () => {
   });
 
   it('are skipped on Apache Kafka before 4.2, and before 4.3 if a group has its own limits', () => {
-    expect(whySimulatedOnly(abortedWindow, false, '4.1.2')).toMatch(/share groups.*from 4.2 on/);
-    expect(whySimulatedOnly(abortedWindow, false, '4.2.0')).toMatch(/KIP-1240/);
-    expect(whySimulatedOnly(abortedWindow, false, '4.3.0')).toBeNull();
+    expect(whySimulatedOnly(abortedWindow, allAbilities, '4.1.2')).toMatch(
+      /share groups.*from 4.2 on/,
+    );
+    expect(whySimulatedOnly(abortedWindow, allAbilities, '4.2.0')).toMatch(/KIP-1240/);
+    expect(whySimulatedOnly(abortedWindow, allAbilities, '4.3.0')).toBeNull();
   });
 
   it.each([abortedWindow, deletedGap, lateInitialization])(

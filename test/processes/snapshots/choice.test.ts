@@ -1,11 +1,13 @@
 import { expect, it } from 'vitest';
 import { withQuickCompiler } from '../../../src/processes/virtual/jvm-options.ts';
-import { SimRandom } from '../../../src/sim/random.ts';
+import { allAbilities, noAbilities } from '../../../src/services/commands/abilities.ts';
 import { explorationPlan } from '../../../src/sweep/explore/plan.ts';
 import { anyScenario } from '../../../src/sweep/systems.ts';
-import { hasCauseOf } from '../../../src/sweep/trial/advised-trial.ts';
-import { generatePlan } from '../../../src/trial/generate/plan.ts';
+import { planOfSeed } from '../../../src/trial/generate/plan.ts';
+import { configured } from '../../../src/trial/scenario/plan.ts';
+import { whyRealStarts } from '../../../src/trial/scenario/snapshots.ts';
 import { signatureOf } from '../../../src/trial/search/shrink/signature.ts';
+import { isConfirmed } from '../../../src/trial/steps/confirm.ts';
 
 const scenarioWith = (fields) =>
   anyScenario({
@@ -16,8 +18,7 @@ const scenarioWith = (fields) =>
     ...fields,
   });
 
-const usesSnapshots = (fields, seed = '1') =>
-  generatePlan(scenarioWith(fields), seed, new SimRandom(seed, 'plan/')).snapshots;
+const usesSnapshots = (fields, seed = '1') => planOfSeed(scenarioWith(fields), seed).snapshots;
 
 it('plans real starts for one seed in ten, unless the scenario decides', () => {
   const modes = (fields) => ['1', '9', '10', '20'].map((seed) => usesSnapshots(fields, seed));
@@ -26,11 +27,22 @@ it('plans real starts for one seed in ten, unless the scenario decides', () => {
   expect(modes({ snapshots: false })).toEqual([false, false, false, false]);
 });
 
+const script = [{ by: 'p1', topic: 'orders', key: 1, atMs: 5 }];
+const deletion = { kind: 'delete-topic', by: 'a1', topic: 'orders', atMs: 5 };
+const onHost = { app: { command: ['java', 'App'], hostFiles: true } };
+
 it.each([
-  { activities: { script: [{ kind: 'delete-topic', by: 'a1', topic: 'orders', atMs: 5 }] } },
-  { workload: { producers: 1, script: [{ by: 'p1', topic: 'orders', key: 1, atMs: 5 }] } },
-])('plans real starts if built-in clients act at set times: %j', (fields) => {
-  expect(usesSnapshots({ ...fields, snapshots: true })).toBe(false);
+  ['activities and workload.script', { activities: { script: [deletion] } }, allAbilities],
+  ['activities and workload.script', { workload: { producers: 1, script } }, allAbilities],
+  ['ran in real time', {}, noAbilities],
+  ['a service that shares files', { sharedFiles: true }, allAbilities],
+  ["or uses the host's", { machines: onHost }, allAbilities],
+])('starts for real, even with an edited plan: %s (%#)', (why, fields, can) => {
+  const given = scenarioWith({ ...fields, snapshots: true });
+  const plan = planOfSeed(given, '1', { engine: { can } });
+  expect(plan.snapshots).toBe(false);
+  expect(configured(given, { ...plan, snapshots: true }, can).snapshots).toBe(false);
+  expect(whyRealStarts(given, can)).toContain(why);
 });
 
 it('explores with real starts, unless the scenario asks for snapshots', () => {
@@ -46,7 +58,7 @@ it('skips the confirmation only if the same service and cause are already confir
   });
   const confirmed = [signatureOf(loss('app', 'committed-early'))];
   const losses = [loss('app', 'committed-early'), loss('app', 'skipped'), loss('other', 'skipped')];
-  expect(losses.map((one) => hasCauseOf(one, confirmed))).toEqual([true, false, false]);
+  expect(losses.map((one) => isConfirmed(one, confirmed))).toEqual([true, false, false]);
 });
 
 it.each([

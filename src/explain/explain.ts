@@ -1,0 +1,51 @@
+/** The last step of a trial. It tests the stories with controls, and cannot change the verdict. */
+
+import { withSameInputs } from '../trial/controls/same-inputs.ts';
+import type { FinishedTrial } from '../trial/run/experiment.ts';
+import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
+import { failureOf } from '../trial/search/shrink/signature.ts';
+import { explained, failed, hasStory } from '../trial/steps/stories.ts';
+import { controlsOf } from './controls.ts';
+import { testedByControls } from './fault-control.ts';
+import { faultsIn } from './needed-fault.ts';
+import { processLines } from './process-lines.ts';
+import { withSettings } from './settings/settings.ts';
+
+/** `all` tests the stories, and also whether the failure needs any fault. */
+export type Tests = 'none' | 'stories' | 'all';
+
+export async function explain(
+  done: FinishedTrial,
+  result: TrialResult,
+  tests: Tests,
+): Promise<TrialResult> {
+  if (tests === 'none') return result;
+  const { needsFault } = (tests === 'all' ? await withSameInputs(done, true) : done).measured;
+  const tested = await withTestedStories(done, result).catch((error: Error) =>
+    explained(result, failed(done.start.scenario.name, 'a control', error)),
+  );
+  return { ...tested, ...(needsFault !== undefined && { needsFault }) };
+}
+
+/** It also adds the source lines of real processes and of settings. */
+async function withTestedStories(done: FinishedTrial, result: TrialResult): Promise<TrialResult> {
+  const { context } = done.experiment.services ?? {};
+  if (context === undefined) return result;
+  const { scenario, options } = done.start;
+  const accounts: (ViolationReport | undefined)[] = [];
+  // A search on Apache Kafka would take minutes. `limp` is a fault that no control cuts off.
+  const searches =
+    !options.apache && !done.experiment.plan.limp && done.measured.needsFault !== false;
+  const all = faultsIn(result.faults, context.disturbances(0, context.now()));
+  const shown = failureOf(result, scenario.mayBreak);
+  for (const one of result.violations) {
+    const controls = controlsOf(done, one);
+    const subject = { scene: context, controls, faults: searches && one === shown ? all : [] };
+    accounts.push(hasStory(one) ? await testedByControls(one, subject) : undefined);
+  }
+  const proven = explained(result, { accounts });
+  const located = explained(proven, await processLines(done, proven));
+  return explained(located, {
+    accounts: located.violations.map((one) => (hasStory(one) ? withSettings(one, context) : one)),
+  });
+}

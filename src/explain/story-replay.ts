@@ -1,0 +1,86 @@
+/** Replays a failure with instrumented code and the brokers' own checks. */
+
+import { differingResponse } from '../services/context/recording.ts';
+import type { TraceSink } from '../sim/trace.ts';
+import { runOnce } from '../trial/once/once.ts';
+import { changed } from '../trial/once/rerun.ts';
+import { checksBrokers } from '../trial/phases/create-checks.ts';
+import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
+import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
+import { isOfFlow } from '../trial/search/shrink/signature.ts';
+import { control } from '../trial/steps/control.ts';
+import { explained, failed, hasStory } from '../trial/steps/stories.ts';
+import { responsesOf, verdict } from '../trial/steps/verdict.ts';
+
+/** `replay` if a replay would add something to the result. Otherwise, the tests that it needs. */
+export function needsReplay(
+  { start: { scenario, options }, experiment }: FinishedTrial,
+  { violations }: TrialResult,
+): 'replay' | 'stories' | 'none' {
+  // A replay on Apache Kafka would check no broker.
+  if (options.apache) return 'stories';
+  if (violations.length > 0 && !checksBrokers(scenario, options)) return 'replay';
+  const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
+  if (hasCode && violations.some(hasStory) && !experiment.findsPoints)
+    return options.callSites ? 'stories' : 'replay';
+  return experiment.commands ? 'stories' : 'none';
+}
+
+/**
+ * Returns `result` with the stories and suspicions of the replay, and the replay's digest. The
+ * digest is null if the replay threw or had other violations. It never rejects.
+ */
+export async function replayed(
+  done: FinishedTrial,
+  result: TrialResult,
+  trace: TraceSink | null,
+): Promise<{ result: TrialResult; digest: string | null }> {
+  let second: TrialResult;
+  try {
+    const start = changed(done.start, { options: { ...replayOptions(done), trace } });
+    second = verdict(await control(await runOnce(start))).result;
+  } catch (error) {
+    const warned = explained(result, failed(done.start.scenario.name, 'the replay', error));
+    return { result: warned, digest: null };
+  }
+  // A callback that keeps state, or a service that sends its stacks, can make it another run.
+  if (factsOf(second) !== factsOf(result)) return { result, digest: null };
+  const stories = second.violations.filter(hasStory);
+  const known = foundIn(result).map(({ property }) => property);
+  const located = explained(result, {
+    suspicions: foundIn(second).filter(({ property }) => !known.includes(property)),
+    accounts: result.violations.map((one) => (hasStory(one) ? stories.shift() : undefined)),
+    warnings: second.warnings?.filter(({ detail }) => detail === differingResponse) ?? [],
+  });
+  return { result: located, digest: second.digest };
+}
+
+function replayOptions(done: FinishedTrial): KafkaOptions {
+  const { servers } = done.start.options;
+  const recorded = responsesOf(done);
+  return {
+    purpose: 'the replay for its story',
+    coverage: null,
+    recordDigests: false,
+    plan: done.trial.plan,
+    callSites: true,
+    brokerChecks: true,
+    // The server runs again only if it has run, to show whether its responses repeat.
+    ...(servers &&
+      recorded && { servers: { ...servers, recorded, compares: servers.recorded === undefined } }),
+  };
+}
+
+const foundIn = ({ violations, suspicions = [] }: TrialResult): ViolationReport[] => [
+  ...violations,
+  ...suspicions,
+];
+
+const factsOf = ({ violations }: TrialResult): string =>
+  JSON.stringify(
+    violations
+      .filter(hasStory)
+      .map(({ property, at, about }) =>
+        isOfFlow({ property }) ? [property, about.flow, about.count] : [property, at, about.cause],
+      ),
+  );

@@ -1,0 +1,29 @@
+/** The one place that chooses between the virtual clock and real time. */
+
+import type { ProcessEngine } from '../services/commands/engine.ts';
+import type { HasMachines } from '../services/context/machines.ts';
+import { requireIsolation } from './network/availability.ts';
+import { RealTimeEngine } from './real-time/engine.ts';
+import { requireSupervisor } from './virtual/availability.ts';
+import { VirtualEngine } from './virtual/engine.ts';
+
+/** Null unless the user has asked for real time. A trial has one clock, so one machine decides. */
+export function whyRealTime({ machines }: HasMachines): string | null {
+  for (const [name, machine] of Object.entries(machines))
+    for (const field of ['realTime', 'realNetwork'] as const)
+      if (machine[field]) return `${name} sets ${field}`;
+  return process.env.ORDEAL_REAL_TIME === '1' ? 'ORDEAL_REAL_TIME is set' : null;
+}
+
+/** Throws InvalidInputError if the scenario needs the virtual clock, and this host has none. */
+export function engineFor(scenario: HasMachines): ProcessEngine {
+  const why = whyRealTime(scenario);
+  return why === null ? new VirtualEngine(scenario) : new RealTimeEngine(why);
+}
+
+/** Throws InvalidInputError if this host cannot run a process with the default settings. */
+export async function requireEngine(): Promise<void> {
+  const none = { machines: {} };
+  if (whyRealTime(none) === null) requireSupervisor(none);
+  else await requireIsolation();
+}

@@ -1,0 +1,25 @@
+/** Real processes in real time, where the scenario asks for it. */
+
+import { noAbilities } from '../../services/commands/abilities.ts';
+import type { ProcessEngine, TrialGuard } from '../../services/commands/engine.ts';
+import type { World } from '../../sim/world.ts';
+import { RealProcesses } from './real-processes.ts';
+
+export class RealTimeEngine implements ProcessEngine {
+  readonly can = noAbilities;
+  readonly whyInexact: string;
+  waits = 0;
+
+  constructor(why: string) {
+    this.whyInexact = why;
+  }
+
+  /** No seed replays anyway, so the scenario's own functions may use the real clock. */
+  guard(): TrialGuard {
+    return { remove() {} };
+  }
+
+  createRunner(world: World): RealProcesses {
+    return new RealProcesses(world, this.whyInexact, () => this.waits++);
+  }
+}

@@ -1,0 +1,69 @@
+/** Runs the trial of any system on this host. */
+
+import { execute } from '../../harness/run/execute.ts';
+import { Trial } from '../../harness/run/trial.ts';
+import { withImages } from '../../processes/images/with-images.ts';
+import { realServers } from '../../processes/lock-step/servers.ts';
+import type { KafkaOptions, TrialStart } from '../../trial/run/experiment.ts';
+import { expectedOn } from '../../trial/scenario/apache-versions.ts';
+import { hasCluster } from '../../trial/scenario/no-cluster.ts';
+import type { Scenario } from '../../trial/scenario/scenario.ts';
+import { UsageError } from '../exit.ts';
+import { withRealProcesses } from '../processes.ts';
+import {
+  type AnyOptions,
+  type AnyOutcome,
+  type AnyScenario,
+  hasProcesses,
+  isKafka,
+} from '../systems.ts';
+import { guarded, guardSimulation } from './guard.ts';
+import type { Located } from './replay.ts';
+import { runSteps, type Wanted } from './steps.ts';
+
+/** Checks the host, and runs the steps of a trial under its guard. */
+export async function runAnyTrial(
+  given: AnyScenario,
+  seed: string,
+  options: AnyOptions,
+  wanted: Wanted = {},
+): Promise<AnyOutcome & Located> {
+  if (options.rules !== undefined && !(isKafka(given) && hasCluster(given)))
+    throw new UsageError('--bug: it applies to Kafka only');
+  if (options.apache !== undefined && !(isKafka(given) && hasCluster(given)))
+    throw new UsageError(`--kafka: ${given.name} has no Kafka cluster: remove the option`);
+  if (!isKafka(given))
+    return guarded(
+      () => execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>,
+    );
+  const start = startOf(given, seed, options as KafkaOptions);
+  const guard = start.options.engine?.guard() ?? guardSimulation();
+  const announce: Wanted['announce'] = (outcome) => guard.error ?? wanted.announce?.(outcome);
+  return guarded(() => runSteps(start, { ...wanted, announce }), guard);
+}
+
+/** Completes the scenario and the options with what this host and the release of Kafka decide. */
+function startOf(given: Scenario, seed: string, asked: KafkaOptions): TrialStart {
+  const breaks = asked.apache && expectedOn(asked.apache.version, given.breaksOnApache);
+  // An upgrade stops brokers in every seed, which the plan must allow for.
+  const apache = asked.apache?.upgrade && {
+    ...given.apache,
+    upgrade: given.apache?.upgrade ?? 'finalize',
+  };
+  const scenario =
+    breaks || apache
+      ? ({ ...withImages(given), ...(breaks && { breaks }), ...(apache && { apache }) } as Scenario)
+      : withImages(given);
+  const options: KafkaOptions = {
+    servers: realServers,
+    ...asked,
+    strict: asked.strict === true || process.env.ORDEAL_STRICT === '1',
+    // The wrong steps that lead to an expected bug of Kafka stay suspicions.
+    ...(breaks && { guaranteesOnly: true }),
+  };
+  return {
+    scenario,
+    seed,
+    options: hasProcesses(given, asked) ? withRealProcesses(options, given) : options,
+  };
+}

@@ -1,0 +1,110 @@
+/**
+ * The step that replays a failure with instrumented code and the brokers' own checks. That gives
+ * its stories their source lines, and its page a trace.
+ */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Tests } from '../../explain/explain.ts';
+import { needsReplay, replayed } from '../../explain/story-replay.ts';
+import { traceVersion } from '../../harness/trace/record.ts';
+import { KeptTrace } from '../../trial/once/kept-trace.ts';
+import type { FinishedTrial } from '../../trial/run/experiment.ts';
+import type { TrialResult } from '../../trial/run/result.ts';
+import { breaks, failureOf, type Signature } from '../../trial/search/shrink/signature.ts';
+import type { Course } from '../../trial/steps/plan.ts';
+import { redactFor } from '../credentials.ts';
+import { makeFolder } from '../files/make-folder.ts';
+import { pageTraceName } from '../results/output.ts';
+import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
+
+/** What a sweep knows about the scenario's earlier failures. */
+export interface Advice {
+  /** The failures of the scenario that have been replayed. */
+  readonly known: readonly Signature[];
+  /** The failures with snapshots that need no further trial with real starts. */
+  readonly confirmed?: readonly Signature[];
+  /** Records source lines in the first run, so that a known failure needs no replay. */
+  readonly callSites: boolean;
+  /** The trial's folder, if the replay of a new failure is to leave a trace for its page. */
+  readonly traceIn: string | null;
+}
+
+export interface Located {
+  /** Set for a sweep if the result has source lines. `trace` is the path of the page's trace. */
+  readonly replay?: { readonly trace: string | null };
+}
+
+interface Replayed extends Located {
+  readonly result: TrialResult;
+  /** Which further runs the explanation is worth. */
+  readonly tests: Tests;
+}
+
+export async function replay(
+  done: FinishedTrial,
+  result: TrialResult,
+  { recordsAll }: Course,
+  advice?: Advice,
+): Promise<Replayed> {
+  const isKnown = advice !== undefined && isAmong(advice, result, done);
+  const folder = isKnown || result.verdict !== 'fail' ? null : (advice?.traceIn ?? null);
+  if (result.realTime) return { result, tests: 'none', ...keptTraceIn(folder, done, result) };
+  const need = needsReplay(done, result);
+  if (need !== 'replay')
+    return { result, tests: need, ...(recordsAll && { replay: { trace: null } }) };
+  if (isKnown && advice.callSites) return { result, tests: 'none' };
+
+  const trace = openPageTrace(folder, done);
+  const second = await replayed(done, result, trace);
+  const isExact = second.digest === result.digest;
+  const path = trace?.finish(isExact) ?? null;
+  return {
+    result: second.result,
+    // A known failure is not shown again, so its story is not worth further runs.
+    tests: second.digest === null || isKnown ? 'none' : 'all',
+    ...(advice && isExact && { replay: { trace: path } }),
+  };
+}
+
+function isAmong({ known, callSites }: Advice, result: TrialResult, done: FinishedTrial): boolean {
+  const failure = failureOf(result, done.start.scenario.mayBreak);
+  return failure !== null && known.some((one) => breaks({ violations: [failure] }, one, callSites));
+}
+
+/** A trial in real time cannot be replayed, so its page gets the trace that it has kept. */
+function keptTraceIn(folder: string | null, done: FinishedTrial, result: TrialResult): Located {
+  const { trace: kept } = done.trial.options;
+  if (!(kept instanceof KeptTrace) || result.violations.length === 0) return {};
+  const trace = openPageTrace(folder, done);
+  if (trace === null) return {};
+  kept.copyTo(trace);
+  return { replay: { trace: trace.finish(true) } };
+}
+
+interface PageTrace extends Pick<TraceFile, 'write'> {
+  /** Closes the file and returns its path. Removes it and returns null if it is of no use. */
+  finish(isWanted: boolean): string | null;
+}
+
+function openPageTrace(folder: string | null, { start }: FinishedTrial): PageTrace | null {
+  if (folder === null) return null;
+  const { scenario, seed } = start;
+  const path = join(folder, pageTraceName);
+  const header = { is: 'trace', version: traceVersion, scenario: scenario.name, seed } as const;
+  try {
+    makeFolder(folder);
+    const file = openTraceFile(path, header, redactFor(scenario));
+    return {
+      write: file.write,
+      finish(isWanted) {
+        if (file.close() === null && isWanted) return path;
+        rmSync(path, { force: true });
+        return null;
+      },
+    };
+  } catch {
+    // The verdict must not be lost. Writing the page reports the problem.
+    return null;
+  }
+}

@@ -1,0 +1,13 @@
+/** The step that adds the facts which only a run without faults can give. */
+
+import { withLifetimeControl } from '../controls/lifetime.ts';
+import { withOldRecordsControl } from '../controls/old-records.ts';
+import { withSameInputs } from '../controls/same-inputs.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
+
+/** Each control runs only if the verdict depends on it. */
+export async function control(first: FinishedTrial): Promise<FinishedTrial> {
+  let done = await withSameInputs(first);
+  done = await withLifetimeControl(done);
+  return withOldRecordsControl(done);
+}

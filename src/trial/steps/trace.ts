@@ -1,0 +1,24 @@
+/** The step that writes a trace which had to wait. A trace must show only the reported run. */
+
+import { KeptTrace } from '../once/kept-trace.ts';
+import { runOnce } from '../once/once.ts';
+import { changed } from '../once/rerun.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
+import { control } from './control.ts';
+import type { Course } from './plan.ts';
+
+export async function trace(
+  done: FinishedTrial,
+  { start, lateTrace }: Pick<Course, 'start' | 'lateTrace'>,
+): Promise<FinishedTrial> {
+  if (lateTrace === null) return done;
+  const { trace: kept } = done.trial.options;
+  if (kept instanceof KeptTrace) {
+    kept.copyTo(lateTrace);
+    return done;
+  }
+  const options = { plan: done.experiment.plan, trace: lateTrace, coverage: null };
+  const again = await control(await runOnce(changed(start, { options })));
+  // Only the first result has the warning that snapshots and real starts differed.
+  return { ...again, measured: { ...again.measured, warnings: done.measured.warnings ?? [] } };
+}
