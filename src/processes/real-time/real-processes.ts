@@ -55,7 +55,6 @@ export class RealProcesses implements CommandRunner {
   readonly files = new Map<string, InstanceFiles>();
   readonly #hiddenPaths = new HiddenPaths();
   readonly deniedPaths = this.#hiddenPaths.found;
-  readonly isRealTime = true;
   readonly can = noAbilities;
   readonly whyInexact: string;
   readonly #onWait: () => void;

@@ -46,7 +46,6 @@ export class VirtualProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};
   readonly shared = new Set<string>();
   readonly files = new Map<string, InstanceFiles>();
-  readonly isRealTime = false;
   readonly can = allAbilities;
   whyInexact: string | null = null;
   toolchain: Toolchain | undefined;

@@ -70,7 +70,6 @@ export interface CommandRunner {
   readonly shared: ReadonlySet<string>;
   /** By isolated instance that is no set-up program. */
   readonly files: ReadonlyMap<string, { readonly written: string | undefined }>;
-  readonly isRealTime: boolean;
   readonly can: Abilities;
   /** Why the seed does not determine the trial so far; null if it does. */
   readonly whyInexact: string | null;
