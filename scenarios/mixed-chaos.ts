@@ -4,8 +4,7 @@ export default scenario({
   name: 'mixed-chaos',
   description:
     'Transactions and groups of both protocols run under faults that Apache Kafka can have too. ' +
-    'The replicas have fixed places, so a plan means the same on both clusters. It is the ' +
-    'default of hunt --kafka.',
+    'The replicas have fixed places, so a plan means the same on both clusters.',
   cluster: {
     controllers: 1,
     fixedPlacement: true,

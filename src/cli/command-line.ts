@@ -373,18 +373,9 @@ function addSearches(ordeal: Command, done: Done): void {
           'the built-in corpus)',
       ),
     )
-    .addOption(
-      single(
-        '--kafka <release>',
-        "search with Apache Kafka's unsafe rules for violated guarantees, and run each shrunk plan on this release (default scenario: mixed-chaos)",
-      ).conflicts(['strict', 'complete', 'coverage', 'untilStable', 'corpus']),
-    )
+    .addOption(new Option('--kafka [release]').hideHelp())
     .addOption(outputDir())
     .action(async (names: string[], flags: HuntFlags) => {
-      if (flags.kafka !== undefined) {
-        const { huntKafka } = await import('./commands/hunt-kafka.ts');
-        return done(await huntKafka(names, flags.kafka, flags));
-      }
       const { hunt } = await import('./commands/hunt.ts');
       done(await hunt(names, flags));
     });

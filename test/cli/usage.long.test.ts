@@ -31,7 +31,7 @@ describe('wrong usage', () => {
     [[...steady, '-j', '0'], '--workers: "0" is not a whole number'],
     [[...steady, '--bail', 'x'], '--bail: "x" is not a whole number'],
     [[...steady, '--output-dir', '/dev/null/reports'], '--output-dir: '],
-    [['hunt', 'swarm', '--kafka', '4.4.0'], 'use `ordeal run swarm --kafka`'],
+    [['hunt', 'swarm', '--kafka', '4.4.0'], 'use `ordeal run swarm --kafka <release>`'],
     [['replay', 'steady'], "required option '--seed <seed>' not specified"],
     [['replay', 'steady', '--seed', '1', '--plan', '/nowhere.json'], '--plan: ENOENT'],
     [['replay', 'steady', '--seed', '1', '--trace', '/dev/null/trace'], '--trace: ENOTDIR'],

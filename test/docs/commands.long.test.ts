@@ -43,7 +43,6 @@ const scaled: readonly (readonly [RegExp, string])[] = [
   [/\$\{\{.*?\}\}/g, '1'],
   [/scenarios\/(regressions\/)?\*\.ts/, 'scenarios/orders.ts'],
   // `test/runtimes/apache-kafka.sh` has the jars.
-  [/^hunt --kafka/, 'hunt scenarios/orders.ts --kafka'],
   [/ --kafka \S+/, ''],
   // `test/runtimes/container-flag.sh` has an engine and an image.
   [/ --in-container/, ''],

@@ -45,12 +45,16 @@ export interface HuntFlags {
   readonly coverage?: boolean;
   readonly untilStable?: boolean;
   readonly corpus?: string;
-  readonly kafka?: string;
+  readonly kafka?: string | true;
   readonly shrink?: boolean;
   readonly outputDir?: string;
 }
 
 export async function hunt(names: readonly string[], flags: HuntFlags): Promise<number> {
+  if (flags.kafka !== undefined)
+    throw new UsageError(
+      '--kafka: hunt searches only the simulation. To search Apache Kafka, use `ordeal run swarm --kafka <release>`',
+    );
   checkBuiltIn(names, flags);
   const budget = parseBudget(flags.budget);
   const seed = huntSeed(flags.seed);

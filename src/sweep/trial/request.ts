@@ -46,7 +46,6 @@ export interface TrialRequest<F extends Fact = Fact> {
     | 'isRegression'
     | 'isExact'
     | 'failedOn'
-    | 'guaranteesOnly'
   >;
   /** Whether the failure of a service is run again to find its source lines. */
   readonly locates?: boolean;

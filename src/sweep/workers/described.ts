@@ -6,7 +6,6 @@ import { recordsOfFile } from '../../kafka-services/load/file.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { hasImages, instancesOf, servicesIn } from '../../services/context/machines.ts';
 import { hashedFaults } from '../../stored/store.ts';
-import { whySimulatedOnly } from '../../trial/apache/limits.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { inFile, loadScenario, summaryOf } from '../scenarios.ts';
@@ -34,8 +33,6 @@ export interface DescribedScenario {
   readonly missingServer?: string;
   /** Set if it has `swarm`: its subject is the broker itself. */
   readonly swarm?: true;
-  /** Why it cannot run on Apache Kafka, if it cannot. */
-  readonly whySimulatedOnly?: string;
   /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
   readonly bringsCode: boolean;
   /** Of all but its faults: another one where somebody changes any of it. */
@@ -71,13 +68,8 @@ export async function describeScenario(
   const allowed = [...scenario.mayBreak, ...(breaks === null ? [] : [breaks])];
   const about = { asked, file, name, summary, seed, breaks, allowed, configuration };
   const missing = isKafka(scenario) && missingServer(scenario);
-  const why =
-    isKafka(scenario) && hasCluster(scenario)
-      ? whySimulatedOnly(scenario)
-      : 'it has no Kafka cluster';
   return {
     ...about,
-    ...(why !== null && { whySimulatedOnly: why }),
     ...(missing && { missingServer: missing }),
     isKafka: isKafka(scenario) && hasCluster(scenario),
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
