@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { pageOfFinding } from '../kafka-suite/bugs/findings.ts';
 import type { ViolationReport } from '../trial/run/result.ts';
 
 /** By heading: a property, and perhaps its cause and how the record was given up. */
@@ -44,8 +45,10 @@ export const linkTo = (heading: string): string =>
 
 /** The page of a known finding of Apache Kafka, relative to the working directory. */
 export function findingPage(id: string): string {
-  const page = id === 'restarted-coordinator' ? 'torn-transaction' : `findings/${id}`;
-  return relative('.', fileURLToPath(new URL(`${root}/docs/${page}.md`, import.meta.url)));
+  return relative(
+    '.',
+    fileURLToPath(new URL(`${root}/docs/${pageOfFinding(id)}`, import.meta.url)),
+  );
 }
 
 /** Markdown. Empty if the docs have been pruned from the installed package. */

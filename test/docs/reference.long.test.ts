@@ -8,6 +8,7 @@ import { denoAndBunParts } from './reference/deno-and-bun.ts';
 import { exploreParts } from './reference/explore.ts';
 import { faultsParts, liveParts } from './reference/faults.ts';
 import { formatsParts } from './reference/formats.ts';
+import { kafkaFindingsParts } from './reference/kafka-findings.ts';
 import { markersIn, type Parts, withParts } from './reference/markdown.ts';
 import { postgresParts } from './reference/postgres.ts';
 import { propertiesParts } from './reference/properties.ts';
@@ -36,6 +37,7 @@ describe('a page with tables from registries', () => {
     ['deno-and-bun', denoAndBunParts],
     ['explore', exploreParts],
     ['formats', formatsParts],
+    ['../kafka-findings', kafkaFindingsParts],
     ['postgres', postgresParts],
     ['properties', propertiesParts],
     ['settings', settingsParts],

@@ -17,13 +17,13 @@ usage="Usage: $0 MODE
   all                 All of these.
 The results are written to reports/apache-kafka."
 
-# KAFKA- | affected | fixed | the property's id in results.json
-pairs="\
-16814 3.7.0 3.7.1 converges
-19233 4.1.2 4.2.0 stale-requests-fenced
-19446 4.1.2 4.2.0 lost-write
-19522 4.0.0 4.1.0 no-fenced-broker-in-isr
-20634 4.3.0 4.3.1 committed-offset-durable"
+# Each line has the number of a KAFKA- ticket, the affected and the fixed release, and the property.
+pairs=$(node -p 'require("./scenarios/apache/fixed-bugs.json")
+  .map((bug) => [bug.id, bug.affected, bug.fixed, bug.property].join(" ")).join("\n")')
+
+serious='
+const { kafkaFindings } = require("./src/kafka-suite/bugs/findings.ts");
+kafkaFindings.flatMap(({ id, page = id, grade }) => (grade === "serious" ? page : [])).join()'
 
 # A trial with a suspicion still passes, so its verdict does not show that a diagnostic holds.
 checks='
@@ -79,8 +79,7 @@ passes() {
 
 plain() {
   local names=${1:-all} runs=${2:-3} folder=reports/apache-kafka/plain jars name run
-  [ "$names" != all ] ||
-    names=full-disk-recovery,torn-transaction,aborted-share-window,deleted-share-gap,converts-in-rebalance,outdated-static-member,offline-partition-marker,leads-unregistered,inherited-topic-settings
+  [ "$names" != all ] || names=$(node -p "$serious")
   [[ $runs =~ ^[1-9][0-9]*$ ]] || { echo "$0: RUNS must be a positive number, not '$runs'." >&2 && exit 64; }
   jars=$(npx tsx -e "import('./src/sweep/apache-releases.ts').then((it) => console.log(it.fetchedRelease('4.4.0')))")
   mkdir -p $folder

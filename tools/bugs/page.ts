@@ -1,7 +1,7 @@
 /** The bug catalogue: which historical bugs blind searches found, and which no trial can detect. */
 
-import { existsSync } from 'node:fs';
 import { currentBugs } from '../../src/kafka-suite/bugs/current.ts';
+import { pageOfFinding } from '../../src/kafka-suite/bugs/findings.ts';
 import type { HistoricalBug } from '../../src/kafka-suite/bugs/historical-bug.ts';
 import { historicalBugs } from '../../src/kafka-suite/bugs/registry.ts';
 import type { Progress, ShrunkFailure } from './findings.ts';
@@ -119,9 +119,8 @@ ${unseen.map(proof).join('')}${mutationSection(facts.mutation)}`;
 }
 
 function findingLink(id: string): string {
-  if (id === 'restarted-coordinator') return `[${id}](../torn-transaction.md)`;
-  const hasPage = existsSync(new URL(`../../docs/findings/${id}.md`, import.meta.url));
-  return hasPage ? `[${id}](../findings/${id}.md)` : id;
+  const page = pageOfFinding(id);
+  return page === undefined ? id : `[${id}](../${page})`;
 }
 
 const head = `

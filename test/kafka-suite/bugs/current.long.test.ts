@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import restarted from '../../../scenarios/restarted-coordinator.ts';
+import { kafkaFindings } from '../../../src/kafka-suite/bugs/findings.ts';
 import { runAnyTrial } from '../../../src/sweep/trial/any-trial.ts';
 import { injectedRules } from '../../../src/sweep/trial/injected-bugs.ts';
 
@@ -33,25 +34,10 @@ const finding = async (id) => (await import(`../../../scenarios/apache/${id}.ts`
 const propertiesOf = ({ violations }) =>
   violations.flatMap(({ property, brokeWith }) => [property, ...brokeWith]);
 
-it.each([
-  'abandoned-join',
-  'aborted-share-window',
-  'converts-in-rebalance',
-  'deleted-share-gap',
-  'full-disk-recovery',
-  'future-transaction',
-  'inherited-topic-settings',
-  'late-duplicate-produce',
-  'late-share-initialization',
-  'leads-unregistered',
-  'misnumbered-records',
-  'offline-partition-marker',
-  'outdated-static-member',
-  'reverted-static-member',
-  'stale-offsets',
-  'unread-transaction-log',
-  'unsynced-metadata',
-])('violates what Apache Kafka does only with the rule %s', async (id) => {
+// The torn transaction has a built-in scenario, and its tests are above.
+const ids = kafkaFindings.map(({ id }) => id).filter((id) => id !== 'restarted-coordinator');
+
+it.each(ids)('violates what Apache Kafka does only with the rule %s', async (id) => {
   const scenario = await finding(id);
   const [property] = scenario.breaksOnApache.split(' ');
   expect((await resultOf(scenario, '1', null)).verdict).toBe('pass');

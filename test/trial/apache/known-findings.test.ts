@@ -1,10 +1,12 @@
 /** A violation gets the name of a known finding only if that bug's step has occurred. */
 
-import { existsSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Channel } from '../../../src/harness/check/channel.ts';
 import { foldConsequences } from '../../../src/harness/check/fold.ts';
 import { CheckRunner } from '../../../src/harness/check/runner.ts';
+import { kafkaFindings } from '../../../src/kafka-suite/bugs/findings.ts';
 import { findingPage } from '../../../src/report/fix-guide.ts';
 import { knownFindings, watchKnown } from '../../../src/trial/apache/known/registry.ts';
 import { RealNodeFacts } from '../../../src/trial/run/node-facts.ts';
@@ -317,8 +319,19 @@ describe('a consumer group', () => {
   });
 });
 
-it.each(knownFindings.map(({ id }) => id))('has a page for %s', (id) => {
-  expect(existsSync(findingPage(id))).toBe(true);
+it('has one record for each page of a finding, and for each finding that it recognizes', () => {
+  const pages = readdirSync('docs/findings').map((name) => join('docs/findings', name));
+  const ids = kafkaFindings.map(({ id }) => id);
+  expect(ids.map(findingPage).sort()).toEqual([...pages, join('docs/torn-transaction.md')].sort());
+  expect(ids).toEqual(expect.arrayContaining(knownFindings.map(({ id }) => id)));
+});
+
+it('has a program without Ordeal for each serious finding', () => {
+  const script = readFileSync('scenarios/apache/plain/run.sh', 'utf8');
+  const serious = kafkaFindings.filter(({ grade }) => grade === 'serious');
+  expect(script.match(/[\w-]+(?=\) class=)/g).sort()).toEqual(
+    serious.map(({ id, page = id }) => page).sort(),
+  );
 });
 
 describe('a known finding hides no other violation', () => {

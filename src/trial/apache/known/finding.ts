@@ -19,7 +19,7 @@ export interface Scene extends Pick<Setting, 'cluster' | 'model' | 'view' | 'imp
 }
 
 export interface KnownFinding {
-  /** The name of its page, of its scenario, and of its imitation. */
+  /** The id of its record in `kafka-suite/bugs/findings.ts`. */
   readonly id: string;
   /** What it can violate. */
   readonly properties: readonly PropertyName[] | 'any';
