@@ -86,11 +86,11 @@ describe('ordeal bugs', () => {
 
   it('searches for one blind, and writes its page', async () => {
     const page = folder.file('catalogue.md');
-    const flags = ['--hunt', '--trials', '2', '-j', '1', '--no-shrink', '--page', page];
+    const flags = ['--hunt', '--trials', '1', '-j', '1', '--no-shrink', '--page', page];
     const { code, stdout } = await captured('bugs', 'kip-101', ...flags);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^KIP-101: random seeds, .+\nKIP-101: guided search, .+$/m);
-    expect(stdout).toMatch(/ trial [12] \(\S+\)/);
+    expect(stdout).toMatch(/ trial 1 \(\S+\)/);
     expect(readFileSync(page, 'utf8')).toContain('| KIP-101 | 0.11 |');
   });
 

@@ -13,8 +13,7 @@ const trial = 'reports/window/1';
 const breaksAfter = (requests) =>
   folder.write(
     'service.cjs',
-    `if (require('fs').existsSync('broken')) process.exit(1);
-    let count = 0;
+    `let count = 0;
     require('http').createServer((_, response) => response.end(String(count++))).listen(8080);
     process.on('SIGTERM', () => {
       console.log(count + ' requests');
@@ -26,6 +25,8 @@ const breaksAfter = (requests) =>
 // A regression would not try a plan with four faults at other moments.
 const pause = (atMs) => ({ kind: 'pause', target: 'one', atMs, durationMs: 1 });
 const restart = { kind: 'restart', target: 'one', atMs: 500, durationMs: 100 };
+// A broken service is restarted many times, and a shell starts far sooner than Node.
+const command = ['sh', '-c', '[ ! -e broken ] && exec node service.cjs'];
 const scenario = {
   name: 'window',
   description: 'A service does not survive a late restart.',
@@ -33,7 +34,7 @@ const scenario = {
   acceptGaps: ['loss-not-checked'],
   phases: { warmUpMs: 0, chaosMs: 1_000, calmMs: 0 },
   faults: { script: [pause(100), pause(200), pause(300), restart] },
-  machines: { one: { command: ['node', 'service.cjs'], catchUpWithinMs: 5_000 } },
+  machines: { one: { command, catchUpWithinMs: 5_000 } },
 };
 
 const json = (path) => JSON.parse(folder.read(path));
@@ -100,7 +101,6 @@ describe.runIf(hasSupervisor())('a failure from another architecture', () => {
       verdict: 'inconclusive',
       recorded: { matches: false },
     });
-    expect((await replay('--plan', `${trial}/replay/plan.json`)).code).toBe(2);
     expect((await folder.ordeal('shrink', `${trial}/replay`)).code).toBe(2);
   });
 

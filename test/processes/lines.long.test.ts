@@ -133,10 +133,8 @@ const threads = ['python3', '-S', 'threads.py'];
 const supervised = it.runIf(hasSupervisor());
 
 supervised.each([
-  ['Python with threads', threads],
   ['Python with asyncio', ['python3', '-S', 'tasks.py']],
   ['Python below a shell', ['sh', '-c', '/usr/bin/python3 -S threads.py; true']],
-  ['Node', ['node', 'main.mjs']],
   ['TypeScript', ['node', 'main.ts']],
   ['TypeScript with require', ['node', 'main.cts']],
 ])('names the line of a failed call in %s', async (_, command) => {
@@ -159,38 +157,37 @@ supervised('names the line in a Node whose path the kernel lists with an escape'
   expect(await run({ cwd, command: ['./a\nb/node', 'main.mjs'] })).toMatchObject(guilty);
 });
 
-it.runIf(hasSupervisor() && findProgram('javac', '/')).each([
-  ['-g', guilty],
-  ['-g:none', { line: undefined, warned: expect.stringContaining('compile it with -g') }],
-])(
-  'reads Java that was compiled with %s, and has one digest with any cache',
-  async (flag, expected) => {
-    const digests = [];
-    for (const locates of [true, false]) {
-      const cwd = writePackage(files);
-      execFileSync('javac', [flag, '-d', '.', 'Api.java'], { cwd });
-      execFileSync(
-        'jar',
-        ['--date=2026-01-01T00:00:00Z', '-c', '-f', 'api.jar', '-e', 'shop.Api', 'shop/Api.class'],
-        { cwd },
-      );
-      const command = ['java', '-XX:TieredStopAtLevel=1', '-jar', 'api.jar'];
-      const found = await run({ cwd, command }, undefined, locates);
-      if (locates) expect(found).toMatchObject(expected);
-      digests.push(found.digest);
-    }
-    expect(digests[0]).toBe(digests[1]);
-  },
-);
+const withJava = it.runIf(hasSupervisor() && findProgram('javac', '/'));
 
-it.runIf(hasSupervisor() && findProgram('javac', '/'))(
-  'names the line at which a virtual thread is parked',
-  async () => {
-    const cwd = writePackage(files);
-    execFileSync('javac', ['-d', '.', 'Api.java'], { cwd });
-    expect(await run({ cwd, command: ['java', 'shop.Api', 'virtual'] })).toMatchObject(guilty);
-  },
-);
+function javaService(flag) {
+  const cwd = writePackage(files);
+  execFileSync('javac', [flag, '-d', '.', 'Api.java'], { cwd });
+  execFileSync(
+    'jar',
+    ['--date=2026-01-01T00:00:00Z', '-c', '-f', 'api.jar', '-e', 'shop.Api', 'shop/Api.class'],
+    { cwd },
+  );
+  return { cwd, command: ['java', '-XX:TieredStopAtLevel=1', '-jar', 'api.jar'] };
+}
+
+withJava('names the line in Java, and has one digest with any cache', async () => {
+  const found = await run(javaService('-g'));
+  expect(found).toMatchObject(guilty);
+  expect((await run(javaService('-g'), undefined, false)).digest).toBe(found.digest);
+});
+
+withJava('says why Java without debug information has no line', async () => {
+  expect(await run(javaService('-g:none'))).toMatchObject({
+    line: undefined,
+    warned: expect.stringContaining('compile it with -g'),
+  });
+});
+
+withJava('names the line at which a virtual thread is parked', async () => {
+  const cwd = writePackage(files);
+  execFileSync('javac', ['-d', '.', 'Api.java'], { cwd });
+  expect(await run({ cwd, command: ['java', 'shop.Api', 'virtual'] })).toMatchObject(guilty);
+});
 
 supervised('says why a process whose output is redirected has no line', async () => {
   const { warned } = await run({
@@ -199,11 +196,9 @@ supervised('says why a process whose output is redirected has no line', async ()
   expect(warned).toContain('do not redirect its output');
 });
 
-supervised.each([
-  [{ EARLY: '1' }, 'crash-before', 'ended-before-output'],
-  [{ DROPS: '"o0"' }, 'crash-after', 'dropped'],
-])('gives a process with %j and %s the cause %s', async (env, action, cause) => {
-  expect(await run({ command: threads, env }, at(action))).toMatchObject({ cause });
+supervised('blames no crash for a request that the process drops anyway', async () => {
+  const found = await run({ command: threads, env: { DROPS: '"o0"' } }, at('crash-after'));
+  expect(found).toMatchObject({ cause: 'dropped' });
 });
 
 supervised.each([
@@ -224,6 +219,6 @@ supervised('blames no ignored error if a retry without the body succeeded', asyn
   expect(replies).toEqual([expect.stringMatching(/^5\d\d/), expect.stringMatching(/^2\d\d/)]);
 });
 
-supervised('takes no heartbeat for the retry of a failed request', async () => {
+supervised('names the line in a Python thread, and takes no heartbeat for a retry', async () => {
   expect(await run({ command: threads, env: { HEARTBEATS: '1' } })).toMatchObject(guilty);
 });

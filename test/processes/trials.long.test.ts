@@ -64,26 +64,36 @@ const shop = (machines, to = [{ read }]) => ({
 });
 const api = (TARGETS, env = {}) => ({ command: node('api.mjs'), env: { TARGETS, ...env } });
 
-it.each([false, true])(
-  'connects real and simulated services, servers, stubs and the load: realTime %s',
-  async (realTime) => {
-    let checks = 0;
-    const relay = { entry: node('api.mjs')[1], env: { PORT: '80', TARGETS: 'http://store:7000' } };
-    const machines = {
-      store: store({ ready: () => ++checks >= 3 }),
-      db: postgres({ init: 'create table t (id text)' }),
-      cache: redis(),
-      relay,
-      api: { ...api('http://relay https://bank/charges'), realTime },
-    };
-    const rows = { sql: 'select id from t group by id having count(*) = 2' };
-    const given = shop(machines, [{ read }, rows, { http: 'https://bank/charges' }]);
-    const { result } = await trial({ ...given, phases: { ...phases, warmUpMs: 15_000 } });
-    expect([result.verdict, result.reason]).toEqual(['pass', null]);
-    expect(checks).toBeGreaterThanOrEqual(3);
-    expect(result.processes[0].output).toEqual(['The server does not support SSL connections']);
-  },
-);
+it('connects real and simulated services, servers, stubs and the load', async () => {
+  let checks = 0;
+  const relay = { entry: node('api.mjs')[1], env: { PORT: '80', TARGETS: 'http://store:7000' } };
+  const machines = {
+    store: store({ ready: () => ++checks >= 3 }),
+    db: postgres({ init: 'create table t (id text)' }),
+    cache: redis(),
+    relay,
+    api: api('http://relay https://bank/charges'),
+  };
+  const rows = { sql: 'select id from t group by id having count(*) = 2' };
+  const given = shop(machines, [{ read }, rows, { http: 'https://bank/charges' }]);
+  const { result } = await trial({ ...given, phases: { ...phases, warmUpMs: 15_000 } });
+  expect([result.verdict, result.reason]).toEqual(['pass', null]);
+  expect(checks).toBeGreaterThanOrEqual(3);
+  expect(result.processes[0].output).toEqual(['The server does not support SSL connections']);
+});
+
+it('waits for a real server in real time, and connects a service to it and to a stub', async () => {
+  let checks = 0;
+  const machines = {
+    store: store({ ready: () => ++checks >= 3 }),
+    api: { ...api('http://store:7000 https://bank/charges'), realTime: true },
+  };
+  const given = shop(machines, [{ read }, { http: 'https://bank/charges' }]);
+  // The store starts empty, and the controls for old records take long in real time.
+  const { result } = await trial({ ...given, acceptGaps: ['old-records'] });
+  expect([result.verdict, result.reason]).toEqual(['pass', null]);
+  expect(checks).toBeGreaterThanOrEqual(3);
+});
 
 it('tells a duplicate in a real server by the requests with its id', async () => {
   const outcome = await trial(shop({ api: api('http://store:7000', { TWICE: 'o1' }) }));
@@ -115,7 +125,8 @@ it.each([
     /billing runs, but it used none .* addresses: { cluster/,
     billing(
       {
-        command: ['node', '-e', 'setInterval(console.log, 500, "localhost:9092 is down")'],
+        // Ordeal would replace the whole address in a command, and then wait for a slow start.
+        command: ['node', '-e', 'setInterval(console.log, 500, "localhost:" + 9092, "is down")'],
         realNetwork: true,
       },
       {

@@ -34,21 +34,34 @@ export async function confirm(
   if (result.verdict === 'pass' && violations.length === 0) return first;
   const failure = failureOf(result, first.start.scenario.mayBreak);
   if (failure && isConfirmed(failure, confirmed)) return first;
-  const recursIn = (other: FinishedTrial | null): boolean =>
-    failure !== null && other !== null && recurs(result, failure, verdict(other).result);
   // Each later fault may cost a start, so the first attempt ends with the story's last fault.
   const cutUs = ((failure && lastFaultUs(failure)) ?? Infinity) + marginUs;
   if (result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
-    const shortened = runWithRealStarts(first, { noFaultFromUs: cutUs, endsFaultsEarly: true });
-    if (recursIn(await shortened.catch(() => null))) return first;
+    const more = { noFaultFromUs: cutUs, endsFaultsEarly: true };
+    const short = await runWithRealStarts(first, more).catch(() => null);
+    if (short && recurs(result, failure, verdict(short).result)) return first;
   }
   const second = await runWithRealStarts(first);
-  if (recursIn(second)) return first;
-  const other = verdict(second).result;
+  const found = compareStarts(result, failure, verdict(second).result);
+  if (found === 'recurs') return first;
+  return found === 'alike' ? second : withGap(second, violations[0]!.property);
+}
+
+/**
+ * Compares a result with snapshots, which fails by `failure`, with the result of real starts.
+ * `alike`: it is another failure, but nothing that the snapshots have violated is missing.
+ */
+export function compareStarts(
+  restored: TrialResult,
+  failure: ViolationReport | null,
+  real: TrialResult,
+): 'recurs' | 'alike' | 'differs' {
+  if (recurs(restored, failure, real)) return 'recurs';
+  const { violations } = restored;
   const isAlike =
-    other.verdict === result.verdict &&
-    violations.every(({ property }) => other.violations.some((one) => one.property === property));
-  return isAlike || violations.length === 0 ? second : withGap(second, violations[0]!.property);
+    real.verdict === restored.verdict &&
+    violations.every(({ property }) => real.violations.some((one) => one.property === property));
+  return isAlike || violations.length === 0 ? 'alike' : 'differs';
 }
 
 /** Whether a confirmed failure has the property, the service and the cause of this one. */
@@ -69,7 +82,8 @@ async function runWithRealStarts(
 }
 
 /** Whether `other` has each violation of `result`, and fails after the same number of faults. */
-function recurs(result: TrialResult, failure: ViolationReport, other: TrialResult): boolean {
+function recurs(result: TrialResult, failure: ViolationReport | null, other: TrialResult): boolean {
+  if (failure === null) return false;
   const keyOf = ({ property, about }: ViolationReport): string =>
     `${property} ${about.service} ${about.cause}`;
   const faultsBefore = ({ faults }: TrialResult, one: ViolationReport): number => {

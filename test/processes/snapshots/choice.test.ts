@@ -4,10 +4,10 @@ import { allAbilities, noAbilities } from '../../../src/services/commands/abilit
 import { explorationPlan } from '../../../src/sweep/explore/plan.ts';
 import { anyScenario } from '../../../src/sweep/systems.ts';
 import { planOfSeed } from '../../../src/trial/generate/plan.ts';
+import { settingWarnings } from '../../../src/trial/once/setting-warnings.ts';
 import { configured } from '../../../src/trial/scenario/plan.ts';
-import { whyRealStarts } from '../../../src/trial/scenario/snapshots.ts';
 import { signatureOf } from '../../../src/trial/search/shrink/signature.ts';
-import { isConfirmed } from '../../../src/trial/steps/confirm.ts';
+import { compareStarts, isConfirmed } from '../../../src/trial/steps/confirm.ts';
 
 const scenarioWith = (fields) =>
   anyScenario({
@@ -42,7 +42,32 @@ it.each([
   const plan = planOfSeed(given, '1', { engine: { can } });
   expect(plan.snapshots).toBe(false);
   expect(configured(given, { ...plan, snapshots: true }, can).snapshots).toBe(false);
-  expect(whyRealStarts(given, can)).toContain(why);
+  const experiment = { given, scenario: given, plan, commands: { can } };
+  expect(settingWarnings(experiment, {})).toMatchObject([
+    { subject: 'snapshots', class: 'advice', message: expect.stringContaining(why) },
+  ]);
+});
+
+it('does not warn of real starts if the scenario has not asked for snapshots', () => {
+  const given = scenarioWith({ sharedFiles: true });
+  expect(settingWarnings({ given, scenario: given, plan: planOfSeed(given, '1') }, {})).toEqual([]);
+});
+
+const faults = [1_000, 2_000].map((at) => ({ at, tookEffect: true }));
+const failsBy = (property, at) => ({
+  verdict: 'fail',
+  faults,
+  violations: [{ property, at, about: { service: 'app' }, evidence: [] }],
+});
+
+it.each([
+  ['the same failure after the same fault', 'recurs', failsBy('service-runs', 1_600)],
+  ['the same failure after another fault', 'alike', failsBy('service-runs', 2_500)],
+  ['another violated property', 'differs', failsBy('service-stops', 1_500)],
+  ['a pass', 'differs', { verdict: 'pass', faults, violations: [] }],
+])('takes %s with real starts for "%s"', (_, expected, real) => {
+  const restored = failsBy('service-runs', 1_500);
+  expect(compareStarts(restored, restored.violations[0], real)).toBe(expected);
 });
 
 it('explores with real starts, unless the scenario asks for snapshots', () => {

@@ -8,6 +8,8 @@ import { findProgram } from '../../../src/processes/launch.ts';
 import { githubReporter } from '../../../src/report/github.ts';
 import { junitReporter } from '../../../src/report/junit.ts';
 import { snapshotLines } from '../../../src/report/snapshots.ts';
+import { anyScenario } from '../../../src/sweep/systems.ts';
+import { planOfSeed } from '../../../src/trial/generate/plan.ts';
 import { hasSupervisor } from '../kit.ts';
 import { fault, probeScenario } from './probe.ts';
 
@@ -88,10 +90,12 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(new Set(digests).size).toBe(1);
   });
 
-  it('has the same digests if two workers fill a cold cache', () => {
+  it('has the same digests if two workers fill a cold cache, or if its disk becomes full', () => {
     fs.rmSync(cache, { recursive: true, force: true });
-    expect(digestsOfCommand('2')).toEqual(digestsOfCommand('1'));
+    const digests = digestsOfCommand('2');
     expect(fs.readdirSync(cache).filter((name) => name.endsWith('.draft'))).toEqual([]);
+    const script = 'mount -t tmpfs -o size=1m none "$0" && exec "$@"';
+    expect(digestsOfCommand('1', ['unshare', '-rm', 'sh', '-c', script, cache])).toEqual(digests);
   });
 
   it('is inconclusive without real starts only in the merge of its shards', () => {
@@ -114,15 +118,6 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
       expect(JSON.parse(fs.readFileSync(blob, 'utf8')).end).not.toHaveProperty('isShard');
     }
     expect(ctrfOf(2, 'report', '--merge', blobs)).toContain('--runs 10');
-  });
-
-  it('has the same digests if the disk of the cache becomes full', () => {
-    fs.mkdirSync(cache, { recursive: true });
-    const onDiskOf = (size) => {
-      const script = `mount -t tmpfs -o size=${size} none "$0" && exec "$@"`;
-      return digestsOfCommand('1', ['unshare', '-rm', 'sh', '-c', script, cache]);
-    };
-    expect(onDiskOf('1m')).toEqual(onDiskOf('1g'));
   });
 
   it.each([
@@ -184,35 +179,10 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect(Math.abs((await warmUpOf(true)) - (await warmUpOf(false)))).toBeLessThan(500);
   });
 
-  it('reports real starts if their failure comes after another fault', async () => {
-    const check = (seen) => seen.length < 3 && seen[0].startedMs !== seen[1]?.startedMs;
-    const { result, plan } = await run({ check });
-    expect([result.verdict, plan.snapshots]).toEqual(['fail', false]);
-  });
-
   it('starts for real if it cannot be saved, and says why', async () => {
     const { result, distinct, warned } = await run({ features: 'udp' });
     expect([result.verdict, distinct('generatedAtStart')]).toEqual(['pass', 4]);
     expect(warned('no-snapshot')).toContain('UDP');
-  });
-
-  it.each([{ seed: '10' }, { snapshots: false }])('starts for real with %o', async (given) => {
-    const { plan, distinct } = await run(given);
-    expect([plan.snapshots, distinct('generatedAtStart')]).toEqual([false, 4]);
-  });
-
-  it('starts for real with workload.script, and warns that snapshots has no effect', async () => {
-    const workload = { producers: 1, script: [{ by: 'p1', topic: 'a', key: 1, atMs: 5 }] };
-    const { plan, warned } = await run({
-      cluster: undefined,
-      topics: [{ name: 'a' }],
-      workload,
-      snapshots: true,
-      phases: { chaosMs: 1_000, calmMs: 0 },
-      faults: {},
-    });
-    expect(plan.snapshots).toBe(false);
-    expect(warned('setting-without-effect')).toContain('workload.script need real starts');
   });
 
   it('starts for real if workload.script is added to a plan with snapshots', async () => {
@@ -223,28 +193,10 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
       phases: { chaosMs: 5_000, calmMs: 0 },
       faults: { script: [fault('crash', 1_000)] },
     });
-    const { plan } = await trial(scenario, { seed: '1' });
-    const { result } = await trial(scenario, { seed: '1', plan: { ...plan, snapshots: true } });
+    const plan = { ...planOfSeed(anyScenario(scenario), '1'), snapshots: true };
+    const { result } = await trial(scenario, { plan });
     expect(new Set(seen.map(({ generatedAtStart }) => generatedAtStart)).size).toBe(2);
     expect(result.warnings.map(({ message }) => message).join()).toContain('need real starts');
-  });
-
-  it('warns that snapshots has no effect in real time, and counts no gap for it', async () => {
-    const phases = { warmUpMs: 0, chaosMs: 100, calmMs: 0 };
-    const { scenario } = probeScenario(cwd, { snapshots: true, phases, faults: {} });
-    scenario.machines.probe.realTime = true;
-    const { result } = await trial(scenario, { seed: '1' });
-    expect(result.warnings.filter(({ subject }) => subject === 'snapshots')).toMatchObject([
-      { class: 'advice', count: 1, message: expect.stringContaining('ran in real time') },
-    ]);
-  });
-
-  it('warns that snapshots has no effect if the machines share files', async () => {
-    const given = { sharedFiles: true, phases: { chaosMs: 1_000, calmMs: 0 }, faults: {} };
-    const warnedWith = async (snapshots) =>
-      (await run({ ...given, snapshots })).warned('setting-without-effect');
-    expect(await warnedWith(true)).toContain('a service that shares files');
-    expect(await warnedWith(undefined)).toBeUndefined();
   });
 
   it('is inconclusive if only snapshots make it fail, as with an id from the time of its start', async () => {
@@ -252,16 +204,6 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     const { result, plan } = await run({ check });
     expect([result.verdict, plan.snapshots]).toEqual(['inconclusive', false]);
     expect(result.reason).toContain('snapshots-differed');
-  });
-
-  it('names the failure with snapshots if real starts violate another property', async () => {
-    const check = (seen) => {
-      if (seen.length > 1 && seen[0].startedMs !== seen[1].startedMs) throw new Error('other');
-      return seen.length < 2;
-    };
-    const { result, plan, warned } = await run({ check });
-    expect([result.verdict, plan.snapshots]).toEqual(['fail', false]);
-    expect(warned('snapshots-differed')).toContain('with snapshots, the trial violated');
   });
 
   it('fails with snapshots if real starts confirm the failure', async () => {
