@@ -6,7 +6,7 @@ import type { FinishedTrial, KafkaOptions, TrialStart } from '../run/experiment.
 import type { Plan } from '../scenario/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 
-/** These record one run, steer it, or inject a bug into it. */
+/** A control does not inherit the options that record a run, steer it, or inject a bug into it. */
 const notInherited: readonly (keyof KafkaOptions)[] = [
   'trace',
   'coverage',

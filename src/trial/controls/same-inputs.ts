@@ -22,7 +22,7 @@ export async function withSameInputs(
   const isOpen = recovery.needsControl || services.handled.some((one) => one.needsControl);
   if (!isOpen && (failures().length === 0 || !(explains || hasGuesses(scenario)))) return done;
   const control = await controlOf(done);
-  // A replay from stored responses may have no server for it.
+  // A replay from stored responses may lack the database server that the control needs.
   if (control instanceof Error) {
     const unchecked = `the run without faults failed: ${control.message}`;
     return isOpen ? { ...done, facts: { ...done.facts, unchecked } } : done;

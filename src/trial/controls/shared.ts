@@ -13,13 +13,11 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { controlOptions, withoutOwnChecks } from './control.ts';
 
 export interface SharedControl<T> extends Omit<Change, 'seed'> {
-  /**
-   * The values on which the result depends, apart from the scenario, the release and the engine.
-   */
+  /** What the result depends on, apart from the scenario, the release and the engine. */
   readonly dependsOn?: unknown;
-  /** It runs with the seed of this plan, and without its faults. */
+  /** The control runs this plan with the plan's seed, and without its faults. */
   readonly plan: Plan;
-  /** Takes what is worth keeping from the run. An error is not kept. */
+  /** Extracts the result from the finished control. An error is returned, and not cached. */
   read(control: FinishedTrial): T | Error | Promise<T>;
 }
 

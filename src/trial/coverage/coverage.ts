@@ -17,7 +17,7 @@ export class Coverage extends BaseCoverage {
   readonly #steps = new Steps((sort, step) => this.add(sort, step));
   readonly #parting = new Parting();
   readonly #decisions = new Decisions();
-  /** The newest observation of each partition, and of each node for what is of no partition. */
+  /** The newest observation about each subject that `lineOf` names. */
   readonly #latest = new Map<string, { readonly kind: string; readonly node: number }>();
   #hopes: { readonly name: string; readonly watch: Watch }[] = [];
   readonly #code: CodeCounts = Object.create(null);
@@ -59,7 +59,9 @@ export class Coverage extends BaseCoverage {
     }
   }
 
-  /** The rules that a trial is to go by, so that their answers count. */
+  /**
+   * Returns the rules for the trial's nodes and clients, wrapped so that each decision is counted.
+   */
   rules(given: Partial<RulesOnTrial>): RulesOnTrial {
     return this.#decisions.counting(given);
   }
@@ -72,7 +74,7 @@ export class Coverage extends BaseCoverage {
     if (parted !== null) this.add('parting', parted);
   }
 
-  /** Counts it where the scenario has hoped for it. */
+  /** Counts the event for each `sometimes` of the scenario that it matches. */
   see(moment: Moment | null): void {
     for (const { name, watch } of this.#hopes) {
       if (moment !== null && watch.observe(moment)) this.add('sometimes', name);
@@ -84,7 +86,7 @@ export class Coverage extends BaseCoverage {
     for (const error of errors) this.add('error', `${api} ${error}`);
   }
 
-  /** Which observation follows which in a partition, on the same node or on another. */
+  /** Counts which kind of observation follows which, and whether both are from the same node. */
   #order(observation: Observation): void {
     const { kind, node } = observation;
     if (commonplace.has(kind)) return;
@@ -104,7 +106,7 @@ function sortOfCounter(key: string): string {
   return /\d$/.test(key) ? 'branch' : 'recovery';
 }
 
-/** So frequent that their order says nothing. */
+/** These observations are so frequent that their order reveals nothing. */
 const commonplace: ReadonlySet<Observation['kind']> = new Set([
   'metadata-applied',
   'metadata-image',
@@ -117,7 +119,7 @@ const commonplace: ReadonlySet<Observation['kind']> = new Set([
   'high-watermark-stored',
 ]);
 
-/** What it concerns: an order of things that have nothing to do with each other is noise. */
+/** The subject of an observation. The order of observations about different subjects is noise. */
 function lineOf(o: Observation): string {
   if ('group' in o) return `group ${o.group}`;
   if (o.kind === 'transaction') return `transaction ${o.transactionalId}`;
@@ -125,7 +127,7 @@ function lineOf(o: Observation): string {
   return 'partition' in o ? o.partition : '';
 }
 
-/** The kind with what distinguishes its dangerous forms. */
+/** The observation's kind, with the details that tell its dangerous forms apart. */
 function describe(o: Observation): string {
   switch (o.kind) {
     case 'partition-committed': {

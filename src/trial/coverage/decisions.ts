@@ -1,15 +1,14 @@
 /**
- * Which answers the rules of nodes and clients have given, and how often. A rule that has always
- * said yes might as well have no other answer: what it guards against did not happen. A hunt that
- * is told goes where it does.
+ * Counts the decisions of the rules of nodes and clients. If a rule has always decided the same
+ * way, the case that it guards against has not occurred. A hunt prefers plans with new decisions.
  */
 import { kafkaNodeRules, type NodeRules } from '../../kafka/broker/node-rules.ts';
 import { type ClientRules, clientRules as rightClientRules } from '../../kafka/client/rules.ts';
 
-/** Put in place of the right ones, to see whether a trial finds them wrong. */
+/** Rules that replace the correct ones, to see whether a trial detects them. */
 export interface RulesOnTrial {
   readonly rules: Partial<NodeRules>;
-  /** Of producers and consumers; the administrator and the final reader go right. */
+  /** For producers and consumers. The admin client and the final reader keep the correct rules. */
   readonly clientRules: Partial<ClientRules>;
 }
 
@@ -24,7 +23,7 @@ interface Decision {
 export class Decisions {
   readonly #taken: Decision[] = [];
 
-  /** The same rules, whose answers count from now on. */
+  /** Returns the same rules, wrapped so that each decision is counted. */
   counting({ rules = {}, clientRules = {} }: Partial<RulesOnTrial>): RulesOnTrial {
     const rooms = Object.entries({ ...kafkaNodeRules, ...rules }).map(([room, own]) => {
       return [room, this.#counting(room, own)] as const;
@@ -35,7 +34,7 @@ export class Decisions {
     };
   }
 
-  /** A name may come several times. */
+  /** The list can have several entries with the same name. */
   get taken(): readonly Readonly<Decision>[] {
     return this.#taken;
   }
@@ -61,10 +60,13 @@ export class Decisions {
   }
 }
 
-/** Beyond so many, more says nothing. */
+/** All longer arrays count as the same decision. */
 const most = 3;
 
-/** Equal for answers of the same words, or nearly all: rules are asked a million times. */
+/**
+ * A cheap key that is nearly always equal for results with the same text. Formatting each result
+ * would be slow, because a trial makes a million decisions.
+ */
 function keyOf(answer: unknown, inputs: readonly unknown[]): unknown {
   if (typeof answer === 'number') return equality(answer, inputs);
   if (typeof answer !== 'object' || answer === null) return answer;
@@ -77,7 +79,7 @@ function keyOf(answer: unknown, inputs: readonly unknown[]): unknown {
   return key;
 }
 
-/** A bit for each number among the inputs that is the answer. */
+/** A mask of the result's sign, and of the inputs and input fields that equal the result. */
 function equality(answer: number, inputs: readonly unknown[]): number {
   let bits = Math.sign(answer) + 1;
   let bit = 4;
@@ -106,7 +108,7 @@ function inWords(answer: unknown, inputs: readonly unknown[]): string {
     .join(', ');
 }
 
-/** A number says nothing by itself, but which of its inputs a rule has chosen. */
+/** Describes a numeric result by the inputs that it equals, because its value differs by seed. */
 function equalTo(answer: number, inputs: readonly unknown[]): string {
   const equals: string[] = [];
   for (const [index, input] of inputs.entries()) {

@@ -1,8 +1,8 @@
 /**
- * How far the logs of a partition have parted: at each change of leader, of ISR and at each cut, in
- * how many leader epochs a replica has records that are not committed, and how many others have
- * such records of another epoch. Most trials never get beyond one and none; what is dangerous
- * happens beyond, and a hunt that is told goes there step by step.
+ * Measures how far the replicas of a partition have diverged, at each leader change, ISR change and
+ * truncation. It counts the leader epochs of a replica's uncommitted records, and the other
+ * replicas whose uncommitted records end in another epoch. Most trials reach only one epoch and no
+ * such replica. Bugs lie deeper, so a hunt prefers plans with new counts.
  */
 import { getOrCreate } from '../../base/collections.ts';
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../base/ids.ts';
@@ -16,7 +16,7 @@ interface Run {
 
 interface Logs {
   committed: Offset;
-  /** By node, in offset order; what is committed is forgotten. */
+  /** By node, in offset order. Committed runs are dropped. */
   readonly runs: Map<NodeId, Run[]>;
 }
 
@@ -26,13 +26,13 @@ interface Where {
   readonly node: NodeId;
 }
 
-/** Beyond so many, more says nothing. */
+/** All higher counts are the same coverage feature. */
 const most = 3;
 
 export class Parting {
   readonly #partitions = new Map<string, Logs>();
 
-  /** What it has come to, where that may matter now; null otherwise. */
+  /** The coverage feature for the divergence at this observation; null if there is none. */
   observe(observation: Observation): string | null {
     if (!('partition' in observation)) return null;
     switch (observation.kind) {
@@ -108,7 +108,7 @@ function append(runs: Run[], epoch: LeaderEpoch, end: Offset): void {
   else runs.push({ epoch, end });
 }
 
-/** The start of a run is the end of the one before, or was committed. */
+/** Truncates `runs` at offset `to`. A run stores no start, which is the end of the previous run. */
 function cut(runs: Run[], to: Offset): void {
   while (runs.length > 1 && runs.at(-2)!.end >= to) runs.pop();
   const last = runs.at(-1);

@@ -1,4 +1,4 @@
-/** All sorts of what a trial can reach. A new one is an object and a line here. */
+/** The categories of coverage. To add one, define its object and list it in `sorts`. */
 
 import type { Members, Sort } from '../../harness/search/coverage/sort.ts';
 import { Tally } from '../../harness/search/coverage/tally.ts';
@@ -62,7 +62,7 @@ const error = {
   shows: 'all',
 } as const satisfies Sort;
 
-/** Of a kind of fault on a target: `crash on controller: hit`. */
+/** A feature has a fault kind, its target and the fault's outcome. */
 const fault = {
   name: 'fault',
   title: 'faults by kind and target',
@@ -91,7 +91,7 @@ const point = {
   shows: 'all',
 } as const satisfies Sort;
 
-/** `leads: 2 open epochs, 1 parted`; see `parting.ts`. */
+/** A feature looks like `leads: 2 open epochs, 1 parted`. `parting.ts` computes it. */
 const parting = {
   name: 'parting',
   title: 'depth of log divergence',
@@ -99,7 +99,7 @@ const parting = {
   shows: 'all',
 } as const satisfies Sort;
 
-/** `controller.isSameBroker: false`; see `decisions.ts`. */
+/** A feature looks like `controller.isSameBroker: false`. `decisions.ts` computes it. */
 const decision = {
   name: 'decision',
   title: 'rule decisions',
@@ -107,7 +107,7 @@ const decision = {
   shows: 'nothing',
 } as const satisfies Sort;
 
-/** Which observation follows which: for hunts. */
+/** Pairs of consecutive observations. They guide a hunt, and no report shows them. */
 const order = {
   name: 'order',
   title: 'event sequences',
@@ -115,7 +115,7 @@ const order = {
   shows: 'nothing',
 } as const satisfies Sort;
 
-/** Of the files that the services have loaded; see `counters.ts`. */
+/** The coverage of the source files that the services have loaded. */
 const ofCode = [
   { name: 'statement', title: 'statements of your code', members: null, shows: 'missing' },
   { name: 'branch', title: 'branches of your code', members: null, shows: 'missing' },

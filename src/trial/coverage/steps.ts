@@ -1,14 +1,13 @@
 /**
- * Steps from one state to the next that every cluster takes sooner or later: of voters, of
- * replicas, of a partition's ISR and elections. A closed list, so that a sweep can say which it
- * never saw.
+ * The state transitions of voters, of replicas, and of a partition's ISR and leader. The list is
+ * fixed, so that a sweep can report the transitions that it never reached.
  */
 import type { NodeId } from '../../base/ids.ts';
 import type { Members } from '../../harness/search/coverage/sort.ts';
 import { isReassigning } from '../../kafka/metadata/state.ts';
 import type { MetadataObservation, Observation } from '../../kafka/observation.ts';
 
-/** What a node of the quorum becomes, from what it was. */
+/** The changes of a quorum node's role. */
 export const quorumSteps = {
   'started > unattached': { means: 'a voter starts without a known leader' },
   'started > follower': { means: 'a voter starts with a remembered leader' },
@@ -43,7 +42,7 @@ export const quorumSteps = {
   'observer > observer': { means: 'an observer learns of a later epoch or of its leader' },
 } as const satisfies Members;
 
-/** What a replica of a partition becomes, from what it was. */
+/** The changes of a replica's role. */
 export const replicaSteps = {
   'opened > leader': { means: 'a replica becomes leader after its broker starts' },
   'opened > follower': { means: 'a replica becomes follower after its broker starts' },
@@ -55,7 +54,7 @@ export const replicaSteps = {
   'follower > deleted': { means: 'a follower is removed by topic deletion or reassignment' },
 } as const satisfies Members;
 
-/** What becomes of a partition's ISR and leadership, as the metadata log has it. */
+/** The changes of a partition's ISR and leader, as the metadata log records them. */
 export const isrSteps = {
   shrunk: { means: 'the ISR loses a member' },
   alone: { means: 'the ISR shrinks to the leader alone' },
@@ -139,7 +138,7 @@ export class Steps {
     if (isStep) this.#take('replica', `${before} > ${role}`);
   }
 
-  /** Each record of the metadata log counts once, whoever shows it first. */
+  /** Several nodes report each record of the metadata log. Only the first report counts. */
   #state(state: Committed): void {
     const before = this.#committed.get(state.partition);
     if (before !== undefined && before.offset >= state.offset) return;
@@ -172,7 +171,9 @@ export class Steps {
   }
 }
 
-/** What became of a partition's replicas; null where nothing did, or not yet. */
+/**
+ * The stage that a reassignment has reached with this record; null if it has reached no new one.
+ */
 function moveOf(before: Committed, after: Committed): keyof typeof isrSteps | null {
   if (isReassigning(after)) return isReassigning(before) ? null : 'moving';
   const has = (node: NodeId): boolean => after.replicas.includes(node);

@@ -1,4 +1,4 @@
-/** What a real service needed, and a setting of the scenario would give it. */
+/** Finds the files and the date that a real service lacked, which a setting would provide. */
 
 import { hasWorked } from '../../services/checks/works.ts';
 import type { Experiment } from '../run/experiment.ts';
@@ -8,8 +8,9 @@ const notYetValid =
   /not.?yet.?valid|not valid (yet|before|until)|before issued|ImmatureSignature|jwt not active/i;
 
 /**
- * By service. Programs probe for many files that they do not need, so a path that was merely looked
- * for counts only if the service never worked. Call it when the real processes have ended.
+ * By service, the reason with its remedy. Programs probe for many files that they do not need, so a
+ * path that was only looked up counts only if the service never worked. Call it when the real
+ * processes have ended.
  */
 export function deniedByTrial({ services, commands, scenario }: Experiment): Map<string, string> {
   const denied = new Map<string, string>();

@@ -9,13 +9,13 @@ import { survivesAll } from '../scenario/survives.ts';
 import { kafka } from '../system.ts';
 
 /**
- * Whether a changed plan can be run and, where its configuration must survive every fault, does:
- * else what it breaks proves nothing.
+ * Whether a changed plan is valid for the scenario. With `survives`, its configuration must also
+ * survive all its faults, or else a violation would prove nothing.
  */
 export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean {
   if (!keepsGround(scenario, plan)) return false;
   try {
-    // What no file could hold is no plan.
+    // The plan must be valid as a file too, because it will be saved.
     readPlanJson(() => planSchema, plan, 'of a shrink');
     new Trial(kafka, scenario, plan.seed, { plan });
     return !survives || survivesAll(scenario, plan);
@@ -26,8 +26,8 @@ export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean
 }
 
 /**
- * What is a user's own relies on what his scenario says: his programs name topics and partitions,
- * his checkers know what records are read, and that all was calm for a while when they look.
+ * Whether the plan keeps the settings on which the user's code relies. Services use the scenario's
+ * topics and partitions, and custom checkers need its calm phase.
  */
 function keepsGround(scenario: Scenario, plan: Plan): boolean {
   const { checks, topics, workload } = scenario;

@@ -9,7 +9,7 @@ import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { isForServices } from '../scenario/service-fields.ts';
 
-/** Those of `promises` do not exist unless the scenario states them. */
+/** The cluster's guarantees, without the two that apply only if a scenario has `promises`. */
 const ofCluster = properties.filter(
   ({ name, tier }) =>
     tier === 'guarantee' && name !== 'latency-promised' && name !== 'availability-promised',
@@ -26,7 +26,9 @@ export function notChecked(
   ].flatMap(({ name }) => (exercised[name]?.guaranteed ? [] : name));
 }
 
-/** The count that every verdict of a scenario with `leftOut` repeats. */
+/**
+ * For a scenario with `leftOut`: how many inputs it checks, and the subjects that it leaves out.
+ */
 export function foundIn({ leftOut, expect }: Scenario): {
   found?: { checked: number; leftOut: string[] };
 } {

@@ -54,7 +54,7 @@ export function clusterParts(
   let observations = 0;
   const watch: NodesWatch = {
     observe(observation, boot) {
-      // A node survives a bug that a request brings to light; a trial does not.
+      // A node survives an exception in a request handler, but the trial must report it.
       if (observation.kind === 'request-failed') world.fail(observation.error);
       const seen: ClusterEvent = { id: observations++, atUs: world.now, boot, observation };
       events.emit(observation.kind, seen as never);

@@ -61,7 +61,7 @@ export function checksOf(
     nodes: probeOf(trial),
     ending: () => (ending ??= endingOf(trial)),
   };
-  // The history that custom checkers get is this trial's, which has what was observed too.
+  // Custom checkers get this trial's history, which also has the observed events of services.
   const custom = scenario.checks as unknown as OwnChecks;
   return createChecks(context, custom, calm.checks(), checksBrokers);
 }

@@ -9,7 +9,7 @@ import type { ClusterEvent } from '../../kafka-suite/model/seen.ts';
 import { momentOf } from '../faults/rules.ts';
 import type { Experiment, KafkaOptions, Setting } from '../run/experiment.ts';
 
-/** Emits the requests and responses that somebody has subscribed to. Call it after all have. */
+/** Emits the requests and responses that have a subscriber. Call it after the last subscription. */
 export function overhear(experiment: Experiment): void {
   const { faultContext, cluster, events, observer, tap, world } = experiment;
   tap.onRefused = (request) => {
@@ -43,7 +43,7 @@ export function overhear(experiment: Experiment): void {
       readers.set(api, ({ machine, peer, request, answer, isClosed, correlationId, version }) => {
         isWanted ??= events.hasSubscribers(kind);
         if (!isWanted) return;
-        // A process that has exited runs to the end of the event, but nobody hears it.
+        // The code of an exited process runs to the end of the event, but its messages are lost.
         if (step !== 'timeout' && world.machine(machine).state !== 'running') return;
         const [atUs, node] = [world.now, nodes.get(machine)];
         const message = {

@@ -185,7 +185,7 @@ export class KafkaRunning implements Running {
   onHealing(): () => void {
     const { cluster, world } = this.experiment;
     const arrivalUs = this.experiment.impairments.lastArrivalUs();
-    // A response that old may be an error, after which a follower backs off.
+    // A delayed response may be an error, after which a follower backs off.
     const restUs = msToMicros(cluster.nodes[0]!.config.settings.replicaFetchBackoffMs);
     if (arrivalUs > world.now + healthStepUs) this.#calm.putOff(arrivalUs + restUs);
     return watchFailOver(this.experiment);
@@ -196,7 +196,7 @@ export class KafkaRunning implements Running {
     const { world, plan, times } = experiment;
     await brokerChangesComplete(experiment);
     if (plan.limp !== undefined) {
-      // What delay points held when chaos ended may be held still.
+      // A delay that began just before the end of chaos may still be running.
       const heldUs = pointSettings(plan.points ?? []).map(({ maxUs }) => maxUs);
       const longestUs = Math.max(aftermathUs, ...heldUs);
       await experiment.runUntil(Math.max(world.now, times.healingUs + longestUs));

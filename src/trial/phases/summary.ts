@@ -83,7 +83,9 @@ function warningsOf({
 export const whyNothingWasDone = (history: TrialHistory): string | null =>
   gotAnythingDone(history) ? null : whyNothingWasAcknowledged(history);
 
-/** A flow that checked nothing, or a load with no accepted request, reports that itself. */
+/**
+ * Why the services did no work, or null. An idle flow and a rejected load report that themselves.
+ */
 function whyIdle({ scenario, history, services }: Experiment): string | null {
   const stores = [...(services?.context.effects.writes.stores.values() ?? [])];
   if (stores.some(({ writes }) => writes[0]?.type === 'document')) return null;
@@ -104,7 +106,7 @@ function unmetRequirement({ scenario, model: { logs } }: Experiment): string | n
   return lacksChange ? 'no voter change was committed' : null;
 }
 
-/** By the workload, or by processes of the scenario's own. */
+/** Whether the built-in workload or one of the scenario's services completed any work. */
 function gotAnythingDone(history: TrialHistory): boolean {
   const { acknowledged, othersWrite, operations, observed, processes, records } = history;
   if (acknowledged > 0) return true;
@@ -115,7 +117,7 @@ function gotAnythingDone(history: TrialHistory): boolean {
   return wasWritten || facts > 0 || operations.all.some(({ outcome }) => outcome === 'ok');
 }
 
-/** Names the error that dominated; the earlier one where two are equal. */
+/** Names the most frequent error of the sends. On a tie, it names the earlier one. */
 function whyNothingWasAcknowledged(history: TrialHistory): string {
   const sends = history.sends.filter(({ key }) => key !== probeKey);
   if (sends.length === 0) return 'nothing was acknowledged: nothing was sent';
@@ -149,7 +151,7 @@ function trafficOf({ history, services }: Experiment, isOf: (machine: string) =>
 
 function processesOf(experiment: Experiment): Pick<TrialResult, 'processes'> {
   const { scenario, world, history } = experiment;
-  // Where the topics were not created, nothing of them ever began.
+  // If the topics were not created, no service has started.
   if (!history.othersWrite) return {};
   const names = [...ownMachinesOf(scenario).values()].flat();
   const { ends, output } = history.processes;

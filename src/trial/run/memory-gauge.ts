@@ -2,6 +2,6 @@
 export interface MemoryGauge {
   /** Called for each event. */
   isExhausted(): boolean;
-  /** After collecting garbage; null if the runtime offers no way to do that. */
+  /** The bytes in use after a garbage collection; null if the runtime cannot start one. */
   liveBytes(): number | null;
 }

@@ -93,12 +93,12 @@ export interface Traffic {
   readonly commits: number;
 }
 
-/** How a process of the scenario's own fared. */
+/** The processes of one of the scenario's machines. */
 export interface ProcessRecord {
   readonly machine: string;
-  /** So many processes it had. */
+  /** How many processes the machine has started. */
   readonly started: number;
-  /** Those that ended by themselves or as they were asked to. */
+  /** The processes that exited by themselves or after a signal, and were not killed. */
   readonly ends: readonly { readonly at: number; readonly code: number; readonly reason: string }[];
   /** The last lines that it wrote. */
   readonly output: readonly string[];
@@ -106,7 +106,7 @@ export interface ProcessRecord {
   readonly traffic?: Traffic;
 }
 
-/** How the faults of one kind fared: planned, those that hit, those that did anything. */
+/** For one fault kind: how many faults were planned, hit a machine, and had an effect. */
 export interface Injections {
   readonly planned: number;
   readonly affected: number;
@@ -118,9 +118,9 @@ export interface Injections {
  * The counts are always there.
  */
 export interface RunRecord extends TrialResult {
-  /** The wall time it took, as measured by whoever ran it. */
+  /** The wall time of the trial, as its worker measured it. */
   readonly wallMs: number;
-  /** By the kinds of its faults. */
+  /** By fault kind. */
   readonly injections: Readonly<Record<string, Injections>>;
 }
 

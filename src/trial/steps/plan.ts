@@ -76,7 +76,7 @@ export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: 
   };
 }
 
-/** A plan that only crashes a service after each effect finds most bugs, so it often fails. */
+/** Crashes after each effect find the plain bugs, so this plan is the likeliest to need a story. */
 const findsPlainBugs = (plan: Plan | null): boolean =>
   plan?.faults.some(
     (one) => one.kind === 'at-each-effect' && !one.once && String(one.actions) === 'crash-after',

@@ -1,7 +1,7 @@
 /**
- * The step for a service on the host's network that never reaches a broker. It may have
- * `localhost:9092` in its source. Serving that port makes trials take turns, so the first run does
- * not.
+ * The step for a service on the host's network that never reaches a broker, and may have
+ * `localhost:9092` in its source. Trials that serve this port must take turns, so Ordeal serves it
+ * only after a run without it has failed.
  */
 
 import { projectCache } from '../../base/project-cache.ts';
@@ -22,7 +22,7 @@ const standIn = {
   message: `The simulated brokers were served there after an attempt without it. To save that attempt, add addresses: { cluster: ['${usual}'] }.`,
 };
 
-/** Whether the services needed it in an earlier trial, by their settings. */
+/** By the services' settings, whether an earlier trial needed that address. */
 const needed = projectCache<boolean>();
 
 const keyOf = ({ machines }: Scenario): string =>
