@@ -75,6 +75,8 @@ export interface FaultFact {
   readonly target: string;
   readonly machines?: readonly string[];
   readonly durationMs?: number;
+  /** The `story` of a custom kind, which a reader of the trace cannot look up. */
+  readonly story?: string;
   /** Why it is not injected. */
   readonly skipped?: string;
 }
@@ -242,9 +244,11 @@ export class FaultExecutor {
       return;
     }
     const { durationMs } = fault;
-    const begins = rules.kindOf(fault).waits
+    const { waits, story } = rules.kindOf(fault);
+    const custom = rules.isCustom(fault) && story !== undefined && { story };
+    const begins = waits
       ? undefined
-      : () => faultFact('begins', id, fault, { machines: affected, durationMs });
+      : () => faultFact('begins', id, fault, { machines: affected, durationMs, ...custom });
     world.note(
       'fault',
       `${this.#label(fault)} (${counted.join(', ')}) for ${durationMs} ms`,

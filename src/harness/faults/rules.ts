@@ -28,7 +28,7 @@ export type TriggerSubjects = Pick<BaseStage, 'seen' | 'asked'>;
 export interface FaultRules {
   readonly context: BaseFaultContext;
   readonly budget: FaultBudget;
-  kindOf(fault: BaseFault): Pick<Kind, 'inject' | 'messages' | 'harm' | 'waits'>;
+  kindOf(fault: BaseFault): Pick<Kind, 'inject' | 'messages' | 'story' | 'harm' | 'waits'>;
   /** Whether the scenario defines the kind. Results then include its messages. */
   isCustom(fault: BaseFault): boolean;
   /** Fills in the defaults of the fault's kind. */

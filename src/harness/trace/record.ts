@@ -101,6 +101,7 @@ const faultSchema = z.strictObject({
   target: z.string(),
   machines: z.array(z.string()).optional(),
   durationMs: count.optional(),
+  story: z.string().optional(),
   skipped: z.string().optional(),
   action: z.string().optional(),
 });

@@ -84,7 +84,7 @@ function leftBehind(moment: Moment): readonly string[] {
 }
 
 function told({ fault, role, place }: Affected, weight: number): Moment {
-  const { atUs, kind, machines = [], durationMs = 0 } = fault;
-  const about = { kind, machines, role, durationMs };
+  const { atUs, kind, story, machines = [], durationMs = 0 } = fault;
+  const about = { kind, machines, role, durationMs, ...(story && { story }) };
   return { place, atUs, weight, is: 'fault', step: 'begins', ...about };
 }

@@ -15,6 +15,8 @@ export type Fact =
       readonly is: 'fault';
       readonly step: 'begins' | 'ends';
       readonly kind: string;
+      /** The `story` of a custom kind. */
+      readonly story?: string;
       readonly machines: readonly string[];
       /** What the machine was then to the story, such as `leader of orders-0`; empty: nothing. */
       readonly role: string;

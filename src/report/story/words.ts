@@ -1,5 +1,4 @@
 /** A failure's story in sentences. */
-import type { FaultReport } from '../../trial/run/result.ts';
 import { duration } from '../format.ts';
 import { evidenceInWords, injectionInWords, listInWords } from '../text/words.ts';
 import type { Fact, Moment } from './moment.ts';
@@ -71,8 +70,8 @@ function tell(fact: Moment): string {
   }
 }
 
-function faultInWords({ kind, role, machines, durationMs }: Of<'fault'>): string {
-  const affected = injectionInWords(kind as FaultReport['kind'], machines);
+function faultInWords({ kind, story, role, machines, durationMs }: Of<'fault'>): string {
+  const affected = injectionInWords(kind, machines, story);
   const [machine] = machines;
   const whose = role === '' ? affected : affected.replace(machine!, `${machine}, ${role},`);
   return whose.replace(/,$/, '').replace('~', lasting(durationMs));

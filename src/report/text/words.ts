@@ -54,10 +54,14 @@ export function faultInWords(fault: FaultReport): string {
 }
 
 /** `b1 is cut off`: what one sees when a fault hits. */
-export function injectionInWords(kind: FaultReport['kind'], machines: readonly string[]): string {
+export function injectionInWords(
+  kind: string,
+  machines: readonly string[],
+  customStory?: string,
+): string {
   const number = machines.length > 1 ? '$2' : '$1';
-  const seen = kindOf({ kind }).story ?? `${kind} is injected on % for ~`;
-  return seen.replaceAll(/(\w+)\|(\w+)/g, number).replace('%', listInWords(machines));
+  const story = customStory ?? kindOf({ kind })?.story ?? `${kind} is injected on % for ~`;
+  return story.replaceAll(/(\w+)\|(\w+)/g, number).replace('%', listInWords(machines));
 }
 
 /** `b1, b2 and b3`. */
