@@ -43,6 +43,6 @@ it('each plan breaks the property that its line names', () => {
   const broken = output
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line).map((one) => one));
+    .map((line) => JSON.parse(line));
   expect(broken).toEqual(plans.map(([property]) => expect.arrayContaining([property])));
 });

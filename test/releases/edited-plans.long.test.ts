@@ -55,7 +55,7 @@ it('is read by the control API, unless its format is newer', async () => {
   const faults = '"faults": [{ "kind": "pause", "target": "b1", "atMs": 60000, "durationMs": 1 },]';
   try {
     expect((await post(`\ufeff{ // later\r\n"version": 3, ${faults} }`)).status).toBe(200);
-    const newer = await post(`{ "version": 6, ${faults} }`);
+    const newer = await post(`{ "version": 9, ${faults} }`);
     expect([newer.status, await newer.text()]).toEqual([400, expect.stringContaining('upgrade')]);
   } finally {
     await running.close();

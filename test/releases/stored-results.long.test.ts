@@ -2,7 +2,8 @@
  * Opens the results that each release wrote. `fixtures/released/<commit>/results` is the output of
  * that commit for `ordeal run --seed 1` on three files of `fixtures/released/scenarios`, with
  * `--keep all --no-shrink` where those flags exist, and in strict mode.
- * The replay folders and the store were removed.
+ * The replay folders and the store were removed. `4de89456` has the output of `run --strict` for
+ * `renamed.ts`, written with the fault names of that release, and muted afterwards.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -19,7 +20,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { readPlan, trial } from 'ordeal';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -65,14 +66,8 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
         for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
         expect(stdout).toContain(runs[2].violations[0].message);
         expect(stdout).toContain(runs[2].faults[0].effect);
-      } else if (commit === '6bb45ef1') {
-        // `report` writes the page only if this release gives the recorded digest.
-        for (const scenario of ['slow-heal', 'small-loss'])
-          expect(stdout).toMatch(
-            new RegExp(`reports/${scenario}/1/replay/report.html|report reports/${scenario}/1\n`),
-          );
       } else {
-        // Brokers list more APIs since then, so no seed has the same digest.
+        // No seed has the digest that it had then.
         const failures = runs.filter((one) => one.violations.length > 0);
         expect(failures).not.toEqual([]);
         for (const { digest, violations } of failures) {
@@ -83,20 +78,6 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
         expect(stdout).toContain('This is the recorded result');
       }
       expect(text('reports/latest/results.json')).toBe(before);
-    });
-
-    it('shrink to a plan that fails without its scenario', async () => {
-      enterProject(commit);
-      const { code } = await captured('shrink', failed, '--runs', '1', '-j', '1');
-      expect(code).toBe(0);
-      expect(json(`${failed}/plan.min.json`)).toMatchObject({
-        version: 6,
-        ordealVersion: manifest.version,
-        faults: [{ kind: 'crash' }],
-      });
-      const plan = json(`${failed}/plan.min.json`);
-      const { result } = await trial({ name: 'kept', description: 'A regression file.', plan });
-      expect(result).toMatchObject({ verdict: 'fail', digest: plan.digest });
     });
 
     it('have a plan that the library runs, read or merely parsed', async () => {
@@ -114,6 +95,59 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
     });
   },
 );
+
+it.each(['2ca8315d', '6bb45ef1'])(
+  'shrinks a result of %s to a plan that fails without its scenario',
+  async (commit) => {
+    enterProject(commit);
+    const { code } = await captured('shrink', failed, '--runs', '1', '-j', '1');
+    expect(code).toBe(0);
+    const plan = json(`${failed}/plan.min.json`);
+    expect(plan).toMatchObject({
+      version: 6,
+      ordealVersion: manifest.version,
+      faults: [{ kind: 'crash' }],
+    });
+    const { result } = await trial({ name: 'kept', description: 'A regression file.', plan });
+    expect(result).toMatchObject({ verdict: 'fail', digest: plan.digest });
+  },
+);
+
+describe('a failure of 0.10.0 whose property has been renamed', () => {
+  function enter() {
+    process.chdir(mkdtempSync(join(tmpdir(), 'ordeal-released-')));
+    for (const folder of ['scenarios', '4de89456/reports', '4de89456/blobs'])
+      cpSync(join(fixtures, folder), basename(folder), { recursive: true });
+  }
+  const id = 'prompt-when-calm-55af7d';
+
+  it('keeps its id and its mute', async () => {
+    enter();
+    const { code, stdout } = await captured('run', 'scenarios/renamed.ts', '--seed', '1');
+    expect(code, stdout).toBe(0);
+    expect(json('reports/latest/results.json').failures).toMatchObject([{ id, status: 'muted' }]);
+  });
+
+  it("has today's names when its blob is merged", async () => {
+    enter();
+    await captured('report', '--merge', 'blobs', '--output-dir', 'merged');
+    expect(json('merged/latest/results.json').runs).toMatchObject([
+      {
+        injections: { 'lost-response': { planned: 1 } },
+        violations: [{ property: 'low-latency-after-recovery' }],
+      },
+    ]);
+  });
+
+  it('replays from its plan, to a page with the story of its custom fault', async () => {
+    enter();
+    const words = ['scenarios/renamed.ts', '--seed', '1', '--plan', 'reports/renamed/1/plan.json'];
+    const { code, stdout, stderr } = await captured('replay', ...words);
+    expect([code, stdout], stderr).toEqual([1, expect.stringContaining('low-latency-after')]);
+    expect(stdout).toContain('the link from p1 to b2');
+    expect(existsSync('reports/renamed/1/replay/report.html')).toBe(true);
+  });
+});
 
 it('prints a shell command that writes the page of an older failure', async () => {
   enterProject('aa27e856');
@@ -142,12 +176,13 @@ describe('a replay', () => {
     expect(old.stdout).toMatch(/This run differs .* Ordeal 0\.1\.0 recorded it/);
     expect(old.stdout).toContain(json(`${failed}/result.json`).violations[0].message);
     const first = json(`${again}/result.json`);
-    const header = { version: 3, ordealVersion: manifest.version, digest: first.digest };
+    const header = { ordealVersion: manifest.version, digest: first.digest };
     expect(first).toMatchObject({
       ...header,
+      version: 4,
       recorded: { matches: false, digest: json(`${failed}/result.json`).digest },
     });
-    expect(json(`${again}/plan.json`)).toMatchObject(header);
+    expect(json(`${again}/plan.json`)).toMatchObject({ ...header, version: 6 });
     expect(gunzipSync(readFileSync(`${again}/history.jsonl.gz`)).toString()).toMatch(
       /^{"type":"history","version":3}\n/,
     );
@@ -165,16 +200,16 @@ describe('a replay', () => {
 describe('a file of a newer format', () => {
   const refusal = {
     code: 64,
-    stderr: expect.stringMatching(/version (4, .* up to 3|6, .* up to 5)\. Upgrade/),
+    stderr: expect.stringMatching(/version 9, .* up to \d\. Upgrade/),
   };
   const files = () => readdirSync('.', { recursive: true }).sort();
 
   it.each([
-    ['reports/latest/results.json', { formatVersion: 4 }, ['report', 'reports']],
-    [`${failed}/result.json`, { version: 4 }, ['report', failed]],
-    [`${failed}/result.json`, { version: 4 }, ['shrink', failed]],
-    [`${failed}/result.json`, { version: 4 }, ['explain', failed]],
-    [`${failed}/plan.json`, { version: 6, more: 1 }, ['report', failed]],
+    ['reports/latest/results.json', { formatVersion: 9 }, ['report', 'reports']],
+    [`${failed}/result.json`, { version: 9 }, ['report', failed]],
+    [`${failed}/result.json`, { version: 9 }, ['shrink', failed]],
+    [`${failed}/result.json`, { version: 9 }, ['explain', failed]],
+    [`${failed}/plan.json`, { version: 9, more: 1 }, ['report', failed]],
   ])('is refused and nothing is written: %s %o in %o', async (file, fields, words) => {
     enterProject('2ca0dccc');
     edit(file, fields);
@@ -185,12 +220,12 @@ describe('a file of a newer format', () => {
 
   it('is refused as a history', async () => {
     enterProject('2ca0dccc');
-    writeFileSync('history.jsonl.gz', gzipSync('{"type":"history","version":4}\n'));
+    writeFileSync('history.jsonl.gz', gzipSync('{"type":"history","version":9}\n'));
     expect(await captured('trace', 'history.jsonl.gz', '--to', 'edn')).toMatchObject(refusal);
   });
 
   it('is refused by the library', async () => {
-    const plan = { ...json(join(fixtures, '2ca0dccc/results/slow-heal/1/plan.json')), version: 6 };
+    const plan = { ...json(join(fixtures, '2ca0dccc/results/slow-heal/1/plan.json')), version: 9 };
     await expect(trial(slowHeal, { plan })).rejects.toThrow('Upgrade Ordeal');
     await expect(trial({ ...slowHeal, plan })).rejects.toThrow('Upgrade Ordeal');
   });

@@ -4,7 +4,7 @@ import { changedOf } from '../read-files.ts';
 import { recordSchema } from '../run/record-schema.ts';
 import type { NamedRequest, TrialResponse } from '../trial/request.ts';
 
-export const chunkVersion = 2;
+export const chunkVersion = 3;
 
 /** The fields that a queue carries. None of them makes a worker write a file. */
 export const portable = (request: NamedRequest): NamedRequest => {

@@ -11,6 +11,7 @@ import {
   architectureOf,
   type Toolchain,
 } from '../../services/commands/toolchain.ts';
+import { propertyNameOf } from '../../stored/names.ts';
 import { notesIn, storedPlanName } from '../triage/store.ts';
 import { resultName } from './output.ts';
 import { reproduceCommand } from './reproduce.ts';
@@ -49,7 +50,8 @@ function originBeside(plan: string): Origin | undefined {
     const path = join(folder, resultName);
     const { verdict, violations, toolchain } = readResult(path).record;
     if (verdict === 'fail') return originOf(toolchain, violations[0]?.property);
-    return originSchema.safeParse(JSON.parse(readFileSync(path, 'utf8')).failedOn).data;
+    const origin = originSchema.safeParse(JSON.parse(readFileSync(path, 'utf8')).failedOn).data;
+    return origin && { ...origin, property: propertyNameOf(origin.property) };
   } catch {
     // A plan needs no such file, and the commands that read it report a damaged one.
     return undefined;

@@ -3,7 +3,15 @@
  * release and of the earlier ones. Never edit those files to make a test pass.
  */
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { TrialResult } from 'ordeal';
@@ -27,8 +35,10 @@ export class Project {
   /** `ordeal` is the folder of the package to run, and `modules` has the services' clients. */
   constructor(commit: string, ordeal: string, modules: string) {
     this.#command = join(ordeal, 'bin/ordeal.js');
-    for (const one of releases.slice(0, releases.indexOf(commit) + 1))
-      cpSync(join(fixtures, one, 'project'), this.path, { recursive: true });
+    for (const one of releases.slice(0, releases.indexOf(commit) + 1)) {
+      const added = join(fixtures, one, 'project');
+      if (existsSync(added)) cpSync(added, this.path, { recursive: true });
+    }
     writeFileSync(join(this.path, 'package.json'), '{ "name": "shop" }');
     symlinkSync(modules, join(this.path, 'node_modules'));
   }
