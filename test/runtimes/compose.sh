@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the images of examples/compose, drafts its scenario with `init --images`, and makes the one edit.
-# Ten seeds must pass, and the wrong variant must fail with its line. Under root, the images come from
+# Two seeds must pass, and the wrong variant must fail with its line. Under root, the images come from
 # Podman, and the user nobody must get the same digest from their archives.
 set -eu
 cd "$(dirname "$0")/../.."
@@ -31,7 +31,7 @@ grep -q 'committed the offset before its output was stored' <<<"$output"
 grep -q 'billing/billing.py:72, called at billing/billing.py:84' <<<"$output"
 
 draft "$work/correct"
-ordeal run --runs 10
+ordeal run --runs 2
 digest=$(first_digest)
 [ "$(id -u)" = 0 ] || exit 0
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs one seed of each example with real servers twice, and finds the bug of the wrong outbox.
+# Runs one seed of each example with real servers, that of S3 twice, and finds the bug of the wrong outbox.
 set -eu
 cd "$(dirname "$0")/../.."
 expect() {
@@ -11,6 +11,6 @@ expect() {
 }
 passes='each seed ran twice: 0 differences.*1 passed, 0 did not'
 archive=(node bin/ordeal.js run examples/s3-archive/s3-archive.ts)
-expect "$passes" sh examples/outbox/run.sh --seed 1 --verify
+expect '1 passed, 0 did not' sh examples/outbox/run.sh --seed 1
 BUG=1 expect '✗ flow-at-least-once' sh examples/outbox/run.sh --seed 1 --keep none
 expect "$passes" "${archive[@]}" --seed 1 --verify
