@@ -31,5 +31,5 @@ export interface KafkaContext extends ServiceContext {
 
 /** An entry of a scenario's `machines`. */
 export interface DependencyMachine {
-  readonly dependency: Dependency<KafkaContext>;
+  readonly dependency: Dependency;
 }

@@ -1,14 +1,16 @@
 /**
- * Runs the code samples of the README and the guides. A sample is either an excerpt of a file in
- * examples/ or templates/, which have their own tests, or a whole file whose first line is
- * `// <path>`. Of those, a scenario must pass seed 1, a test file runs as part of this one, and a
- * program that is followed by a `text` block must print it. Any other file must be used by one of these.
+ * Compiles and runs the code samples of the README and the guides. A sample is either an excerpt of
+ * a file in examples/ or templates/, which have their own tests, or a whole file whose first line
+ * is `// <path>`. Of those, a scenario must pass seed 1, a test file runs as part of this one, and
+ * a program that is followed by a `text` block must print it. Any other file must be used by one of
+ * these.
  */
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { type Scenario, trial } from '../../src/index.ts';
-import { fencesOf, filesIn, guides, read } from './pages.ts';
+import { fencesOf, filesIn, guides, read, root } from './pages.ts';
 import { temporaryProject } from './project.ts';
 
 const project = temporaryProject();
@@ -46,6 +48,20 @@ describe('a code sample of the manual', () => {
         : !run.includes(sample) && !run.some(({ code }) => code.includes(basename(sample.path))),
     );
     expect(untested.map(({ page, code }) => `${page}: ${code.slice(0, 80)}`)).toEqual([]);
+  });
+
+  it('compiles against the types of the package', () => {
+    const typed = files.map(({ path }) => path).filter((path) => path.endsWith('.ts'));
+    const config = {
+      extends: join(root, 'tsconfig.json'),
+      compilerOptions: { module: 'preserve', moduleResolution: 'bundler' },
+      include: [join(root, 'src/**/*.d.ts')],
+      files: typed,
+    };
+    project.write('samples.tsconfig.json', JSON.stringify(config));
+    const tsc = join(root, 'node_modules/.bin/tsc');
+    const { stdout, status } = spawnSync(tsc, ['--noEmit', '-p', 'samples.tsconfig.json']);
+    expect([String(stdout), status]).toEqual(['', 0]);
   });
 
   it.each(scenarios)('is a scenario that passes under its faults: $path', async ({ path }) => {

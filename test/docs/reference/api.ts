@@ -1,8 +1,10 @@
-/** The API reference: what each entry of the package exports, with its doc comments. */
+/** The API reference: the supported exports of each entry, with their doc comments. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Node, SyntaxKind } from 'typescript/ast';
 import { type Symbol as Name, SymbolFlags, type Type } from 'typescript/sync';
+import { expect } from 'vitest';
+import { supportedExports } from './exports.ts';
 import type { Parts } from './markdown.ts';
 import { root, type Sources } from './types.ts';
 
@@ -52,11 +54,9 @@ function expanded(sources: Sources, type: Type, at: Node): string {
 
 function fieldList(sources: Sources, type: Type, at: Node): string {
   const { checker } = sources;
-  const isCurrent = (field: Name): boolean =>
-    !checker.getJsDocTagsOfSymbol(field).some(({ name }) => name === 'deprecated');
   const fields = checker
     .getPropertiesOfType(type)
-    .filter((field) => isCurrent(field) && !field.name.includes('#'))
+    .filter((field) => !field.name.includes('#'))
     .map((field) => {
       const comment = sources.comment(field);
       const own = checker
@@ -109,7 +109,7 @@ function section(sources: Sources, entry: string, exported: Name): string {
     .replaceAll(/import\("[^"]*"\)\.|\bcluster\.(?=[A-Z])/g, '')
     .replace(/^export /m, '')
     .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${exported.name}`)
-    .replaceAll(/^ *\/\*\* (Alias of|@deprecated) .*\n.*\n/gm, '');
+    .replaceAll(/^ *\/\/ biome-ignore .*\n/gm, '');
   return `### ${exported.name}\n\n\`\`\`ts\n${text}\n\`\`\``;
 }
 
@@ -130,11 +130,13 @@ export function apiParts(sources: Sources): Parts {
       const entry = path.replace('.', 'ordeal');
       const source = built.replace('/dist', '').replace('.js', '.ts');
       const [, head] = /^\/\*\*([\s\S]*?)\*\//.exec(readFileSync(join(root, source), 'utf8'))!;
-      const names = sources.exportsOf(source);
+      const exported = new Map(sources.exportsOf(source).map((one) => [one.name, one]));
+      const supported = supportedExports[entry].trim().split(/\s+/);
+      expect([...exported.keys()].sort(), `the exports of ${entry}`).toEqual(supported.toSorted());
       return [
         `## ${entry}`,
         head!.replaceAll(/\s+(\* )?/g, ' ').trim(),
-        ...names.map((name) => section(sources, entry, name)),
+        ...supported.map((name) => section(sources, entry, exported.get(name)!)),
       ];
     },
   );
