@@ -3,7 +3,6 @@
 import type { Micros } from '../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../base/time.ts';
 import type { NodeSettings } from '../kafka/config.ts';
-import { catchUpMsOf } from '../services/context/machines.ts';
 import type { Rejection, Waits } from '../services/context/messaging.ts';
 import type { KafkaContext } from './context.ts';
 import type { KafkaProcess } from './observe/process-state.ts';
@@ -42,26 +41,6 @@ export function heldUntilUs(context: KafkaContext, ended: KafkaProcess, endUs: M
     if (fromUs <= untilUs && machines.some(messaging.isServer))
       untilUs = Math.max(untilUs, Math.min(toUs, now()) + heldUs);
   return untilUs;
-}
-
-/** Whether the `catchUpWithinMs` of a service, which counts from `sinceUs`, has yet to run out. */
-export function hasTime(context: KafkaContext, service: string, sinceUs: Micros): boolean {
-  const { machines, now, observer } = context;
-  const own = observer.processes.all.filter((one) => one.service === service);
-  // A record of a share group that a fault has left locked comes again when its lock expires.
-  const locksMs = own
-    .flatMap((one) => [...one.groups])
-    .map(([group, { isShared }]) => (isShared ? observer.shares.lockDurationMs(group) : 0));
-  const withinMs = catchUpMsOf(machines[service]!) + Math.max(0, ...locksMs);
-  if (now() - sinceUs < msToMicros(withinMs)) return true;
-  // Its partitions stay with a member that has ended until that session expires.
-  return own.some(
-    (one) =>
-      !one.hasLeft &&
-      one.end !== null &&
-      one.end.atUs < sinceUs &&
-      now() < heldUntilUs(context, one, one.end.atUs),
-  );
 }
 
 /** The coordinator counts a member until its session expires, also if its process has ended. */

@@ -58,6 +58,6 @@ it('calls id and filter once for each input, although a wait needs them early', 
   );
   expect(outcome).toMatchObject(passes);
   const [first, second] = outcome.result.faults;
-  expect(second.at - first.at).toBeLessThan(35_000);
+  expect(second.at - first.at).toBeLessThan(40_000);
   for (const all of Object.values(calls)) expect([all.length, new Set(all).size]).toEqual([60, 60]);
 });

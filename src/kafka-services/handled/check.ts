@@ -81,12 +81,17 @@ export class HandledCheck {
     return 0;
   }
 
-  /** It waits while writes still arrive, and for as long as it may if an input was interrupted. */
+  /** The result of the last `observe`. */
   isWaiting(): boolean {
+    return this.#last.isWaiting;
+  }
+
+  /** It waits while writes still arrive, and for as long as it may if an input was interrupted. */
+  observe(): void {
     const readUs = this.#context.now();
     // Reading takes every event, so it becomes rarer while nothing changes.
     const everyUs = Math.max(readEveryUs, this.#last.readUs - this.#last.changedUs);
-    if (readUs - this.#last.readUs < everyUs) return this.#last.isWaiting;
+    if (readUs - this.#last.readUs < everyUs) return;
     this.#read();
     const lacking = this.#lacking();
     const changedUs = lacking.length === this.#last.lacking ? this.#last.changedUs : readUs;
@@ -95,7 +100,6 @@ export class HandledCheck {
     const isWaiting =
       mayWrite || lacking.some(([input, delayUs]) => this.#interruptionOf(input, delayUs));
     this.#last = { readUs, changedUs, lacking: lacking.length, isWaiting };
-    return isWaiting;
   }
 
   /** `isBlocked`: another violation already explains what this service has lost. */

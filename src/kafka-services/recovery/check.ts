@@ -8,14 +8,17 @@ import { microsToMs } from '../../base/time.ts';
 import { lanesOfRoutes } from '../../dependencies/registry.ts';
 import { captured, type Narrated, type Tell } from '../../services/findings/findings.ts';
 import type { Disturbance } from '../../services/observed/disturbance.ts';
-import { driedUpUs, largestBatchIn, unservedIn } from '../../services/recovery/lane.ts';
+import { destinationsOf, noteResumed } from '../../services/recovery/destinations.ts';
+import { largestBatchIn, unservedIn } from '../../services/recovery/lane.ts';
+import { usualUs } from '../../services/recovery/times.ts';
 import { noteUndecidedRoutes } from '../../services/recovery/undecided.ts';
 import { Story } from '../../services/story/story.ts';
 import { serviceRecovers } from '../checks/properties.ts';
 import type { KafkaContext } from '../context.ts';
-import type { Lapse, Lapses } from './lapses.ts';
+import { lanesOfFlows, type Subjects } from './state.ts';
+import type { Work } from './work.ts';
 
-interface Suspect extends Lapse {
+interface Suspect extends Work {
   readonly unserved: number;
   /** Its inputs had ended, so even a batch that usually fills at once may have stayed open. */
   readonly hasDriedUp: boolean;
@@ -29,59 +32,71 @@ const leastUnserved = 5;
 export class RecoveryCheck {
   readonly name = 'services/recovery';
   readonly properties = [serviceRecovers];
+  /** By name, when the trial stopped waiting for optional work. */
+  readonly givenUpUs = new Map<string, Micros>();
   readonly #context: KafkaContext;
-  readonly #lapses: Lapses;
+  readonly #subjects: Subjects;
+  readonly #absentInstances: () => Work[];
   #suspects: readonly Suspect[] = [];
   /** By name, what still did not work after its service's stated `catchUpWithinMs`. */
   readonly #late = new Map<string, Suspect>();
   /** The state before the final SIGTERM, at which a service may still flush its records. */
   #final: { readonly atUs: Micros; readonly absent: readonly string[] } | null = null;
 
-  constructor(context: KafkaContext, lapses: Lapses) {
-    this.#context = context;
-    this.#lapses = lapses;
+  constructor(subjects: Subjects, absentInstances: () => Work[]) {
+    this.#context = subjects.context;
+    this.#subjects = subjects;
+    this.#absentInstances = absentInstances;
   }
 
   get needsControl(): boolean {
     return this.#suspects.length + this.#late.size > 0 && this.#final !== null;
   }
 
-  /** Call it when the wait for these lapses has run out. */
-  ranOut(lapses: readonly Lapse[], fault: Disturbance, waitedUs: Micros): void {
-    this.#suspects = lapses.map((one) => this.#suspectOf(one, fault, waitedUs));
+  /** Call it when optional work has passed its deadline. Nothing waits for it again. */
+  giveUp({ kind, name, service, partition }: Work): void {
+    this.givenUpUs.set(name, this.#context.now());
+    if (kind !== 'commit') return;
+    const message = `${name} has not committed ${partition!.name} for two minutes, so its commits do not show whether it recovers. Add a flow`;
+    this.#context.findings.warnings.add('recovery-not-checked', service, message);
+  }
+
+  /** Call it when the wait for this work has run out. */
+  ranOut(all: readonly Work[], fault: Disturbance, waitedUs: Micros): void {
+    this.#suspects = all.map((one) => this.#suspectOf(one, fault, waitedUs));
     this.#late.clear();
   }
 
-  /** Call it whenever these lapses are seen after the stated limit of their service. */
-  exceeded(lapses: readonly Lapse[], fault: Disturbance, waitedUs: Micros): void {
-    for (const lapse of lapses) {
-      if (microsToMs(waitedUs) <= (this.#late.get(lapse.name)?.waitedMs ?? 0)) continue; // reported
-      const suspect = this.#suspectOf(lapse, fault, waitedUs);
-      if (lapse.lane === undefined || suspect.unserved >= leastUnserved)
-        this.#late.set(lapse.name, suspect);
+  /** Call it whenever this work is seen after the stated limit of their service. */
+  exceeded(all: readonly Work[], fault: Disturbance, waitedUs: Micros): void {
+    for (const work of all) {
+      if (microsToMs(waitedUs) <= (this.#late.get(work.name)?.waitedMs ?? 0)) continue; // reported
+      const suspect = this.#suspectOf(work, fault, waitedUs);
+      if (work.lane === undefined || suspect.unserved >= leastUnserved)
+        this.#late.set(work.name, suspect);
     }
   }
 
-  #suspectOf(lapse: Lapse, fault: Disturbance, waitedUs: Micros): Suspect {
+  #suspectOf(work: Work, fault: Disturbance, waitedUs: Micros): Suspect {
     return {
-      ...lapse,
-      unserved: lapse.lane ? unservedIn(lapse.lane).length : 0,
-      hasDriedUp: this.#context.now() - (lapse.lane?.inputs.at(-1)?.atUs ?? 0) > driedUpUs,
+      ...work,
+      unserved: work.lane ? unservedIn(work.lane).filter((one) => !one.awaitsFilter).length : 0,
+      hasDriedUp: this.#context.now() - (work.lane?.inputs.at(-1)?.atUs ?? 0) > usualUs,
       waitedMs: Math.floor(microsToMs(waitedUs) / 1_000) * 1_000,
-      tell: captured(() => this.#storyOf(lapse, fault)),
+      tell: captured(() => this.#storyOf(work, fault)),
     };
   }
 
   beforeStop(): void {
-    const absent = this.#lapses.ofInstances(0).map(({ name }) => name);
+    const absent = this.#absentInstances().map(({ name }) => name);
     this.#final = { atUs: this.#context.now(), absent };
   }
 
   /** `isReported`: another violation already says that this does not work. */
-  conclude(isReported: (lapse: Lapse) => boolean): void {
+  conclude(isReported: (work: Work) => boolean): void {
     if (this.#suspects.length === 0)
       noteUndecidedRoutes(this.#context, lanesOfRoutes(this.#context));
-    this.#lapses.destinations.noteResumed();
+    this.#noteResumed();
     for (const one of this.#late.values()) if (isReported(one)) this.#late.delete(one.name);
     const open = this.#suspects.filter((one) => !isReported(one));
     this.#suspects = open.filter(
@@ -89,6 +104,12 @@ export class RecoveryCheck {
     );
     if (open[0] && this.#suspects.length === 0)
       this.#warn(open[0], 'If it needs longer, raise catchUpWithinMs');
+  }
+
+  #noteResumed(): void {
+    if (this.givenUpUs.size === 0) return;
+    for (const one of destinationsOf(this.#context, this.#subjects.readEnds.length > 0))
+      noteResumed(this.#context, one, this.givenUpUs.get(one.name) ?? Infinity);
   }
 
   /** `control` is this check in the run without faults. */
@@ -122,7 +143,8 @@ export class RecoveryCheck {
   #worked({ kind, name, unserved, hasDriedUp }: Suspect): boolean {
     if (this.#final === null) return false;
     if (kind === 'instance') return !this.#final.absent.includes(name);
-    const lane = this.#lapses.lanes.find((one) => one.name === name);
+    const lanes = [...lanesOfRoutes(this.#context), ...lanesOfFlows(this.#subjects)];
+    const lane = lanes.find((one) => one.name === name);
     if (lane === undefined) return true;
     const batch = kind === 'flow' ? largestBatchIn(lane, hasDriedUp) : 0;
     return Math.max(batch, unservedIn(lane, this.#final.atUs).length) < unserved / 2;
@@ -133,7 +155,7 @@ export class RecoveryCheck {
     this.#context.findings.warnings.add('faults-left-out', service, message, 1, name);
   }
 
-  #storyOf({ machine, lane }: Lapse, last: Disturbance): Narrated {
+  #storyOf({ machine, lane }: Work, last: Disturbance): Narrated {
     const { processes, disturbances, now } = this.#context;
     const story = new Story(this.#context);
     const waiting = lane ? unservedIn(lane) : [];

@@ -12,8 +12,8 @@ import { CallbackError, Items } from '../../services/flow/items.ts';
 import { Ages } from '../../services/flow/old-outputs.ts';
 import { type CheckedRead, needsControl, type ReadIds } from '../../services/flow/old-records.ts';
 import type { EventOrigin } from '../../services/observed/effects.ts';
-import { isSustained } from '../../services/recovery/sustained.ts';
 import { awaitsTimer, processesOf } from '../../services/recovery/timers.ts';
+import { isSustained } from '../../services/recovery/times.ts';
 import { removedBeforeDelivery } from '../checks/excuses.ts';
 import type { WrongResult } from '../checks/properties.ts';
 import { aggregateResult, joinResult } from '../checks/properties.ts';
@@ -40,7 +40,7 @@ export class ResultCheck {
   /** The last answer of `isWaiting`, which holds until a record is written or changed. */
   #waiting: { readonly records: readonly Item[]; readonly answer: boolean } | null = null;
   /**
-   * The outputs at the last call of `stalledAt`. An updated row keeps its original time, so only a
+   * The outputs at the last call of `noteUpdates`. An updated row keeps its original time, so only a
    * comparison detects the update.
    */
   #seen: { outputs: readonly Item[]; atUs: Micros } = { outputs: [], atUs: 0 };
@@ -81,19 +81,25 @@ export class ResultCheck {
     return [{ end, ids, isAbout: ({ to, key }) => key !== undefined && to === nameOfEnds([end]) }];
   }
 
+  /** Call it before `stalledAt`. It detects the rows that were updated since its last call. */
+  noteUpdates(): void {
+    if (this.#to.read !== undefined) return;
+    const [{ outputs }, seen] = [this, this.#seen];
+    this.#seen = { outputs, atUs: this.#context.now() };
+    const hasNew = outputs.some(({ origin }) => origin.atUs > seen.atUs);
+    if (outputs.length > 0 && !hasNew && !sameItems(outputs, seen.outputs))
+      this.#updatesUs.push(seen.atUs);
+  }
+
   /**
    * If a result lacks an input from before `cutoffUs`, and the outputs have not gone on since then,
    * returns the origin of the newest output. A `read` end is known only at the end of the trial.
    */
   stalledAt(cutoffUs: Micros): EventOrigin | undefined {
     if (this.#to.read !== undefined) return undefined;
-    const [{ outputs }, seen] = [this, this.#seen];
-    this.#seen = { outputs, atUs: this.#context.now() };
-    const origins = outputs.map(({ origin }) => origin).sort((a, b) => b.atUs - a.atUs);
+    const origins = this.outputs.map(({ origin }) => origin).sort((a, b) => b.atUs - a.atUs);
     const [last] = origins;
     if (last === undefined) return undefined;
-    if (last.atUs <= seen.atUs && !sameItems(outputs, seen.outputs))
-      this.#updatesUs.push(seen.atUs);
     const timesUs = [...origins.map(({ atUs }) => atUs), ...this.#updatesUs];
     if (isSustained(timesUs.filter((atUs) => atUs > cutoffUs))) return undefined;
     const due = this.#items.at(this.#from).filter(({ origin }) => origin.atUs <= cutoffUs);

@@ -27,6 +27,11 @@ export class Filter {
     return getOrCreate(this.#results, ids, () => Boolean(called('filter', filter, record)));
   }
 
+  /** Whether the filter has yet to be called for this input. */
+  awaits(input: Item): boolean {
+    return this.#filter !== undefined && !this.#results.has(input.ids);
+  }
+
   /** Like `passes`, while the services still run. An input passes until its result is needed. */
   passingSoFar(inputs: readonly Item[]): readonly Item[] {
     return inputs.filter((one) =>

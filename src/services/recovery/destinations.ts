@@ -5,13 +5,11 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import { secondsToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../context/context.ts';
 import { isKept } from '../effects/table/row.ts';
 import { tableOf } from '../effects/table/table.ts';
 import { oncePerProcess } from '../findings/excuses.ts';
 import type { EventOrigin } from '../observed/effects.ts';
-import { isSustained, sustainedUs } from './sustained.ts';
 
 export interface Destination {
   /** Such as `the writes of relay to topic payments`. */
@@ -23,134 +21,95 @@ export interface Destination {
   readonly texts: readonly (string | null)[];
 }
 
-/** Twice the longest usual interval at which a service sends its outbox or flushes a buffer. */
-const writesWithinUs = secondsToMicros(120);
 /** Writes in fewer different seconds may belong to a start-up, or to one error. */
 const leastSeconds = 3;
 /** More than this many equal writes of one process are a backlog, even during a fault. */
 const mostAttempts = 5;
 
-/**
- * A write soon after the input is enough. A late one may only finish older work, so more must
- * follow it, unless the load had ended well before it.
- */
-function hasResumed(timesUs: readonly Micros[], inputUs: Micros, lastInputUs: Micros): boolean {
-  const isPrompt = timesUs[0]! - inputUs < sustainedUs;
-  return isPrompt || isSustained(timesUs) || lastInputUs < timesUs[0]! - sustainedUs;
+/** `hasReadEnd`: the scenario may read any key or file, so none counts as a cache or a log. */
+export function destinationsOf(context: ServiceContext, hasReadEnd: boolean): Destination[] {
+  const { processes, effects, declared } = context;
+  // The requests to a server of an unknown protocol stand in for its writes.
+  const requests = effects.traffic.connections
+    .filter(({ server }) => declared.get(server)?.isCommand)
+    .flatMap(({ server, exchanges }) =>
+      exchanges.map(({ origin }) => ({ origin, to: server, text: null })),
+    );
+  const kept = Map.groupBy(
+    tableOf(context).filter(isKept),
+    ({ origin }) => processes.of(origin)?.service,
+  );
+  const writes = [...kept.values()].flatMap((own) => {
+    const primary = own.filter(({ isSecondary }) => !isSecondary);
+    return primary.length === 0 || hasReadEnd ? own : primary;
+  });
+  const rows = [...writes, ...requests]
+    .sort((a, b) => a.origin.atUs - b.origin.atUs)
+    .flatMap(({ origin, to, text }) => {
+      const service = processes.of(origin)?.service;
+      return service ? [{ origin, text, service, name: `the writes of ${service} to ${to}` }] : [];
+    });
+  return [...Map.groupBy(rows, ({ name }) => name)].map(([name, own]) => ({
+    name,
+    service: own[0]!.service,
+    writes: own.map(({ origin }) => origin),
+    texts: own.map(({ text }) => text),
+  }));
 }
 
-export class Destinations {
-  readonly #context: ServiceContext;
-  readonly #hasReadEnd: () => boolean;
-  /** By name, when the wait for a destination was given up. */
-  readonly #givenUpUs = new Map<string, Micros>();
+/** Writes during a fault do not count, because dead letters and error logs stop with it. */
+export function isRegular(
+  context: ServiceContext,
+  writes: readonly EventOrigin[],
+  firstInputUs: Micros,
+): boolean {
+  const { disturbances, processes } = context;
+  const first = writes[0]!.atUs;
+  if (first > firstInputUs && disturbances(0, first).length === 0) return true;
+  const calm = writes.filter(({ atUs }) => disturbances(atUs, atUs).length === 0);
+  return [...Map.groupBy(calm, (one) => processes.of(one)).values()].some(
+    (own) => new Set(own.map(({ atUs }) => Math.floor(atUs / 1e6))).size >= leastSeconds,
+  );
+}
 
-  /** `hasReadEnd`: the scenario may read any key or file, so none counts as a cache or a log. */
-  constructor(context: ServiceContext, hasReadEnd: () => boolean) {
-    this.#context = context;
-    this.#hasReadEnd = hasReadEnd;
+/** Call it at the end. If the destination stayed silent, the final checks see what it lacks. */
+export function noteResumed(
+  context: ServiceContext,
+  destination: Destination,
+  givenUpUs: Micros,
+): void {
+  const { findings, disturbances } = context;
+  const { name, service, writes } = destination;
+  const next = writes.find(({ atUs }) => atUs > givenUpUs);
+  if (next === undefined || disturbances(givenUpUs, next.atUs).length === 0) return;
+  if (isOncePerProcess(context, destination, givenUpUs)) {
+    findings.warnings.add(oncePerProcess, service, `${name} are the same in each process`);
+    return;
   }
+  const message = `${name} stopped for over two minutes, and resumed only after the next fault. If they must not stop, add a flow that ends there`;
+  findings.warnings.add('recovery-not-checked', service, message, 1, name);
+}
 
-  /**
-   * The regular destinations whose writes have not resumed since the last input by `cutoffUs`.
-   * `takesAnyWrite`: even one late write counts.
-   */
-  silentSince(
-    cutoffUs: Micros,
-    inputsUs: readonly Micros[],
-    takesAnyWrite: boolean,
-  ): Destination[] {
-    const [nowUs, inputUs] = [this.#context.now(), inputsUs.findLast((one) => one <= cutoffUs)];
-    if (inputUs === undefined) return [];
-    return this.#all().filter(({ name, writes }) => {
-      const timesUs = writes.map(({ atUs }) => atUs).filter((atUs) => atUs >= inputUs);
-      if (timesUs.length > 0 && (takesAnyWrite || hasResumed(timesUs, inputUs, inputsUs.at(-1)!)))
-        return false;
-      if (this.#givenUpUs.has(name) || !this.#isRegular(writes, inputsUs[0]!)) return false;
-      if (nowUs - Math.max(inputUs, writes.at(-1)!.atUs) < writesWithinUs) return true;
-      this.#givenUpUs.set(name, nowUs);
-      return false;
-    });
-  }
-
-  /** Call it at the end. If a destination stayed silent, the final checks see what it lacks. */
-  noteResumed(): void {
-    if (this.#givenUpUs.size === 0) return;
-    const { findings, disturbances } = this.#context;
-    for (const destination of this.#all()) {
-      const { name, service, writes } = destination;
-      const givenUpUs = this.#givenUpUs.get(name) ?? Infinity;
-      const next = writes.find(({ atUs }) => atUs > givenUpUs);
-      if (next === undefined || disturbances(givenUpUs, next.atUs).length === 0) continue;
-      if (this.#isOncePerProcess(destination, givenUpUs)) {
-        findings.warnings.add(oncePerProcess, service, `${name} are the same in each process`);
-        continue;
-      }
-      const message = `${name} stopped for over two minutes, and resumed only after the next fault. If they must not stop, add a flow that ends there`;
-      findings.warnings.add('recovery-not-checked', service, message, 1, name);
-    }
-  }
-
-  /**
-   * Whether each process makes each write once, and no write after `sinceUs` has a new text. Such
-   * writes, like the registration of a schema, are no backlog that a restart has released.
-   */
-  #isOncePerProcess({ writes, texts }: Destination, sinceUs: Micros): boolean {
-    const { processes, disturbances } = this.#context;
-    const all = writes.map((origin, at) => ({ origin, text: texts[at] ?? null }));
-    return [...Map.groupBy(all, ({ text }) => text)].every(([text, same]) => {
-      if (text === null || same[0]!.origin.atUs > sinceUs) return false;
-      // A lost response makes a process repeat a write.
-      return [...Map.groupBy(same, ({ origin }) => processes.of(origin)).values()].every(
-        (own) =>
-          own.length <= mostAttempts &&
-          own.slice(1).every(({ origin }, at) => {
-            return disturbances(own[at]!.origin.atUs, origin.atUs).length > 0;
-          }),
-      );
-    });
-  }
-
-  /** Writes during a fault do not count, because dead letters and error logs stop with it. */
-  #isRegular(writes: readonly EventOrigin[], firstInputUs: Micros): boolean {
-    const { disturbances, processes } = this.#context;
-    const first = writes[0]!.atUs;
-    if (first > firstInputUs && disturbances(0, first).length === 0) return true;
-    const calm = writes.filter(({ atUs }) => disturbances(atUs, atUs).length === 0);
-    return [...Map.groupBy(calm, (one) => processes.of(one)).values()].some(
-      (own) => new Set(own.map(({ atUs }) => Math.floor(atUs / 1e6))).size >= leastSeconds,
+/**
+ * Whether each process makes each write once, and no write after `sinceUs` has a new text. Such
+ * writes, like the registration of a schema, are no backlog that a restart has released.
+ */
+function isOncePerProcess(
+  context: ServiceContext,
+  { writes, texts }: Destination,
+  sinceUs: Micros,
+): boolean {
+  const { processes, disturbances } = context;
+  const all = writes.map((origin, at) => ({ origin, text: texts[at] ?? null }));
+  return [...Map.groupBy(all, ({ text }) => text)].every(([text, same]) => {
+    if (text === null || same[0]!.origin.atUs > sinceUs) return false;
+    // A lost response makes a process repeat a write.
+    return [...Map.groupBy(same, ({ origin }) => processes.of(origin)).values()].every(
+      (own) =>
+        own.length <= mostAttempts &&
+        own.slice(1).every(({ origin }, at) => {
+          return disturbances(own[at]!.origin.atUs, origin.atUs).length > 0;
+        }),
     );
-  }
-
-  #all(): Destination[] {
-    const { processes, effects, declared } = this.#context;
-    // The requests to a server of an unknown protocol stand in for its writes.
-    const requests = effects.traffic.connections
-      .filter(({ server }) => declared.get(server)?.isCommand)
-      .flatMap(({ server, exchanges }) =>
-        exchanges.map(({ origin }) => ({ origin, to: server, text: null })),
-      );
-    const kept = Map.groupBy(
-      tableOf(this.#context).filter(isKept),
-      ({ origin }) => processes.of(origin)?.service,
-    );
-    const writes = [...kept.values()].flatMap((own) => {
-      const primary = own.filter(({ isSecondary }) => !isSecondary);
-      return primary.length === 0 || this.#hasReadEnd() ? own : primary;
-    });
-    const rows = [...writes, ...requests]
-      .sort((a, b) => a.origin.atUs - b.origin.atUs)
-      .flatMap(({ origin, to, text }) => {
-        const service = processes.of(origin)?.service;
-        return service
-          ? [{ origin, text, service, name: `the writes of ${service} to ${to}` }]
-          : [];
-      });
-    return [...Map.groupBy(rows, ({ name }) => name)].map(([name, own]) => ({
-      name,
-      service: own[0]!.service,
-      writes: own.map(({ origin }) => origin),
-      texts: own.map(({ text }) => text),
-    }));
-  }
+  });
 }

@@ -1,10 +1,9 @@
 /** A stream of inputs that a service must keep serving: a route, or one partition of a flow. */
 
 import type { Micros } from '../../base/ids.ts';
-import { secondsToMicros } from '../../base/time.ts';
 import type { EventOrigin } from '../observed/effects.ts';
 import type { Story } from '../story/story.ts';
-import { isSustained } from './sustained.ts';
+import { intervalUs, isSustained, momentUs } from './times.ts';
 
 export interface LaneInput {
   readonly atUs: Micros;
@@ -15,6 +14,8 @@ export interface LaneInput {
   /** Its flow requires an output for it, and it has no dead letter. */
   readonly isRequired?: boolean;
   readonly hasDeadLetter?: boolean;
+  /** Its flow's filter has not been called for it yet, so it may need no output. */
+  readonly awaitsFilter?: boolean;
   /** The service responded with a client error, which may be right. */
   readonly isRejected?: boolean;
   tell(story: Story): void;
@@ -30,15 +31,9 @@ export interface Lane {
   readonly inputs: readonly LaneInput[];
 }
 
-/** A lane that has no input for this long, and owes no output, cannot show whether it works. */
-export const driedUpUs = secondsToMicros(90);
-
 /** The inputs after the last one that was served by `untilUs`. */
 export const unservedIn = ({ inputs }: Lane, untilUs: Micros = Infinity): LaneInput[] =>
   inputs.slice(inputs.findLastIndex(({ served }) => served && served.atUs <= untilUs) + 1);
-
-/** Twice the usual longest back-off between two retries. */
-const retriesForUs = secondsToMicros(120);
 
 /**
  * Whether the lane is working off a backlog. Dead letters of newer inputs suggest that only retries
@@ -47,15 +42,12 @@ const retriesForUs = secondsToMicros(120);
 export function isCatchingUp(lane: Lane, sinceUs: Micros): boolean {
   const outputsUs = unservedIn(lane, sinceUs).flatMap(({ served }) => served?.atUs ?? []);
   const failsNewer = unservedIn(lane).some(({ hasDeadLetter }) => hasDeadLetter);
-  return isSustained(outputsUs, failsNewer ? retriesForUs : undefined);
+  return isSustained(outputsUs, failsNewer ? 2 * intervalUs : undefined);
 }
-
-/** Inputs that wait for less than this may be a backlog, as at a start-up, and not a batch. */
-const promptUs = secondsToMicros(10);
 
 /**
  * The most inputs that arrived between two outputs. Without `countsQuick`, it leaves out those of
- * the first `promptUs`.
+ * the first moment, which may be a backlog, as at a start-up.
  */
 export function largestBatchIn({ inputs }: Lane, countsQuick: boolean): number {
   const outputsUs = inputs.flatMap(({ served }) => served?.atUs ?? []).sort((a, b) => a - b);
@@ -64,7 +56,7 @@ export function largestBatchIn({ inputs }: Lane, countsQuick: boolean): number {
     let to = from;
     while (to < inputs.length && inputs[to]!.atUs <= outputUs) to++;
     const arrived = inputs.slice(from, to);
-    const counted = arrived.filter(({ atUs }) => countsQuick || atUs > arrived[0]!.atUs + promptUs);
+    const counted = arrived.filter(({ atUs }) => countsQuick || atUs > arrived[0]!.atUs + momentUs);
     most = Math.max(most, counted.length);
     from = to;
   }

@@ -51,9 +51,9 @@ import { testsBrokers } from '../scenario/service-fields.ts';
 import { observerOf, servicesOf } from '../services/make-services.ts';
 import { outOfMemory } from '../services/memory.ts';
 import {
-  awaitsRecovery,
   beginRecovery,
   finishServices,
+  holdBackFault,
   startServices,
   watchServices,
 } from '../services/service-phases.ts';
@@ -114,7 +114,7 @@ export class KafkaRunning implements Running {
     this.checks.push(...(this.shareGroups?.checks ?? []));
     const rules: FaultRules = {
       ...kafkaFaultRules(faultContext, scenario.faults.kinds, awaitedApis(experiment)),
-      awaitsRecovery: (fault) => awaitsRecovery(experiment, fault),
+      awaitsRecovery: (fault) => holdBackFault(experiment, fault),
       // A late start has held its machine since the beginning, and must release it.
       isCutOff: ({ kind }) => faultContext.faultPoints.isCutOff && kind !== 'late-start',
     };

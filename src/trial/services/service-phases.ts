@@ -4,15 +4,14 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { msToMicros } from '../../base/time.ts';
 import { startEndpoint } from '../../dependencies/registry.ts';
 import type { BaseFault } from '../../harness/faults/fields.ts';
-import { CatchUp } from '../../kafka-services/catch-up.ts';
 import { SpoiledRecords } from '../../kafka-services/load/spoiled.ts';
 import { topicCodecsOf } from '../../kafka-services/load/topic-schemas.ts';
 import type { ObservedTransaction } from '../../kafka-services/observe/transactions.ts';
-import { mayAwaitInstances } from '../../kafka-services/recovery/patience.ts';
-import { recoversWithinUs } from '../../kafka-services/recovery/recovery.ts';
+import { CatchUp, instancesPastLimit } from '../../kafka-services/recovery/catch-up.ts';
+import type { WaitStatus } from '../../kafka-services/recovery/recovery.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import { brokersOf, type Orders } from '../../kafka-suite/run/clients.ts';
 import { abortProgram } from '../../kafka-suite/workload/abort-transactions.ts';
@@ -27,6 +26,7 @@ import {
 import { startOwnMachines, stopOwnMachines } from '../../services/machines/lifecycle.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
 import { awaitCommands } from '../../services/machines/real/start-up.ts';
+import { intervalUs, longUs, timeoutUs, usualUs } from '../../services/recovery/times.ts';
 import type { Experiment, KafkaOptions } from '../run/experiment.ts';
 import { wiringOf } from '../run/wiring.ts';
 import { endpointsOf } from '../scenario/addresses.ts';
@@ -34,12 +34,6 @@ import { configureGroups, noteUnusedConfigs } from './group-configs.ts';
 import { preload, startLoad } from './start-load.ts';
 import { surroundingsOf } from './surroundings.ts';
 
-/** The load goes on for up to this long while a consumer lags, to see whether the lag grows. */
-const watchLagUs = secondsToMicros(30);
-/** And for up to this long while a service exits, to see whether it does so without faults too. */
-const watchExitsUs = secondsToMicros(180);
-/** For operations and sends that are under way when no new ones begin. */
-const finishWithinUs = secondsToMicros(60);
 /** A producer that never stops always leaves something for the next round. */
 const mostRounds = 8;
 
@@ -83,45 +77,57 @@ export function beginRecovery(experiment: Experiment, { shortWait }: KafkaOption
   if (services === null || !skipsIdleTime || breaks !== serviceRecovers.name) return;
   const { recovery } = services;
   recovery.begin(
-    Math.max(shortWait ? 0 : recoversWithinUs, longestCatchUpUs(services)),
+    Math.max(shortWait ? 0 : longUs, longestCatchUpUs(services)),
     plan.faults.some(({ afterRecovery }) => afterRecovery),
   );
-  faultContext.faultPoints.isRecovering = () => awaitsRecovery(experiment, { afterRecovery: true });
+  faultContext.faultPoints.isRecovering = () => holdBackFault(experiment, { afterRecovery: true });
 }
 
-/** Whether a fault that is due must wait. */
-export function awaitsRecovery(
+/** Advances the wait for a recovery, and returns whether a fault that is due must stay back. */
+export function holdBackFault(
   experiment: Experiment,
   { afterRecovery }: Pick<BaseFault, 'afterRecovery'>,
 ): boolean {
   const { services, faultContext } = experiment;
   if (!services?.recovery.withinUs || afterRecovery === false) return false;
   const { recovery } = services;
-  if (recovery.waitedUs > finishWithinUs) abort(experiment, services.takeOrphans());
+  if (recovery.waitedUs > intervalUs) abort(experiment, services.takeOrphans());
   return afterRecovery
-    ? faultContext.faultPoints.isActing || recovery.isPending()
-    : recovery.isLongPending();
+    ? faultContext.faultPoints.isActing || recovery.poll('fault') !== 'done'
+    : recovery.poll('scripted-fault') !== 'done';
 }
 
 /** Call it at the end of the steady state, while the load still runs. */
 export async function watchServices(experiment: Experiment): Promise<void> {
   const { services } = experiment;
   if (services === null) return;
-  const isLagging = (): boolean => {
-    abort(experiment, services.takeOrphans());
-    return services.isLagging;
-  };
   await awaitCommands(experiment, services.context);
   // In real time no fault waits for a recovery, but the end of the trial does.
   if (!abilitiesOf(experiment.commands).skipsIdleTime && experiment.scenario.breaks === undefined)
     services.recovery.begin(longestCatchUpUs(services), false);
-  const isRecovering = (): boolean => {
+  const status = await awaitEnd(experiment, services, () => services.recovery.poll('end-of-load'));
+  // The load goes on while a consumer lags, to see whether the lag grows.
+  const watchLag = (): WaitStatus => (services.isLagging ? 'waiting' : 'done');
+  if (status === 'done') await awaitEnd(experiment, services, watchLag, timeoutUs);
+  // A fault excuses exits for about the usual time, so only later ones can fail the trial.
+  await pollWhile(experiment, () => services.keepsExiting, 2 * usualUs);
+}
+
+/** Polls until a wait has ended. Meanwhile it aborts the transactions that ended processes left. */
+async function awaitEnd(
+  experiment: Experiment,
+  services: KafkaServices,
+  poll: () => WaitStatus,
+  forUs?: Micros,
+): Promise<WaitStatus> {
+  let status: WaitStatus = 'waiting';
+  const step = (): boolean => {
     abort(experiment, services.takeOrphans());
-    return services.recovery.isPendingAtEnd();
+    status = poll();
+    return status === 'waiting';
   };
-  await pollWhile(experiment, isRecovering);
-  if (!services.recovery.hasRunOut) await pollWhile(experiment, isLagging, watchLagUs);
-  await pollWhile(experiment, () => services.keepsExiting, watchExitsUs);
+  await pollWhile(experiment, step, forUs);
+  return status;
 }
 
 /** Progress is required only of services on a healthy cluster. */
@@ -136,7 +142,7 @@ export async function finishServices(
   load.isFinished = true;
   const loadEndUs = world.now;
   const isBusy = (): boolean => history.operations.open > 0 || load.pending > 0;
-  await experiment.runWhile(isBusy, world.now + finishWithinUs);
+  await experiment.runWhile(isBusy, world.now + intervalUs);
   if (load.pending > 0) load.problem ??= `load: ${load.pending} records were never acknowledged`;
   // Checkers of the scenario may rely on this pause: they can wait for things that no flow
   // declares.
@@ -144,15 +150,20 @@ export async function finishServices(
   if (isHealthy) {
     await catchUp(experiment, services, shortWait);
     services.checkPace(loadEndUs);
-    if (mayAwaitInstances(services))
-      await pollWhile(experiment, () => services.recovery.lacksInstance());
+    const pastLimit = instancesPastLimit(services);
+    for (const { name } of pastLimit) {
+      const message = `${name} was missing when catchUpWithinMs ran out`;
+      context.findings.warnings.add('recovery-not-checked', name, message);
+    }
+    if (pastLimit.length === 0)
+      await pollWhile(experiment, () => services.recovery.poll('shutdown') === 'waiting');
     noteUnusedConfigs(experiment, context);
   }
   await stopOwnMachines(experiment, services, isHealthy);
   const leftOpen = (): ObservedTransaction[] =>
     context.observer.transactions.open.filter(({ begin }) => context.observer.processes.of(begin));
   const abortsAgain = (): boolean => abort(experiment, leftOpen());
-  await pollWhile(experiment, abortsAgain, finishWithinUs);
+  await pollWhile(experiment, abortsAgain, intervalUs);
   await finishDependencies(experiment, services);
 }
 
@@ -164,15 +175,10 @@ async function catchUp(
   const settled = new Set<string>();
   let goal: string | null = null;
   for (let rounds = 0; rounds < mostRounds; rounds++) {
-    const round = new CatchUp(services, settled);
+    const round = new CatchUp(services, settled, shortWait);
     if (round.goal === goal) return;
     goal = round.goal;
-    await pollWhile(experiment, () => {
-      abort(experiment, services.takeOrphans());
-      return round.isWaiting(shortWait);
-    });
-    if (round.isOverdue) return;
-    round.conclude();
+    if ((await awaitEnd(experiment, services, () => round.poll())) === 'ran-out') return;
   }
 }
 

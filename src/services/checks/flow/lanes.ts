@@ -36,6 +36,7 @@ export function lanesOfFlow(
             const served = outputs.get(id)?.origin;
             return {
               isRequired: !mayLose && !dead.has(id),
+              awaitsFilter: filter.awaits(input),
               hasDeadLetter: dead.has(id),
               atUs: input.origin.atUs,
               served,

@@ -1,0 +1,211 @@
+/**
+ * One round of catching up after the load: the services must process everything that the topics
+ * hold at its start. Their outputs can be the inputs of others, so the runner starts rounds until
+ * nothing changes. Only `poll` changes the state of a round.
+ */
+
+import type { Micros } from '../../base/ids.ts';
+import { microsToMs } from '../../base/time.ts';
+import { catchUpMsOf } from '../../services/context/machines.ts';
+import { awaitTimers } from '../../services/recovery/timers.ts';
+import { finishedReader } from '../checks/excuses.ts';
+import { behindOf, isFinished, reportStuck, type Targets } from '../checks/progress.ts';
+import { nameOfReader, type Reader } from '../checks/readers.ts';
+import type { ObservedTransaction } from '../observe/transactions.ts';
+import { type KafkaServices, serviceChecks } from '../services.ts';
+import { deadlineOf, isPatientWith, type Terms } from './deadline.ts';
+import { noteSlowness, type WaitStatus } from './recovery.ts';
+import { allowancesOf, hasOpenHang, mayStillArrive, partitionsOf } from './state.ts';
+import { type AfterLoad, type PartitionState, unfinishedWork, type Work } from './work.ts';
+
+const nameOfTransaction = ({ begin }: ObservedTransaction): string =>
+  `transaction ${begin.transactionalId}`;
+
+export class CatchUp {
+  /** Equal for two rounds if nothing was written between their starts. */
+  readonly goal: string;
+  readonly #services: KafkaServices;
+  readonly #isShort: boolean;
+  readonly #targets: Targets;
+  readonly #open: readonly ObservedTransaction[];
+  /** Readers that are excused or reported. The runner keeps the set across rounds. */
+  readonly #settled: Set<string>;
+  /** The other work that has passed its deadline, by name. */
+  readonly #givenUp = new Set<string>();
+  readonly #beganUs: Micros;
+  /** `catchUpWithinMs` counts from here. It is in the future while a timer is waited for. */
+  #sinceUs: Micros;
+  /** When anything other than an output was last unfinished. */
+  #busyUs: Micros;
+  #nextLookUs: Micros = 0;
+  /** When each wait for timers began. */
+  readonly #timerWaitsUs: Micros[] = [];
+  /** Decided once, when the usual time for the outputs is over. */
+  #mayStillArrive: boolean | undefined;
+  /** The first service that has needed more than its usual time, or `expect` for a late output. */
+  #slow: string | undefined;
+  #hasRunOut = false;
+
+  /** `isShort`: the round waits for outputs only while the services do anything. */
+  constructor(services: KafkaServices, settled: Set<string>, isShort: boolean) {
+    const { context, flows, readers } = services;
+    const { processes, transactions } = context.observer;
+    this.#services = services;
+    this.#settled = settled;
+    this.#isShort = isShort;
+    this.#beganUs = this.#sinceUs = this.#busyUs = context.now();
+    this.#targets = services.snapshot();
+    this.#open = transactions.open.filter(({ begin }) => processes.of(begin) !== undefined);
+    const ends = readers.map(({ partitions }) =>
+      partitions.map((p) => this.#targets(p).readableEnd),
+    );
+    const inputs = flows.map((flow) => context.isolated(flow, () => flow.requireInputs()));
+    this.goal = JSON.stringify([ends, inputs, transactions.all.length]);
+  }
+
+  /** Looks at the services, and reports the work that is overdue. */
+  poll(): WaitStatus {
+    const { context } = this.#services;
+    const nowUs = context.now();
+    if (nowUs < this.#nextLookUs) return 'waiting';
+    const work = this.#list();
+    if (work.length === 0) {
+      if (this.#hasRunOut) return 'ran-out';
+      const what = 'the last records after the load ended';
+      if (this.#slow !== undefined) noteSlowness(context, this.#slow, what, nowUs - this.#beganUs);
+      return 'done';
+    }
+    if (work[0]!.kind === 'output') return this.#awaitOutput(work[0]!);
+    this.#busyUs = nowUs;
+    if (work.some(({ partition }) => partition?.mayBeUnknown)) this.#sinceUs = nowUs;
+    const terms = this.#terms;
+    for (const one of work) {
+      if (nowUs >= deadlineOf(one, terms)) this.#giveUp(one);
+      else if (one.partition && nowUs >= deadlineOf({ ...one, mayBeLate: false }, terms))
+        this.#slow ??= one.service;
+    }
+    return 'waiting';
+  }
+
+  #list(): Work[] {
+    const { context, readers, flows, handled } = this.#services;
+    const { processes } = context.observer;
+    const state: AfterLoad = {
+      after: 'load',
+      nowUs: context.now(),
+      hadFault: context.disturbances(0, context.now()).length > 0,
+      hasOpenHang: hasOpenHang(context),
+      partitions: readers.flatMap(
+        (one) => context.isolated(serviceChecks.progress, () => this.#settleOrRead(one)) ?? [],
+      ),
+      openTransactions: this.#open.flatMap((one) => {
+        const { service, machine } = processes.of(one.begin)!;
+        return one.end === null ? { name: nameOfTransaction(one), service, machine } : [];
+      }),
+      starts: processes.all.flatMap(({ service, machine, end, isJoining, hasFailed }) => {
+        const subject = { name: `the start of ${service}`, service, machine };
+        if (end === null) return isJoining ? subject : [];
+        return hasFailed ? { ...subject, failedUs: end.atUs } : [];
+      }),
+      missingOutput: null,
+    };
+    const others = unfinishedWork(state, ({ name }) => !this.#givenUp.has(name));
+    if (others.length > 0) return others;
+    // Matching the outputs reads every record, so it comes last.
+    for (const one of handled) context.isolated(one, () => one.observe());
+    const flow = flows.find((one) => context.isolated(one, () => one.isWaiting()));
+    const missingOutput = flow
+      ? { name: flow.name, mayStillArrive: this.#mayStillArrive === true }
+      : null;
+    return unfinishedWork({ ...state, missingOutput }, ({ kind }) => kind === 'output');
+  }
+
+  /** Excuses a reader that has read its topic once on purpose. Returns the partitions of others. */
+  #settleOrRead(reader: Reader): PartitionState[] {
+    const { context } = this.#services;
+    const name = nameOfReader(reader);
+    const [behind] = this.#settled.has(name) ? [] : behindOf(context, reader, this.#targets);
+    if (behind === undefined) return [];
+    if (!isFinished(context, reader, this.#targets))
+      return partitionsOf(context, reader, this.#targets);
+    const message = `${name} read ${behind.record.write.topic} to its end once, and then stopped`;
+    context.findings.warnings.add(finishedReader, reader.service, message);
+    this.#settled.add(name);
+    return [];
+  }
+
+  get #terms(): Extract<Terms, { after: 'load' }> {
+    const { context, recovery } = this.#services;
+    const last = [context.history.observed.events.at(-1), context.reports.at(-1)];
+    return {
+      after: 'load',
+      beganUs: this.#beganUs,
+      sinceUs: this.#sinceUs,
+      busyUs: this.#busyUs,
+      longUs: recovery.hasRunOut ? 0 : recovery.withinUs,
+      services: allowancesOf(context, this.#sinceUs),
+      activeUs: this.#isShort ? Math.max(...last.map((one) => one?.atUs ?? 0)) : undefined,
+    };
+  }
+
+  /** When the usual time is over, a stored record and then a timer can extend the wait. */
+  #awaitOutput(output: Work): WaitStatus {
+    const { context } = this.#services;
+    const nowUs = context.now();
+    // A member that is about to get its partitions may read a record again.
+    const running = context.observer.processes.all.filter(({ end }) => end === null);
+    if (running.some(({ groups }) => groups.values().some((one) => one.isSyncing)))
+      this.#busyUs = nowUs;
+    const deadlineUs = (): Micros =>
+      deadlineOf({ ...output, mayBeLate: this.#mayStillArrive === true }, this.#terms);
+    if (nowUs >= deadlineUs() && !this.#isShort && !this.#hasRunOut) {
+      this.#mayStillArrive ??= mayStillArrive(this.#services);
+      if (nowUs < deadlineUs()) this.#slow ??= output.service;
+      else this.#sinceUs = awaitTimers(context, this.#timerWaitsUs) ?? this.#sinceUs;
+    }
+    this.#nextLookUs = Math.min(deadlineUs(), nowUs + (nowUs - this.#busyUs) / 10);
+    return nowUs < deadlineUs() ? 'waiting' : 'ran-out';
+  }
+
+  /** Reports a reader or a transaction. A process that cannot start is left to the other checks. */
+  #giveUp({ kind, name, service, partition }: Work): void {
+    const { context, readers, stuck } = this.#services;
+    this.#hasRunOut ||= kind !== 'start';
+    if (partition === undefined) {
+      this.#givenUp.add(name);
+      for (const one of this.#open)
+        if (one.end === null && nameOfTransaction(one) === name) this.#services.unended(one);
+    } else if (!this.#settled.has(partition.reader)) {
+      this.#settled.add(partition.reader);
+      const reader = readers.find((one) => nameOfReader(one) === partition.reader)!;
+      const report = (): boolean =>
+        reportStuck(context, behindOf(context, reader, this.#targets), this.#givenMs(reader));
+      if (context.isolated(serviceChecks.progress, report)) stuck.add(service);
+    }
+  }
+
+  /** The time that a reader has had to catch up. */
+  #givenMs({ service }: Reader): number {
+    const { context, recovery } = this.#services;
+    const hadFault = context.disturbances(0, context.now()).length > 0;
+    const wasLong = recovery.hasRunOut || isPatientWith(this.#terms.services.get(service)!);
+    const longMs = hadFault && wasLong ? microsToMs(recovery.withinUs) : 0;
+    return Math.max(catchUpMsOf(context.machines[service]!), longMs);
+  }
+}
+
+/**
+ * The missing instances, if a wait for them would give a required output more time than the stated
+ * limit of their service. Otherwise none.
+ */
+export function instancesPastLimit({ context, flows, recovery }: KafkaServices): Work[] {
+  const { findings, isolated, now } = context;
+  const isPastLimit = ({ service }: Work): boolean =>
+    !isPatientWith(allowancesOf(context, now()).get(service)!) &&
+    flows.some(
+      (flow) =>
+        !findings.isRelaxed(flow.properties[0]!, service) && isolated(flow, () => flow.isWaiting()),
+    );
+  const missing = recovery.missingInstances;
+  return missing.every(isPastLimit) ? missing : [];
+}
