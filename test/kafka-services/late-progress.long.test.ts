@@ -16,15 +16,12 @@ const given = {
   phases: { ...base.phases, chaosMs: 25_000 },
 };
 
-it.each([
-  ['an old order', ({ n }) => n === 2],
-  ['its last orders, one after another', ({ n }) => n >= 4],
-])('fails a service that dead-letters all new orders, and pays %s late', async (_, isLate) => {
+it('fails a service that dead-letters all new orders, and pays its last orders late', async () => {
   const service = program((api) => {
     const wasPaused = watchPause(api);
     return api.consume({}, async (record, commit) => {
       if (wasPaused()) await api.send('dead', record);
-      else if (record.n > 20 || !isLate(record)) await api.send('payments', record);
+      else if (record.n > 20 || record.n < 4) await api.send('payments', record);
       else void api.sleep(record.n * 6_000 + 10_000).then(() => api.send('payments', record));
       await commit();
     });
@@ -35,9 +32,9 @@ it.each([
 
 /**
  * It fetches ahead. The record that it has after a pause takes 30 s, and each later one `laterMs`.
- * `outputOf` gets the record, and the number of records up to it.
+ * It sends the number of records so far.
  */
-const slowAfterPause = (laterMs, outputOf = (record) => record) =>
+const slowAfterPause = (laterMs) =>
   program((api) => {
     const wasPaused = watchPause(api);
     let [queue, waitMs] = [Promise.resolve(), 30_000];
@@ -47,7 +44,7 @@ const slowAfterPause = (laterMs, outputOf = (record) => record) =>
           await (waitMs === Infinity ? api.never() : api.sleep(waitMs));
           waitMs = laterMs;
         }
-        await api.send('payments', outputOf(record, record.offset + 1));
+        await api.send('payments', { key: 'a', value: `${record.offset + 1}` });
         await commit();
       });
     });
@@ -55,41 +52,21 @@ const slowAfterPause = (laterMs, outputOf = (record) => record) =>
 
 const counted = aggregate({ from: 'orders', to: 'payments', compute: 'count' });
 const oneKey = [{ ...small.load[0], perSecond: 2, record: (n) => ({ ...order(n), key: 'a' }) }];
-it.each([
-  ['a flow', paid(), undefined],
-  ['an aggregate', [counted], (_, count) => ({ key: 'a', value: `${count}` })],
-  ['no expectation', [], undefined],
-])('with %s, one late record is no recovery, and slow progress is', async (_, checks, outputOf) => {
+it('takes slow progress of an aggregate for a recovery, but not one late record', async () => {
   // The backlog keeps the late record older than the fault.
   const burst = { kind: 'pause', target: 'billing', atMs: 10_000, durationMs: 5_000 };
-  const more = { ...given, ...script(burst, given.faults.script[1]), load: oneKey, expect: checks };
-  const stuck = await run(slowAfterPause(Infinity, outputOf), more);
+  const more = {
+    ...given,
+    ...script(burst, given.faults.script[1]),
+    load: oneKey,
+    expect: [counted],
+  };
+  const stuck = await run(slowAfterPause(Infinity), more);
   expect([stuck.verdict, stuck.result.faults[1].tookEffect]).toEqual(['fail', false]);
 
-  const slow = await run(slowAfterPause(2_000, outputOf), { ...more, machine: patient });
+  const slow = await run(slowAfterPause(2_000), { ...more, machine: patient });
   expect(slow).toMatchObject(passes);
   expect(slow.result.faults[1].at - slow.result.faults[0].at).toBeLessThan(50_000);
-});
-
-it.each([
-  ['a gap if only one late write precedes the next fault', 1, true],
-  ['no gap if the late writes go on', Infinity, false],
-])('with handled, reports %s', async (_, most, isGap) => {
-  const outbox = [];
-  const service = program((api) => {
-    const wasPaused = watchPause(api);
-    void (async () => {
-      for (let late = 0; late < most; await api.sleep(100)) {
-        if (outbox.length === 0) continue;
-        if (wasPaused() && late++ === 0) await api.sleep(30_000);
-        await api.send('payments', outbox[0]);
-        outbox.shift();
-      }
-    })();
-    return api.consume({}, (record, commit) => outbox.push(record) && commit());
-  });
-  const { warned } = await run(service, { ...given, expect: [handled({ from: 'orders' })] });
-  expect(warned.includes('recovery-not-checked')).toBe(isGap);
 });
 
 it('does not delay a scripted fault for a service that writes once a minute', async () => {

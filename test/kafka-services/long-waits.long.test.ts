@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { flow } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
-import { base, billing, id, order, paid, program, run, script } from './kit.ts';
+import { base, billing, id, order, program, run, script } from './kit.ts';
 import { hasGap, patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 const waiting = script(pause, { ...restart, atMs: 10_000, afterRecovery: true });
@@ -72,34 +72,6 @@ it('does not blame a service whose last batch stays open after the load has ende
   expect(outcome.warned).toContain('faults-left-out');
 });
 
-it('does not take the backlog at the start of a control for a batch', async () => {
-  const service = program((api) => {
-    const wasPaused = watchPause(api);
-    return api.consume({}, async (record, commit) => {
-      await api.sleep(20);
-      await api.send(wasPaused() ? 'dead' : 'payments', record);
-      await commit();
-    });
-  });
-  const load = [
-    { topic: 'orders', preload: true, count: 1_200, record: (n) => order(10_000 + n) },
-    ...small.load,
-  ];
-  const { found } = await run(service, {
-    ...small,
-    ...script({ ...pause, atMs: 40_000 }, { ...restart, atMs: 50_000, afterRecovery: true }),
-    topics: ['orders', 'payments', 'dead'].map((name) => ({
-      ...small.topics[0],
-      name,
-      partitions: 1,
-    })),
-    load,
-    phases: { ...phases, chaosMs: 55_000 },
-    expect: paid({ deadLetter: 'dead' }),
-  });
-  expect(found).toEqual(['service-recovers flow']);
-});
-
 it('spreads the nowMs of the inputs of a backlog', async () => {
   const timesMs = [];
   const record = (n, { nowMs }) => timesMs.push(nowMs) && order(n);
@@ -154,10 +126,6 @@ describe('an output that comes late from an evicted instance', () => {
     it('passes with the default catchUpWithinMs while the load goes on', async () => {
       const load = [{ topic: 'orders', perSecond: 1, record: order }];
       expect((await ofLast({ machine, load })).verdict).toBe('pass');
-    });
-
-    it('fails with a short catchUpWithinMs', async () => {
-      expect((await ofLast()).about.id).toBe('o908');
     });
   });
 

@@ -1,3 +1,5 @@
+/** The wiring of the waits for a recovery. The quick tests in `recovery/` have their rules. */
+
 import { describe, expect, it } from 'vitest';
 import { describeFailure } from '../../src/report/terminal.ts';
 import { base, billing, order, paid, passes, program, run, script, topics } from './kit.ts';
@@ -11,7 +13,7 @@ const afterPause = (react) =>
     return api.consume({ maxPollIntervalMs: 3_600_000 }, async (record, commit) => {
       if (wasPaused() && !hasReacted) {
         hasReacted = true;
-        if ((await react(api)) === 'stop') return 'stop';
+        await react(api);
       }
       await api.send('payments', record);
       return commit();
@@ -47,16 +49,11 @@ describe('a consumer', () => {
     expect(result.recoveries.longestMs).toBeGreaterThan(300_000);
   });
 
-  it.each([
-    [120_000, ['service-recovers too-slow']],
-    [330_000, []],
-  ])('that backs off for five minutes is held to a stated limit of %i ms', async (ms, found) => {
-    const given = { ...small, ...script(pause, restart), machine: { catchUpWithinMs: ms } };
-    const outcome = await run(
-      afterPause((api) => api.sleep(300_000)),
-      given,
-    );
-    expect([outcome.found, outcome.about?.limitMs ?? ms]).toEqual([found, ms]);
+  it('that backs off for five minutes is held to a stated limit', async () => {
+    const given = { ...small, ...script(pause, restart), machine: { catchUpWithinMs: 120_000 } };
+    const service = afterPause((api) => api.sleep(300_000));
+    const { found, about } = await run(service, given);
+    expect([found, about.limitMs]).toEqual([['service-recovers too-slow'], 120_000]);
   });
 
   it('may recover by exiting', async () => {
@@ -82,11 +79,6 @@ describe('a consumer that fetches ahead of its handler', () => {
     });
   const stuck = () => prefetching((wasPaused, api) => !wasPaused || api.never());
   const given = { ...small, ...script(pause, { ...restart, atMs: 20_000, afterRecovery: true }) };
-
-  it('fails if its handler is stuck, although the load has ended', async () => {
-    const load = [{ ...small.load[0], count: 15 }];
-    expect((await run(stuck(), { ...given, load })).verdict).toBe('fail');
-  });
 
   it('is not restarted while its handler is stuck, even without a flow', async () => {
     const { result, verdict } = await run(stuck(), { ...given, expect: [] });
@@ -115,15 +107,6 @@ describe('one of two instances', () => {
     ...script({ ...pause, target: 'billing1' }),
   };
 
-  it('fails if it leaves its group for good, although the other takes over', async () => {
-    const { found, about } = await run(
-      afterPause(() => 'stop'),
-      given,
-    );
-    expect(found).toEqual(['service-recovers instance']);
-    expect(about.what).toBe('billing1 as a member of group billing');
-  });
-
   it.each([
     ['fails if it never returns', (api) => api.never(), ['service-recovers instance']],
     ['passes if it returns', (api) => api.sleep(200_000), []],
@@ -139,7 +122,9 @@ describe('one of two instances', () => {
       });
     });
     const machine = { count: 2, ...patient };
-    expect((await run(service, { ...given, machine })).found).toEqual(found);
+    const outcome = await run(service, { ...given, machine });
+    expect(outcome.found).toEqual(found);
+    if (found.length > 0) expect(outcome.about.what).toBe('billing1 as a member of group billing');
   });
 
   it('may be a standby that never joins', async () => {
@@ -152,7 +137,7 @@ describe('one of two instances', () => {
 
 describe('a route', () => {
   /** `isDown` gets the number of requests to /b in all, and since a pause. */
-  const serve = (isDown, { error = 503, ...more } = {}) =>
+  const serve = (isDown, more = {}) =>
     run(
       program(async (api) => {
         const wasPaused = watchPause(api);
@@ -164,7 +149,7 @@ describe('a route', () => {
             if (!text.includes('\r\n\r\n')) return;
             const isB = text.includes(' /b');
             if (isB) [all, since] = [all + 1, since + Number(wasPaused())];
-            const status = isB && isDown(all, since, api.host) ? error : 200;
+            const status = isB && isDown(all, since) ? 503 : 200;
             connection.write(Buffer.from(`HTTP/1.1 ${status} X\r\ncontent-length: 0\r\n\r\n`));
           },
         });
@@ -197,55 +182,11 @@ describe('a route', () => {
     });
   });
 
-  it('fails if it takes longer than its stated limit', async () => {
-    const { found } = await serve((_, since) => since > 0 && since < 150);
-    expect(found).toEqual(['service-recovers too-slow']);
-  });
-
-  it('must work on each instance that shared it, but may move to a standby', async () => {
-    const two = {
-      machine: { count: 2 },
-      load: [{ http: 'http://billing/b', perSecond: 1 }],
-      ...script({ ...pause, target: 'billing1' }),
-    };
-    expect((await serve((_, since) => since > 0, two)).about.what).toContain('on billing1');
-    let leader = 'billing1';
-    const isStandby = (_, since, { machine }) => {
-      if (since > 0) leader = 'billing2';
-      return machine !== leader;
-    };
-    const { verdict, warned } = await serve(isStandby, two);
-    expect([verdict, warned.includes('faults-left-out')]).toEqual(['pass', false]);
-  });
-
-  it.each([
-    ['every request after a fault', 'a gap', (_, since) => since > 0],
-    ['every second request', 'no gap', (all) => all % 2 === 0],
-  ])('that responds with 401 to %s is %s', async (_, gap, isDown) => {
-    const { verdict, warned } = await serve(isDown, { error: 401 });
-    expect([verdict, warned.includes('recovery-not-checked')]).toEqual(
-      gap === 'a gap' ? ['inconclusive', true] : ['pass', false],
-    );
-  });
-
   it('is a gap if it fails until its load ends, and is then restarted', async () => {
     const load = [{ http: 'http://billing/b', perSecond: 1, count: 25 }];
     const { warned } = await serve((_, since) => since > 0, { load, ...script(pause, restart) });
     expect(warned).toContain('recovery-not-checked');
   });
-
-  it.each([3, 4])(
-    'fails or is a gap if one instance stays down after a fault at the very start (seed %i)',
-    async (seed) => {
-      const { found, warned } = await serve((_, since) => since > 0, {
-        seed,
-        machine: { count: 2 },
-        load: [{ http: 'http://billing/b', perSecond: 1 }],
-        ...script({ ...pause, target: 'billing1', atMs: 0 }),
-      });
-      expect([...found, ...warned].join()).toMatch(/service-recovers|recovery-not-checked/);
-    },
-  );
 
   it('is a gap if it also stops without faults', async () => {
     const outcome = await serve((all) => all > 5);

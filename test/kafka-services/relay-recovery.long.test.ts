@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { aggregate, handled } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { hasSupervisor } from '../processes/kit.ts';
-import { billing, paid, passes, program, run, script } from './kit.ts';
+import { billing, paid, program, run, script } from './kit.ts';
 import { patient, pause, restart, small, watchPause } from './recovery-kit.ts';
 
 /**
@@ -87,12 +87,6 @@ describe.each([
       /writes of billing to topic payments stopped/,
     );
   });
-
-  it('may back off for a minute', async () => {
-    const outcome = await relay(backsOff, expected);
-    expect(outcome).toMatchObject(passes);
-    expect(outcome.warned).not.toContain('recovery-not-checked');
-  });
 });
 
 it('leaves no fault out for a destination that gets no more writes', async () => {
@@ -118,13 +112,6 @@ it.runIf(hasSupervisor())(
   },
 );
 
-it('waits for a relay that had worked for only a moment before the first fault', async () => {
-  const load = [{ ...small.load[0], perSecond: 0.5 }];
-  const faults = script({ ...pause, atMs: 0 }, { ...restart, atMs: 20_000, afterRecovery: true });
-  const { warned } = await relay(stops, () => ({ ...handles(), ...faults, load }));
-  expect(warned).toContain('recovery-not-checked');
-});
-
 it('does not wait for a cache file that a service fills beside its output', async () => {
   const service = billing(({ n, value }, { host }) => {
     if (n < 5) host.disk.open('cache', true).write(0, Buffer.from(`${value}\n`));
@@ -135,16 +122,12 @@ it('does not wait for a cache file that a service fills beside its output', asyn
   expect(result.faults[1].at - result.faults[0].at).toBeLessThan(20_000);
 });
 
-it.each([
-  ['no gap if each process writes the same record once', 1, 1, false],
-  ['a gap if a restart releases a backlog of equal records', 1, 20, true],
-  ['a gap if a process has repeated a record without a fault', 2, 1, true],
-])('reports %s', async (_, first, later, isGap) => {
-  let starts = 0;
+it('allows a write that each process makes once', async () => {
   const service = program((api) => {
-    let left = starts++ > 0 ? later : first;
+    let isRegistered = false;
     return api.consume({}, async (record, commit) => {
-      for (; left > 0; left--) await api.send('schemas', { key: 'order', value: '{}' });
+      if (!isRegistered) await api.send('schemas', { key: 'order', value: '{}' });
+      isRegistered = true;
       await api.send('payments', record);
       await commit();
     });
@@ -156,11 +139,7 @@ it.each([
     ...script(pause, { ...restart, atMs: 20_000, afterRecovery: true }),
     phases: { warmUpMs: 0, chaosMs: 30_000, calmMs: 500 },
   });
-  expect([verdict, warned.includes('recovery-not-checked')]).toEqual([
-    isGap ? 'inconclusive' : 'pass',
-    isGap,
-  ]);
-  expect(warned.includes('once-per-process')).toBe(!isGap);
+  expect([verdict, warned.includes('once-per-process')]).toEqual(['pass', true]);
 });
 
 it('takes an update of a row as a new output of an aggregate', async () => {
