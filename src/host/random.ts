@@ -1,5 +1,5 @@
 /**
- * One named stream of random numbers. Streams are independent: a generate from one shifts no other.
+ * One named stream of random numbers. Streams are independent: using one shifts no other.
  */
 export interface RandomStream {
   /** A float in [0, 1). */

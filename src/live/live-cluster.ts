@@ -1,5 +1,5 @@
 /**
- * A cluster on this computer that faults can inject: machines, the keeper that restarts them, the
+ * A cluster on this computer that faults can affect: machines, the keeper that restarts them, the
  * state they show, and who waits for it. The same wherever its nodes run, each in a process of its
  * own or all in this one.
  */

@@ -49,7 +49,7 @@ const outwardModules = [
   // Gives other bytes on each runtime, and works off the thread.
   'zlib',
 ];
-/** Of node:crypto what generates chance, or works off the thread. Hashes and signatures compute. */
+/** The functions of node:crypto that are random or work off the thread. Hashes are neither. */
 const ofCrypto =
   /^(random|generate|getRandomValues|pbkdf2$|scrypt$|hkdf$|argon2$|checkPrime$|prng|rng)/;
 /** Of Deno and Bun what computes only. */

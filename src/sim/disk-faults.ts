@@ -9,7 +9,7 @@ import type { SimRandomStream } from './random.ts';
 /**
  * What a disk can be made to do wrong, and what came of it. Some faults hold until they are taken
  * back (full, slow, stalled, a failed directory), some wait for the next calls (failing syncs and
- * reads, misdirected writes), some inject at once (rot, unreadable sectors) and stay in the file
+ * reads, misdirected writes), some act at once (rot, unreadable sectors) and stay in the file
  * until it is overwritten there.
  */
 export interface DiskEffects {
@@ -226,7 +226,7 @@ export class DiskFaults {
     return this.#injectSynced(count, path, (file, position) => this.#break(file, position));
   }
 
-  /** At `count` places generated among the synced bytes of the files that `path` matches. */
+  /** At `count` random places among the synced bytes of the files that `path` matches. */
   #injectSynced(
     count: number,
     path: (path: string) => boolean,

@@ -45,7 +45,7 @@ export const meanLatencyUs = ({ baseUs, jitterUs, tailUs, tailPerMille }: Latenc
 export const longestTailUs = ({ tailUs, tailPerMille }: LatencyModel): Micros =>
   tailPerMille === 0 ? 0 : (tailUs * Math.max(...pareto)) / 1024;
 
-/** A whole number of microseconds. At most one generate. */
+/** A whole number of microseconds. It uses at most one random number. */
 export function generateLatency(model: LatencyModel, stream: SimRandomStream): Micros {
   if (model.jitterUs === 0 && model.tailPerMille === 0) return model.baseUs;
   const bits = stream.int32();

@@ -3,7 +3,7 @@ import { assert } from '../base/assert.ts';
 import type { RandomSource, RandomStream } from '../host/random.ts';
 
 /**
- * Named streams of chance, each derived from the seed and its whole name, so that a generate from
+ * Named streams of chance, each derived from the seed and its whole name, so that using
  * one shifts no other. The generator is xorwow; all that is done to its 32-bit integers is exact on
  * every engine.
  */

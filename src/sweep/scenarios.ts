@@ -67,7 +67,7 @@ function defaultExportOf({ default: exported }: { readonly default?: unknown }):
 }
 
 /**
- * Loads under the guard: what a module generates or asks of a clock would differ in each process.
+ * Loads under the guard: a module's random numbers and clock would differ in each process.
  */
 async function moduleOf(file: string): Promise<{ readonly default?: unknown }> {
   const isStock = dirname(file) === stockFolder;

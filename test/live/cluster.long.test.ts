@@ -109,7 +109,7 @@ describe('a cluster for a test', () => {
       target: 'client shop',
       api: 'Produce',
       error: 'NOT_LEADER_OR_FOLLOWER',
-      answers: 2,
+      responses: 2,
     });
     await producing('shop', (producer) => send(producer, 'refused at first'));
     expect((await end()).effect).toEqual({ requestsRefused: 2 });

@@ -8,7 +8,7 @@ import { failsToo, forget, hunt, type Look, loads, unitTests } from './verdict.t
 
 export interface Judging {
   readonly root: string;
-  /** In the order of the generate. */
+  /** In the order of the sample. */
   readonly mutants: readonly Mutant[];
   readonly sample: number;
   readonly setAside: readonly SetAside[];

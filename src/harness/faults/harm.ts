@@ -17,7 +17,7 @@ export type Harm =
   | 'destroys-disk'
   | 'replaces-disk';
 
-/** A second inject of such harm before the first has healed loses records. */
+/** A second fault of such harm before the first has healed loses records. */
 export function destroysData(harm: Harm): boolean {
   return harm !== 'nothing' && harm !== 'ends-process';
 }

@@ -48,7 +48,7 @@ export interface TrialOptions {
    * world's chance is that of this seed.
    */
   readonly future?: { readonly fromUs: Micros; readonly seed: string } | null;
-  /** Injections by hand while chaos lasts, and says when that is over. */
+  /** Injects faults by hand while chaos lasts, and says when chaos is over. */
   readonly hand?: Hand | null;
   /** Whether a gap makes the trial inconclusive. Default: the scenario's `complete`. */
   readonly complete?: boolean | undefined;
@@ -67,6 +67,6 @@ export interface Move {
 }
 
 export interface Hand {
-  /** Null: chaos is over. `problem`: why the last inject was refused; null when it was not. */
+  /** Null: chaos is over. `problem`: why the last fault was refused; null when it was not. */
   next(problem: string | null): Promise<Move | null>;
 }

@@ -1,6 +1,6 @@
 /**
  * The contract of a kind of activity: what a client does in a trial beside sending and reading at a
- * steady rate. One object in one file, listed in `registry.ts`; schema, generating, execution and
+ * steady rate. One object in one file, listed in `registry.ts`; schema, generation, execution and
  * the documentation all read it, nothing else knows a kind by its name.
  */
 import * as z from 'zod';
@@ -85,7 +85,7 @@ export interface ActivityKindInput<Name extends string, By extends Role, F exten
    * after a restart of the admin client and after chaos.
    */
   readonly changesBrokers?: true;
-  /** So many times as often as others of the mix is it generated; once where it is not given. */
+  /** Its weight among the kinds of the mix. The default is 1. */
   readonly weight?: number;
   readonly fields: F;
   /** Choices its own parameters; null where the stage has nothing for it. */

@@ -1,4 +1,4 @@
-/** HistoricalBugs of the client: sequences, epochs, what an answer says. */
+/** Historical bugs of the client: sequences, epochs, what an answer says. */
 import { clientRules } from '../../kafka/client/rules.ts';
 import { type HistoricalBug, together } from './historical-bug.ts';
 

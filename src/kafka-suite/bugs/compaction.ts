@@ -1,4 +1,4 @@
-/** HistoricalBugs of compaction: what it may take away, and what it has to. */
+/** Historical bugs of compaction: what it may take away, and what it has to. */
 import type { HistoricalBug } from './historical-bug.ts';
 
 export const kafka4529: HistoricalBug = {

@@ -1,4 +1,4 @@
-/** HistoricalBugs of the controller: who may lead, who stays eligible, who is whom. */
+/** Historical bugs of the controller: who may lead, who stays eligible, who is whom. */
 import { noNode } from '../../base/ids.ts';
 import type { HistoricalBug } from './historical-bug.ts';
 

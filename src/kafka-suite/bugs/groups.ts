@@ -1,4 +1,4 @@
-/** HistoricalBugs of coordinators of groups: what is kept, who may commit, who has what. */
+/** Historical bugs of coordinators of groups: what is kept, who may commit, who has what. */
 import { type ClassicRules, kafkaClassicRules } from '../../kafka/group/classic/rules.ts';
 import { except, merged } from '../../kafka/group/consumer/partitions.ts';
 import { kafkaConsumerRules } from '../../kafka/group/consumer/rules.ts';

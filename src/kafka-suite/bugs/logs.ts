@@ -1,4 +1,4 @@
-/** HistoricalBugs of the log: epochs, sequences, failed disks, what a crash leaves behind. */
+/** Historical bugs of the log: epochs, sequences, failed disks, what a crash leaves behind. */
 import { kafka14034 } from './clients.ts';
 import { type HistoricalBug, together } from './historical-bug.ts';
 

@@ -1,4 +1,4 @@
-/** HistoricalBugs of members of groups: what they claim, commit, give up, and how they go. */
+/** Historical bugs of members of groups: what they claim, commit, give up, and how they go. */
 import type { HistoricalBug } from './historical-bug.ts';
 
 const readsAll = 'a group reads every record and rereads only uncommitted ones';

@@ -1,4 +1,4 @@
-/** HistoricalBugs of the quorum: what is durable, what may be exposed, who may depose whom. */
+/** Historical bugs of the quorum: what is durable, what may be exposed, who may depose whom. */
 import { kafkaRaftRules } from '../../kafka/raft/rules.ts';
 import { type HistoricalBug, together } from './historical-bug.ts';
 

@@ -1,4 +1,4 @@
-/** HistoricalBugs of a broker's start and stop: what the mark of a clean shutdown vouches for. */
+/** Historical bugs of a broker's start and stop: what the mark of a clean shutdown vouches for. */
 import { type HistoricalBug, together } from './historical-bug.ts';
 
 export const kafka13773: HistoricalBug = {

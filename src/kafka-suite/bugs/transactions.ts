@@ -1,4 +1,4 @@
-/** HistoricalBugs of transactions: coordinators, markers, offsets that count with them. */
+/** Historical bugs of transactions: coordinators, markers, offsets that count with them. */
 
 import { transactionRules } from '../../kafka/client/transact/transaction-rules.ts';
 import { errorCode } from '../../kafka/protocol/errors.ts';

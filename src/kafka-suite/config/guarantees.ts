@@ -207,7 +207,7 @@ export function topicGuarantees(
 
 /**
  * Why the configuration does not survive a fault of such harm that hits these machines; null
- * when it does. `many`: it may inject several of them at once; `voters`: of how many the quorum is.
+ * when it does. `many`: it may affect several of them at once; `voters`: of how many the quorum is.
  */
 export function beyondPromise(
   { topics }: Guarantees,

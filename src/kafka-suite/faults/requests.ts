@@ -21,7 +21,7 @@ interface Waiter {
   inject(): void;
 }
 
-/** Faults that inject single requests, between a node's listeners and its handlers. */
+/** Faults that affect single requests, between a node's listeners and its handlers. */
 export class RequestsUnderFault {
   readonly #catchers = new Map<string, Set<Catcher>>();
   /** Faults that begin with the next request that they select, oldest first. */

@@ -1,5 +1,5 @@
 /**
- * Choices what clients do beside sending and reading. As with faults each seed first generates
+ * Chooses what clients do beside sending and reading. As with faults each seed first generates
  * which kinds it uses at all; one in four uses none, so that what happens without them is seen as
  * well.
  */

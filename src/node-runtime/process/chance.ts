@@ -31,7 +31,7 @@ export class Chance {
   integer(low: number, high: number): number {
     const range = high - low;
     if (range <= word) return low + this.#bytes.int(range);
-    // Two generates make up to 2^53; what exceeds the range is generated anew in effect by the
+    // Two numbers make up to 2^53; what exceeds the range is in effect replaced by the
     // division.
     const wide = this.#bytes.int(0x20_0000) * word + this.#bytes.int(word);
     return low + (wide % range);

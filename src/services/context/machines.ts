@@ -1,6 +1,6 @@
 /**
- * Machines of the scenario's own: what runs on them, and what they are called. Faults inject them
- * as they inject any other, by their names and as `a billing` or `every billing`.
+ * Machines of the scenario's own: what runs on them, and what they are called. Faults target them
+ * as they target any other, by their names and as `a billing` or `every billing`.
  */
 
 import * as z from 'zod';

@@ -2,7 +2,7 @@ import type { Injections, RunRecord } from '../../trial/run/result.ts';
 
 /**
  * So often a kind must have hit: one that missed a few times had bad luck. Where it found nobody
- * to inject it must have been planned more often, since many are skipped for good reasons.
+ * to be injected it must have been planned more often, since many are skipped for good reasons.
  */
 const least = { affected: 20, planned: 60 } as const;
 

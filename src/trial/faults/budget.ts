@@ -27,7 +27,7 @@ export class Budget implements FaultBudget {
   readonly #kinds: readonly AnyFaultKind[];
   /** Voters whose disks were replaced: they vote no more. */
   readonly #replaced = new Set<string>();
-  /** Faults in force that may cost something, and whom they inject. */
+  /** Faults in force that may cost something, and the machines that they affect. */
   readonly #inForce = new Map<Fault, readonly string[]>();
   /** Machines whose data was destroyed, and that have not caught up since. */
   readonly #bereft = new Set<string>();

@@ -50,7 +50,7 @@ const mostBytes = 2_147_483_648;
 const recordOverheadBytes = 100;
 /** As many as a plan may hold, less those of a script. */
 const mostGeneratedFaults = 9_000;
-/** Faults come in storms: so many may be generated where one is due. */
+/** Faults come in storms: the most that are generated where one is due. */
 const mostAtOnce = 6;
 
 /** `faults`: those of a plan, where one is given. */

@@ -12,7 +12,7 @@ import { castOf } from './machines.ts';
 import { configured, type Plan } from './plan.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Whether it may inject a node of the cluster, and not only clients and a user's own machines. */
+/** Whether it may affect a node of the cluster, and not only clients and a user's own machines. */
 export function concernsNodes({ topology }: Cast, target: string): boolean {
   return candidatesOf(target, topology).some((machine) => topology.nodes.includes(machine));
 }
@@ -49,7 +49,7 @@ export function survivesAll(scenario: Scenario, plan: Plan): boolean {
   });
 }
 
-/** What the scenario promises once faults inject. */
+/** What the scenario promises under faults. */
 export function guaranteesUnder(scenario: Scenario): Guarantees {
   const { workload, activities } = scenario;
   const plan = { workload, faults: [], activities: activities.script };

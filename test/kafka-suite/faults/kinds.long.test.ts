@@ -46,7 +46,7 @@ const cases: Record<string, { fault: FaultInput; effect: RegExp }> = {
     effect: /moved the wall clock by -5000 ms/,
   },
   'clock-drift': { fault: inject('clock-drift'), effect: /drift by 50000 parts per million/ },
-  'lost-response': { fault: inject('lost-response', { answers: 5 }), effect: /lost 5 responses/ },
+  'lost-response': { fault: inject('lost-response', { responses: 5 }), effect: /lost 5 responses/ },
   'late-request': {
     fault: inject('late-request', { requests: 2 }),
     effect: /held 2 Produce requests/,

@@ -1,4 +1,4 @@
-/** Faults that inject single requests, and the steps of what clients say with coordinators. */
+/** Faults that affect single requests, and the steps of what clients say with coordinators. */
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
 import { sightNames, sightsOf } from '../../../src/kafka-suite/faults/sights.ts';

@@ -133,7 +133,7 @@ describe('a plan generated from a seed', () => {
     expect(ofPartitions.filter(({ seen }) => ofNodes.test(seen))).toEqual([]);
   });
 
-  it('has echoes need what they may inject, whomever their first inject met', () => {
+  it('gives an echo the need of each machine that it may affect', () => {
     const echoes = manySeeds((seed) => generate(swarm, seed).faults)
       .flat()
       .filter(

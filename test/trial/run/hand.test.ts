@@ -46,7 +46,7 @@ describe('a trial played by hand', () => {
     expect(again.result.digest).toBe(result.digest);
   });
 
-  it('tells why a inject cannot be', async () => {
+  it('says why a fault cannot be injected', async () => {
     const hand = handOf([{ atMs: 10, inject: { ...crash, target: 'b9' } }]);
     const { plan } = await runTrial(played, '1', { hand });
     expect(hand.problems[1]).toContain('b9');

@@ -174,7 +174,7 @@ describe('shrinking a plan', () => {
   it('brings what a fault is made with to its default, or as near as it still fails', async () => {
     const { faults: _, ...plan } = planOf(1);
     const slow = { kind: 'slow-network', factor: 900, target: 'b1', atMs: 700, durationMs: 8_000 };
-    const lost = { kind: 'lost-response', answers: 7, target: 'b2', atMs: 900, durationMs: 10 };
+    const lost = { kind: 'lost-response', responses: 7, target: 'b2', atMs: 900, durationMs: 10 };
     const given = parsePlan(JSON.stringify({ ...plan, faults: [slow, lost] }), 'of a test');
     const isEnough = ({ faults: [first, second] }: Plan): boolean =>
       first?.kind === 'slow-network' && first.factor >= 100 && second?.kind === 'lost-response';
@@ -188,7 +188,7 @@ describe('shrinking a plan', () => {
     expect(factor).toBeLessThan(130);
     expect(smallest.faults).toMatchObject([
       { atMs: 0, durationMs: 0 },
-      { atMs: 0, durationMs: 0, answers: 1 },
+      { atMs: 0, durationMs: 0, responses: 1 },
     ]);
   });
 

@@ -56,7 +56,7 @@ export class Hunt {
   #given = 0;
 
   /**
-   * `scenarios` are their names; each is generated from in turn. `seed` is at most `mostHuntSeed`.
+   * `scenarios` are their names; each provides plans in turn. `seed` is at most `mostHuntSeed`.
    * `corpus`: plans that earlier hunts have kept.
    */
   constructor(
@@ -83,7 +83,7 @@ export class Hunt {
     return Array.from({ length: roundSize }, () => this.#next());
   }
 
-  /** So many seeds with plans of their own, for plain generating. */
+  /** A number of seeds that each generate their own plan, without variations. */
   seeds(count: number): Candidate[] {
     return Array.from({ length: count }, () => this.#fresh(++this.#given));
   }
@@ -137,7 +137,7 @@ export class Hunt {
   }
 
   /**
-   * Of a few generated, the one that has most of what is rare by now, for its cost. Its variations
+   * Of a few random candidates, the one that has most of what is rare by now, for its cost. Its variations
    * make that less rare, so that the hunt moves on.
    */
   #generate(kept: readonly Kept[]): Kept {

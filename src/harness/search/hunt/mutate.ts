@@ -36,7 +36,7 @@ const variations: readonly Variation[] = [
       const durationMs = Math.floor((fault.durationMs * (1 + random.int(200))) / 100);
       return { ...fault, durationMs };
     }),
-  /** Has one inject upon a sight, soon after it. */
+  /** Gives one fault a trigger, so that it comes soon after an event. */
   ({ faults }, _, random, eventsNear) =>
     changeOne(faults, random, (fault) => {
       const afterMs = random.int(pickOne([2, 20, 500], random));

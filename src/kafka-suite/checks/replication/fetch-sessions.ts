@@ -49,7 +49,7 @@ const find = ({ byTopic }: Session, { topic = '', topicId = '' }: Named) =>
   byTopic.get(topicId) ?? byTopic.get(topic);
 
 export class FetchSessions {
-  /** Ids are generated from so many that no two are the same. */
+  /** Ids come from a range so large that no two are the same. */
   readonly #sessions = new Map<number, Session>();
   #answers = 0;
 

@@ -1,7 +1,7 @@
 /**
  * Faults in what clients say with their coordinators. A rebalance or the end of a transaction is
  * over in milliseconds, and a fault at some time hardly ever meets one: so one client is upset, and
- * others inject at the steps that follow from that.
+ * others come at the steps that follow from that.
  */
 import { pickOne } from '../../../base/pick.ts';
 import type { RandomStream } from '../../../host/random.ts';
