@@ -105,7 +105,7 @@ describe('a cluster for a test', () => {
 
   it('answers an API with an error code without doing the work', async () => {
     const { end } = await running.inject({
-      kind: 'error-answer',
+      kind: 'error-response',
       target: 'client shop',
       api: 'Produce',
       error: 'NOT_LEADER_OR_FOLLOWER',
@@ -134,14 +134,16 @@ describe('a cluster for a test', () => {
       { kind: 'error-response', effect: { requestsRefused: 2 } },
       { kind: 'lost-response', effect: { answersLost: 2 } },
     ]);
-    for (const kind of ['cut', 'disconnect'] as const) {
-      const { effect } = await producing('shop', async (producer) => {
-        const fault = await running.inject({ kind, target: 'client shop', durationMs: 200 });
-        await send(producer, kind);
-        return fault.end();
+    const { effect } = await producing('shop', async (producer) => {
+      const fault = await running.inject({
+        kind: 'disconnect',
+        target: 'client shop',
+        durationMs: 200,
       });
-      expect(Object.keys(effect)).not.toEqual([]);
-    }
+      await send(producer, 'disconnect');
+      return fault.end();
+    });
+    expect(Object.keys(effect)).not.toEqual([]);
     expect(await running.waitFor({ isHealthy: true })).toMatchObject({
       isHealthy: true,
     });

@@ -1,4 +1,4 @@
-/** The pure parts of `npm run mutate`: which edits there are, which are generated, what is told. */
+/** The pure parts of `npm run mutate`: which edits there are, which are sampled, what is told. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -8,7 +8,7 @@ import { run } from '../../tools/mutation/child.ts';
 import { applied, type Mutant, mutantsOf } from '../../tools/mutation/mutants.ts';
 import { type Checked, Records } from '../../tools/mutation/records.ts';
 import { scoreOf, told } from '../../tools/mutation/report.ts';
-import { generated, isSetAside, rooms, type SetAside } from '../../tools/mutation/sample.ts';
+import { inSampleOrder, isSetAside, rooms, type SetAside } from '../../tools/mutation/sample.ts';
 import { hasFound, huntVerdict, isMisfire, unitVerdict } from '../../tools/mutation/verdict.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -83,7 +83,8 @@ describe('the generate', () => {
 
   it.runIf(instruments)('is the same for a seed, and another for another', async () => {
     const mutants = await mutantsIn(content);
-    const keys = (seed: string, of: readonly Mutant[]) => generated(of, seed).map(({ key }) => key);
+    const keys = (seed: string, of: readonly Mutant[]) =>
+      inSampleOrder(of, seed).map(({ key }) => key);
     expect(keys('1', [...mutants].reverse())).toEqual(keys('1', mutants));
     expect(keys('2', mutants)).not.toEqual(keys('1', mutants));
     expect(keys('2', mutants).sort()).toEqual(keys('1', mutants).sort());

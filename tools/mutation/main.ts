@@ -1,8 +1,8 @@
 /**
  * `npm run mutate -- --seed S --sample N`: how many small wrong edits of the cluster's code are
- * noticed, by the unit tests of their room and by a blind hunt. It generates edits by seed
- * (`generate.ts`), puts each into a scratch copy of the repository, and tells both scores and each
- * edit that nothing noticed. An edit that cannot be loaded is invalid, and another is generated.
+ * noticed, by the unit tests of their room and by a blind hunt. It samples edits by seed
+ * (`sample.ts`), puts each into a scratch copy of the repository, and tells both scores and each
+ * edit that nothing noticed. An edit that cannot be loaded is invalid, and another is taken.
  *
  *   --seed S           which edits, 1 by default
  *   --sample N         how many, 100 by default
@@ -19,7 +19,7 @@ import { endAll } from './child.ts';
 import { Records } from './records.ts';
 import { scoreOf, told } from './report.ts';
 import { checkAll } from './run.ts';
-import { allMutants, generated, type SetAside } from './sample.ts';
+import { allMutants, inSampleOrder, type SetAside } from './sample.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -71,8 +71,8 @@ async function main(flags: Flags): Promise<void> {
   }
   const list = readFileSync(join(import.meta.dirname, 'set-aside.json'), 'utf8');
   const records = new Records(flags.out);
-  const mutants = generated(await allMutants(root), seed);
-  say(`${mutants.length} edits to generate from`);
+  const mutants = inSampleOrder(await allMutants(root), seed);
+  say(`${mutants.length} edits to sample from`);
   const { checked, setAside } = await checkAll({
     root,
     mutants,

@@ -6,7 +6,7 @@ import { editInWords } from './report.ts';
 import { isSetAside, roomOf, type SetAside } from './sample.ts';
 import { failsToo, forget, hunt, type Look, loads, unitTests } from './verdict.ts';
 
-export interface Judging {
+export interface Checking {
   readonly root: string;
   /** In the order of the sample. */
   readonly mutants: readonly Mutant[];
@@ -27,7 +27,7 @@ export interface Outcome {
 }
 
 /** Throws where the unchanged code does not pass: then nothing could be told of an edit. */
-export async function checkAll(checking: Judging): Promise<Outcome> {
+export async function checkAll(checking: Checking): Promise<Outcome> {
   const { mutants, sample, records, interrupted, say } = checking;
   const copy = new Copy(checking.root);
   const baseline = new Baseline(copy, checking);
@@ -57,7 +57,7 @@ export async function checkAll(checking: Judging): Promise<Outcome> {
   return { checked, setAside };
 }
 
-function lacks(known: Checked, { unit, huntBudgetMs }: Judging): boolean {
+function lacks(known: Checked, { unit, huntBudgetMs }: Checking): boolean {
   if (known.invalid) return false;
   if (unit && known.unit === null) return true;
   // What a shorter hunt found, a longer one finds.
@@ -69,7 +69,7 @@ async function decide(
   copy: Copy,
   mutant: Mutant,
   known: Checked | null,
-  checking: Judging,
+  checking: Checking,
   baseline: Baseline,
 ): Promise<Checked> {
   const { huntBudgetMs, interrupted } = checking;
@@ -103,11 +103,11 @@ async function decide(
 /** What the unchanged code does, looked at once: it must pass, and tells how long that takes. */
 class Baseline {
   readonly #copy: Copy;
-  readonly #checking: Judging;
+  readonly #checking: Checking;
   readonly #limits = new Map<string, number>();
   #hunted = false;
 
-  constructor(copy: Copy, checking: Judging) {
+  constructor(copy: Copy, checking: Checking) {
     this.#copy = copy;
     this.#checking = checking;
   }

@@ -1,4 +1,4 @@
-/** Which edits a seed generates, in which order, and which of them are known to mean nothing. */
+/** Which edits a seed samples, in which order, and which of them are known to mean nothing. */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,10 +29,10 @@ export function isSetAside(mutant: Mutant, list: readonly SetAside[]): boolean {
 }
 
 /**
- * In the order in which the seed generates them. A mutant's place comes from the seed and its own
+ * In the order in which the seed samples them. A mutant's place comes from the seed and its own
  * texts, so that edits elsewhere move nothing, and a larger sample begins with the smaller one.
  */
-export function generated(mutants: readonly Mutant[], seed: string): Mutant[] {
+export function inSampleOrder(mutants: readonly Mutant[], seed: string): Mutant[] {
   const place = (mutant: Mutant): string =>
     createHash('sha256').update(`${seed}\n${mutant.key}`).digest('hex');
   return mutants

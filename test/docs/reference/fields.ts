@@ -65,11 +65,7 @@ function typeOf(shape: Shape): string {
   const members = shape.anyOf ?? shape.oneOf;
   if (members) return [...new Set(members.map(typeOf))].filter(Boolean).join(' or ');
   if ('const' in shape) return literal(shape.const);
-  if (shape.enum && shape.enum.length <= mostChoices)
-    return shape.enum
-      .filter((value) => value !== 'random' && value !== 'whole')
-      .map(literal)
-      .join(', ');
+  if (shape.enum && shape.enum.length <= mostChoices) return shape.enum.map(literal).join(', ');
   if (shape.prefixItems) return `[${shape.prefixItems.map(typeOf).join(', ')}]`;
   if (shape.type === 'array') return 'array';
   const { minimum, maximum = Number.MAX_SAFE_INTEGER } = shape;

@@ -66,7 +66,7 @@ const cases: Record<string, { fault: FaultInput; effect: RegExp }> = {
     effect: /shut down and started again/,
   },
   'replaced-disk': {
-    fault: inject('replaced-disk', { target: 'k2', needs: 'whole' }),
+    fault: inject('replaced-disk', { target: 'k2', needs: 'healthy' }),
     effect: /cut the power, silenced [1-9]/,
   },
   'slow-start': {
@@ -134,7 +134,7 @@ describe('faults', () => {
       atMs: 2_000,
       target: 'b3',
       durationMs: 1_000,
-      needs: 'whole',
+      needs: 'healthy',
     };
     const { result } = await runTrial(oneFault(first, second), '1');
     expect(faultEffectInWords(result.faults[1]!)).toBe(
@@ -163,7 +163,7 @@ describe('faults', () => {
 
   it('a broker that is still shutting down is no copy, though its fault is over', async () => {
     const stop: FaultInput = { kind: 'restart', atMs: 1_000, target: 'b2', durationMs: 0 };
-    const cut: FaultInput = { ...stop, kind: 'wipe', atMs: 1_001, target: 'b3', needs: 'whole' };
+    const cut: FaultInput = { ...stop, kind: 'wipe', atMs: 1_001, target: 'b3', needs: 'healthy' };
     const { result } = await runTrial(oneFault(stop, cut), '1');
     expect(result.faults[1]!.skipped).toBe('it would exceed the fault budget: b2 shuts down');
   });
@@ -208,7 +208,7 @@ describe('what several machines lose at once', () => {
   });
 
   it("a second voter's disk is not replaced where only a majority is left", async () => {
-    const first = inject('replaced-disk', { target: 'k1', durationMs: 500, needs: 'whole' });
+    const first = inject('replaced-disk', { target: 'k1', durationMs: 500, needs: 'healthy' });
     const second = { ...first, target: 'k2', atMs: 7_000 };
     const again = { ...first, atMs: 7_500 };
     const { result } = await runTrial(oneFault(first, second, again), '1');
