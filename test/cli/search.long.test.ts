@@ -86,7 +86,19 @@ describe('ordeal bugs', () => {
 
   it('searches for one blind, and writes its page', async () => {
     const page = folder.file('catalogue.md');
-    const flags = ['--hunt', '--trials', '1', '-j', '1', '--no-shrink', '--page', page];
+    // The first plan of this seed has a light load.
+    const flags = [
+      '--hunt',
+      '--seed',
+      '9',
+      '--trials',
+      '1',
+      '-j',
+      '1',
+      '--no-shrink',
+      '--page',
+      page,
+    ];
     const { code, stdout } = await captured('bugs', 'kip-101', ...flags);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^KIP-101: random seeds, .+\nKIP-101: guided search, .+$/m);

@@ -98,7 +98,7 @@ export interface ProcessRecord {
   readonly machine: string;
   /** How many processes the machine has started. */
   readonly started: number;
-  /** The processes that exited by themselves or after a signal, and were not killed. */
+  /** The processes that ended by themselves or after SIGTERM. */
   readonly ends: readonly { readonly at: number; readonly code: number; readonly reason: string }[];
   /** The last lines that it wrote. */
   readonly output: readonly string[];

@@ -35,7 +35,7 @@ public class Probe {
 
   public static void main(String[] args) throws Exception {
     Map<String, Object> seen = new TreeMap<>();
-    seen.put("drawnAtStart", UUID.randomUUID());
+    seen.put("generatedAtStart", UUID.randomUUID());
     seen.put("startedMs", System.currentTimeMillis());
     Map<String, Random> generators = Map.of("held", new Random(), "secure", new SecureRandom(),
         "drbg", SecureRandom.getInstance("DRBG"), "local", ThreadLocalRandom.current());
@@ -69,7 +69,7 @@ public class Probe {
     BufferedReader in = new BufferedReader(new InputStreamReader(driver.getInputStream()));
     out.print("settings\n");
     seen.put("settings", in.readLine());
-    seen.put("drawnAfterInputs", Arrays.hashCode(SecureRandom.getSeed(8)));
+    seen.put("generatedAfterInputs", Arrays.hashCode(SecureRandom.getSeed(8)));
 
     long deadlineMs = new org.apache.kafka.clients.NetworkClient().deadlineMs;
     Thread.sleep(500);
