@@ -9,6 +9,7 @@ import { githubReporter } from '../../../src/report/github.ts';
 import { junitReporter } from '../../../src/report/junit.ts';
 import { snapshotLines } from '../../../src/report/snapshots.ts';
 import { anyScenario } from '../../../src/sweep/systems.ts';
+import { runAnyTrial } from '../../../src/sweep/trial/any-trial.ts';
 import { planOfSeed } from '../../../src/trial/generate/plan.ts';
 import { hasSupervisor } from '../kit.ts';
 import { fault, probeScenario } from './probe.ts';
@@ -201,8 +202,14 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
 
   it('is inconclusive if only snapshots make it fail, as with an id from the time of its start', async () => {
     const check = (seen) => new Set(seen.map(({ startedMs }) => startedMs)).size === seen.length;
-    const { result, plan } = await run({ check });
+    const times = [];
+    const trace = { write: ({ time }) => times.push(time) };
+    const scenario = anyScenario(probeScenario(cwd, { check }).scenario);
+    const { result, plan } = await runAnyTrial(scenario, '1', { trace });
     expect([result.verdict, plan.snapshots]).toEqual(['inconclusive', false]);
+    // The trace has only the reported run, so its time never starts again.
+    expect(times.length).toBeGreaterThan(0);
+    expect(times.findIndex((time, at) => time < times[at - 1])).toBe(-1);
     expect(result.reason).toContain('snapshots-differed');
   });
 
