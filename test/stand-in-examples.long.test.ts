@@ -38,15 +38,18 @@ it('nest-orders', async () => {
 });
 
 it.each([
-  ['lost-update', 5, 'sql-invariant'],
-  ['write-skew', 5, 'sql-invariant'],
-  ['swallowed-conflict', 5, 'flow-at-least-once'],
-  ['outbox-gap', 5, 'flow-at-least-once'],
-])('sql-races: %s', async (name, seed, property) => {
-  expect((await trial(race(name, false), { seed, complete: true })).result.verdict).toBe('pass');
+  ['lost-update', 20_000, 'sql-invariant'],
+  ['write-skew', 20_000, 'sql-invariant'],
+  ['swallowed-conflict', 20_000, 'flow-at-least-once'],
+  ['outbox-gap', 60_000, 'flow-at-least-once'],
+])('sql-races: %s', async (name, chaosMs, property) => {
+  const [seed, phases] = [5, { chaosMs }];
+  const passing = await trial({ ...race(name, false), phases }, { seed, complete: true });
+  expect(passing.result.verdict).toBe('pass');
   // An injected error in the burst would show the swallowed conflict without any race.
   const faults = { service: { without: ['pairs'] } };
-  const [violation] = (await trial({ ...race(name, true), faults }, { seed })).result.violations;
+  const { result } = await trial({ ...race(name, true), faults, phases }, { seed });
+  const [violation] = result.violations;
   expect(violation.property).toBe(property);
   if (name === 'outbox-gap') expect(violation.about.cause).toBe('committed-out-of-order');
   expect(lanesOf(stepsOf(violation)).length).toBeGreaterThan(1);

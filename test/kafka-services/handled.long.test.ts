@@ -270,7 +270,8 @@ describe('the baseline', () => {
       return await producer.send({ topic: 'payments', messages: [{ value }] });
     }
     ${pays}`;
-    const { given, plan, ...result } = await run(each, { seed: 9 });
+    const faults = { service: { without: ['pairs', 'deploys'] } };
+    const { given, plan, ...result } = await run(each, { seed: 9, faults });
     expect(result).toMatchObject(lost('topic payments'));
     const again = await trial(given, { seed: 9, plan: JSON.parse(JSON.stringify(plan)) });
     expect(again.result.digest).toBe(result.digest);

@@ -46,7 +46,7 @@ async function digestWith(keepAliveTicks) {
   return result.digest;
 }
 
-it.runIf(hasSupervisor)(
+it.runIf(hasSupervisor())(
   'gives the same trial if an idle HTTP connection of ready expires',
   async () => {
     expect(await digestWith(100)).toBe(await digestWith(Infinity));

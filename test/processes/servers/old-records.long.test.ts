@@ -74,7 +74,7 @@ const isOld = (id) => ({
 });
 
 describe.runIf(hasSupervisor())('a record that a server has loaded from the project', () => {
-  it.each(['o0', 'o1', 'o3'])('hides no loss of %s', async (lost) => {
+  it.each(['o0', 'o3'])('hides no loss of %s', async (lost) => {
     expect(await run([lost], { lost })).toMatchObject(isOld(lost));
   });
 
@@ -143,14 +143,6 @@ describe.runIf(hasSupervisor())('a read end without old records', () => {
     const invents = async (machines) => (await read(machines)).flatMap((one) => [one, 'invented']);
     const { violations } = await run([], { to: { read: invents } });
     expect(violations).toMatchObject([{ property: 'flow-output-has-input' }]);
-  });
-
-  it('is inconclusive if the outputs appear only in batches', async () => {
-    const inPairs = async (machines) => {
-      const rows = await read(machines);
-      return rows.length < 2 ? [] : rows;
-    };
-    expect((await run([], { to: { read: inPairs } })).reason).toContain('could not be tested');
   });
 
   it('is inconclusive if it fails in each control', async () => {

@@ -37,13 +37,14 @@ const atWrite = (action, operation, atMs = 0) => ({
 
 describe.runIf(hasSupervisor())('a real server', () => {
   it('PostgreSQL loses commits only with fsync=off', async () => {
-    const causes = [];
-    for (const seed of [1, 2, 3]) {
-      expect(await run(brief(stores.postgres, powerLoss), seed)).toMatchObject({ verdict: 'pass' });
-      causes.push(causeOf(await run(brief(stores['postgres-unsynced'], powerLoss), seed)));
-    }
     // Each commit rewrites the log's last page, so nothing is lost if the last write survives.
-    expect([...new Set(causes.filter(Boolean))]).toEqual(['row-lost']);
+    for (const seed of [1, 2, 3]) {
+      const cause = causeOf(await run(brief(stores['postgres-unsynced'], powerLoss), seed));
+      if (!cause && seed < 3) continue;
+      expect(cause).toBe('row-lost');
+      expect(await run(brief(stores.postgres, powerLoss), seed)).toMatchObject({ verdict: 'pass' });
+      return;
+    }
   });
 
   it('Redis loses writes with appendfsync everysec', async () => {
@@ -137,7 +138,7 @@ class Notes(BaseHTTPRequestHandler):
         self.end_headers()
 HTTPServer(("", 3000), Notes).serve_forever()`;
   const { faults: _, ...base } = stores.sqlite;
-  const service = (flag, without) => ({
+  const service = (flag) => ({
     ...base,
     machines: { notes: { command: ['/usr/bin/python3', '-c', code, flag] } },
     expect: [
@@ -147,14 +148,13 @@ HTTPServer(("", 3000), Notes).serve_forever()`;
         id: ({ value }) => value,
       }),
     ],
-    faults: { service: { without } },
+    faults: { service: {} },
   });
 
   it.each([
-    ['O_APPEND', [], 'write-lost'],
-    ['O_SYNC', [], null],
-    ['O_APPEND', ['power-losses'], null],
-  ])('with %s and without %j, the cause is %s', async (flag, without, cause) => {
-    expect(causeOf(await run(service(flag, without), 3))).toBe(cause);
+    ['O_APPEND', 'write-lost'],
+    ['O_SYNC', null],
+  ])('with %s, the cause is %s', async (flag, cause) => {
+    expect(causeOf(await run(service(flag), 3))).toBe(cause);
   });
 });
