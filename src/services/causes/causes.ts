@@ -2,7 +2,7 @@
 
 import type { Ending } from '../context/messaging.ts';
 
-/** How a service gave the record up. `row`: it stored the input of the flow itself. */
+/** How a service acknowledged a record. `row`: the service itself stored the flow's input. */
 export type Release = 'commit' | 'response' | 'read' | 'row';
 
 const released: Readonly<Record<Release | Ending, string>> = {
@@ -66,7 +66,7 @@ const lostBecause = {
   'row-lost': 'committed the row, but the database had not synced it and lost it',
 } as const;
 
-/** These say where the record was last seen, and name no cause. */
+/** These phrases say where the record was last seen, and name no cause. */
 const lastSeen = {
   dropped: 'was the last to have it, and %',
   skipped: 'began to read after the record, which it was never delivered',

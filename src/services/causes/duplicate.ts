@@ -13,7 +13,7 @@ import type { FlowStory } from './flow-story.ts';
 /** Two copies whose writers had received the same copy, or different inputs. */
 type Fork = readonly [Hop & { parent: Attempt }, Hop & { parent: Attempt }];
 
-/** The first that applies is the cause. */
+/** The first rule that applies gives the cause. */
 const repeatRules: readonly [RepeatCause, (fork: Fork, given: FlowCase) => boolean][] = [
   ['repeated-input', ([a, b]) => a.parent.hop !== b.parent.hop],
   ['two-services', ([a, b]) => a.parent.service !== b.parent.service],

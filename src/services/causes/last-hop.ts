@@ -60,7 +60,7 @@ function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
   return step && { kind: attempt.by === 'row' ? 'row' : 'response', step, isOwn: true };
 }
 
-/** `isOnRoute`: records are known to get from this copy to the destination. */
+/** `isOnRoute`: other records have reached the destination from the place of this copy. */
 export function lostIn(
   builder: StoryBuilder,
   stop: Hop,
@@ -119,7 +119,7 @@ export function lostIn(
     : isHidden && release && !failed
       ? undefined
       : (written ?? proofOf(loss) ?? proofForProcess(loss));
-  // A read that removes nothing gives nothing up.
+  // A read that does not remove the record from its store is no acknowledgement.
   const proof = found?.cause === tooEarly.read && !release!.isOwn ? undefined : found;
   // The client's settings decide when it commits on its own.
   const client = release?.kind === 'commit' && !release.isOwn && proof?.cause.startsWith('commit');

@@ -46,10 +46,10 @@ export type Mark = Fact | Hop | StoryStep;
 export interface Proof {
   readonly cause: ProvenLoss;
   readonly endedBy: StateEnd | undefined;
-  /** Only a control can confirm it. */
+  /** Only a control run can confirm this cause. */
   readonly isUntested?: true;
   readonly mark?: Mark | undefined;
-  /** The attempt that the mark belongs to, if it is not the last. */
+  /** The attempt that has the marked step, if that is not the last attempt. */
   readonly attempt?: Attempt;
 }
 
@@ -143,7 +143,7 @@ const rules = {
       const work = 'did' in read ? read.written?.work : seen && workOf(given, seen.origin);
       const { attempt } = unfinished.find((one) => one.attempt.works.has(work!)) ?? {};
       if (attempt === undefined) continue;
-      // It skipped nothing if it went on as other records do, or failed on its own.
+      // The attempt skipped nothing if it went on as for other records, or had its own error.
       const { atUs } = 'did' in read ? read : read.origin;
       const later = effects.filter((one) => one !== read && one.origin.atUs >= atUs);
       if (later.some((one) => one.isFailed || isHarmless(given, one))) return false;
@@ -163,7 +163,7 @@ const rules = {
   discarded: ({ outcome: { discard } }) =>
     discard && { cause: 'discarded', endedBy: 'discard', mark: discard },
 
-  /** The record was given up, and the process ended while work for it was open. */
+  /** The record was acknowledged, and the process ended before it had finished the work. */
   endedWithOpenWork(loss) {
     const { release, outcome } = loss;
     if (release === undefined || outcome.open.length === 0) return false;
@@ -188,7 +188,7 @@ const rules = {
     };
   },
 
-  /** The record was given up, and its work failed after that. */
+  /** The record was acknowledged, and its work failed after that. */
   failedAfterRelease(loss) {
     const { release, outcome, failed } = loss;
     const failedUs = outcome.error?.atUs ?? failed?.effect.doneUs;
@@ -206,7 +206,7 @@ const rules = {
     };
   },
 
-  /** A send or the last call of the handling failed, or it threw, and the record was given up. */
+  /** The handler threw, or its send or last call failed, and then the record was acknowledged. */
   failedBeforeRelease({ given, release, outcome, failed, attempt, possibleRetry }) {
     if (release === undefined) return false;
     const { error, facts } = outcome;

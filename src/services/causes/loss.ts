@@ -129,7 +129,7 @@ export function bestLossStory(
   losses: readonly { readonly id: string; readonly item: Item }[],
 ): LossStory & { readonly id: string; readonly otherLoss?: string } {
   const all = losses.map(({ id, item }) => ({ id, ...lossStory(given, item, id) }));
-  // Only a recorded handling shows that no fault hit it.
+  // Only a recorded run of the handler can show that no fault hit the record.
   const faults = ({ story }: LossStory): number =>
     story.count(/^(fault|killed|sigterm)$/) +
     Number(story.count(/^(branch|last-line|catch|defer|await)$/) === 0);

@@ -35,7 +35,7 @@ export function orderStory(
   const [a, b] = [slow.journey.pathTo(late), fast.journey.pathTo(early)];
   for (const hop of a) slow.hop(hop);
   for (const hop of b) fast.hop(hop);
-  // The two were in order, on one path, up to this hop.
+  // The two records were in order, on one path, up to this hop.
   const at = a.findIndex(
     ({ effect }, index) =>
       index > 0 &&

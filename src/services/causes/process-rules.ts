@@ -83,7 +83,7 @@ function rejectedSends({ given, builder, attempt, release }: Loss): Proof | unde
   return { cause, endedBy: 'send-failed', mark: release!.step };
 }
 
-/** An earlier attempt left a write. The last one only got an unusual reply from there. */
+/** An earlier attempt left a write. The last attempt only got an unusual reply from that store. */
 function skippedOnRedelivery({ given, attempt: last, earlier }: Loss): Proof | undefined {
   const asked = last.effects[0]?.effect.call;
   if (asked === undefined || asked.reply === null || last.effects.length > 1) return undefined;

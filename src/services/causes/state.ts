@@ -65,7 +65,7 @@ export function stateInWords({ state, endedBy, isUntested }: LastState, hasCopy:
     : `. It was lost while ${states[state]}, when ${ends[endedBy]}`;
 }
 
-/** Whether it destroys only what a process holds in memory. */
+/** Whether this event destroys only what a process holds in memory. */
 export const endsMemory = (end: StateEnd | undefined): boolean =>
   /^(crash|power-loss|kill|stop|exit|discard)$/.test(end ?? '');
 

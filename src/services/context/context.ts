@@ -22,7 +22,7 @@ export interface ServiceContext extends Scene {
   /** The services, without the dependencies. */
   readonly machines: OwnMachines;
   readonly declared: ReadonlyMap<string, Dependency>;
-  /** Those that have been started, by machine name. */
+  /** The dependencies that have been started, by machine name. */
   readonly dependencies: Map<string, RunningDependency>;
   /** Where each entry of `load` goes. `topic` is empty for requests and rows. */
   readonly loads: readonly {

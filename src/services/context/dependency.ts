@@ -38,7 +38,7 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   readonly survivesPowerLoss?: boolean;
   /** More faults for the service mix, which sets their target and time. */
   readonly faults?: readonly MixedFault[];
-  /** Like `faults`, but they only slow it down, so the mix injects them more often. */
+  /** Like `faults`, but these only slow the dependency down, so the mix injects them more often. */
   readonly delays?: readonly MixedFault[];
   /** Splits one connection into requests, which become fault points. Default: HTTP. */
   protocol?(): Protocol;
@@ -76,27 +76,27 @@ export interface FailingOperation {
   readonly operation: string;
   readonly count: number;
   readonly message: string;
-  /** False for what can be a probe at start-up, or the insert of a row that is already there. */
+  /** False if the failure may be harmless: a probe at start-up, or an insert of an existing row. */
   readonly isDecisive: boolean;
 }
 
 /** Something that a dependency has stored for a client. */
 export interface DependencyWrite {
-  /** The `name` of a flow end selects by it. */
+  /** The `name` of a flow end is matched against this key. */
   readonly key: string;
   readonly value: string;
-  /** The `type` of a flow end selects by it. With `deleted`, the key was removed. */
+  /** The `type` of a flow end is matched against this. With `deleted`, the key was removed. */
   readonly type?: string | undefined;
 }
 
 /** What a dependency can do in its trial. */
 export interface DependencyTrial<Context extends ServiceContext = ServiceContext> {
-  /** Its machine. */
+  /** The name of the dependency's machine. */
   readonly name: string;
   readonly context: Context;
   /** For a dependency with a `server`. */
   readonly servers?: ServerRunner | undefined;
-  /** The queries of flows that run on it. */
+  /** The queries of flows that run on this dependency. */
   readonly queries: readonly WatchedQuery[];
   /** The process and source line that last wrote to an accepted connection. */
   originOf(peer: string): EventOrigin;
@@ -122,7 +122,7 @@ export interface RunningDependency {
   readonly program: Program;
   /** Whether it serves requests. Services and final checks wait for it. */
   isReady(): boolean;
-  /** For the reason of a trial that gives up waiting. */
+  /** Why the dependency is not ready. A trial that gives up waiting reports this text. */
   whyNotReady?(): string;
   /** Serves a `{ dependency }` end of a flow. Called once for each, before `program` runs. */
   end?(declared: DeclaredEnd): EndSource;

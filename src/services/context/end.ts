@@ -18,18 +18,18 @@ export interface Item extends Entry {
   readonly spoiled?: string;
 }
 
-/** An event that can become a step. */
+/** An event that can add itself to a story as a step. */
 export interface Tellable {
   readonly origin: EventOrigin;
   tell(story: Story): StoryStep | undefined;
 }
 
 export interface FailedWrite extends Tellable {
-  /** `lost`: it was stored once. */
+  /** `lost`: the write was stored, and later destroyed. */
   readonly fate: 'open' | 'aborted' | 'lost' | 'not-stored';
   /** Its writer expected an acknowledgement, and got none. */
   readonly hasFailed?: boolean;
-  /** It went to a file or a dependency, and `tell` names the fault that destroyed it. */
+  /** The write went to a file or a dependency, and `tell` names the fault that destroyed it. */
   readonly isInStore?: boolean;
   readonly untilUs: Micros;
 }
@@ -38,11 +38,11 @@ export interface FailedWrite extends Tellable {
 export interface EndSource {
   /** What is committed so far, in order. An entry must be the same object in every call. */
   entries(itemOf: (entry: Entry) => Item): readonly Entry[];
-  /** When it first got more partitions; Infinity if it never did. */
+  /** When the topic of this end first got more partitions; Infinity if it never did. */
   grownUs?(): Micros;
-  /** Why it cannot be read now. */
+  /** Why the end cannot be read now. */
   readonly problem?: string | null;
-  /** Why it may lack entries. An entry that is missing there is then no violation. */
+  /** Why the end may lack entries. A missing entry is then no violation. */
   readonly unread?: string | undefined;
   /** The time at which an output first had its present content. Undefined if that is unknown. */
   unchangedSinceUs?(output: Item): Micros | undefined;
@@ -59,7 +59,7 @@ export interface EndSource {
   tellLostResponse?(story: Story, item: Item): boolean;
   /** Adds how an output with this id was stored and then removed, if one was. */
   tellRemoval?(story: Story, id: string): { item: Item; cause: string } | undefined;
-  /** Set if the writer of an input must also write its output: the cause when it does not. */
+  /** Set if the writer of an input must also write its output. A loss then gets this cause. */
   readonly causeOfLoss?: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Machines of the scenario's own: what runs on them, and what they are called. Faults target them
- * as they target any other, by their names and as `a billing` or `every billing`.
+ * The schema of a scenario's `machines`: what runs on each, and the names of its instances. A fault
+ * targets them by name, or as `a billing` or `every billing`.
  */
 
 import * as z from 'zod';
@@ -16,9 +16,7 @@ import { type Dependency, type DependencyMachine, dependencySchema } from './dep
 /** A program written against the host interface, called once per process. */
 export type OwnProgram = (host: Host, trial: ProcessTrial) => RunningProgram;
 
-/**
- * A URL by a name of ours: its own would have to be imported from Node's types by whoever uses us.
- */
+/** A `URL`. Under that name, users of the package's types would need Node's types too. */
 export interface FileAddress extends URL {
   href: string;
 }
@@ -197,7 +195,7 @@ function dependencyOf(given: z.output<typeof serverSchema>): Dependency {
     port,
     isDurable: isDurable || survivesPowerLoss,
     survivesPowerLoss,
-    // Those variables have the usual port.
+    // The variables of the built-in dependency name its usual port.
     env: (host) => (port === known.port && env?.(host, login)) || {},
     commandEnv: (host) => (port === known.port && commandEnv?.(host, login)) || {},
     create: () => Promise.reject(new AssertionError('`startServer` starts a real server')),

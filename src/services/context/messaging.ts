@@ -23,7 +23,7 @@ export interface Messaging {
   spoiled(record: FlowRecord, atUs: Micros): { content: string; original: object } | undefined;
   /** Adds the oldest input that a process has not finished. Returns the time of its delivery. */
   tellUnfinished(story: Story, of: ServiceProcess): Micros | undefined;
-  /** Adds that the process of `event` lost its input to another one, if it did until `toUs`. */
+  /** Adds a step if the process of `event` lost its partitions to another process by `toUs`. */
   tellEviction(story: Story, event: EventOrigin, toUs: Micros): StoryStep | undefined;
   /** Each message of each attempt by a service to write. Call it when the trial has ended. */
   sent(): readonly SentMessage[];
@@ -53,7 +53,7 @@ export interface Messaging {
 }
 
 export interface Waits {
-  /** Until the servers have taken over from one that failed. */
+  /** The time that the other servers need to take over from a failed server. */
   readonly recoveryUs: Micros;
   /** Until the process has noticed a dead connection, and has given up retrying. */
   readonly noticeUs: Micros;
@@ -80,7 +80,7 @@ export interface SentMessage extends Position {
   readonly isAcknowledged: boolean;
   readonly fate: FailedWrite['fate'] | 'committed';
   readonly untilUs: Micros;
-  /** `label` names it in the step. */
+  /** Adds the send to a story. `label` names the message there. */
   tell(story: Story, label: string): StoryStep;
 }
 
@@ -92,11 +92,11 @@ export interface Commit extends Tellable {
 }
 
 export interface Receipt extends Tellable {
-  /** It came through a share group, which keeps no order. */
+  /** The message came through a share group, which keeps no order. */
   readonly isShared?: boolean;
   /** The groups of the receiving process that read the topic. */
   readonly groups: readonly string[];
-  /** `site` is where its handling began. */
+  /** Adds the delivery to a story. `site` is the line at which the handler began. */
   tell(story: Story, site?: SourceSite | null): StoryStep | undefined;
 }
 

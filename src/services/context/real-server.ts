@@ -4,7 +4,7 @@ import type { Responses } from './recording.ts';
 
 /** `{{dir}}` in a word is the server's scratch directory. It listens only on `{{dir}}/socket`. */
 export interface ServerLaunch {
-  /** Runs to its end first. */
+  /** A command that runs to its end before the server starts. */
   readonly prepare?: readonly string[];
   readonly words: readonly string[];
 }
@@ -29,15 +29,15 @@ export interface ServerProgram {
 /** Every method blocks, and throws a ServerError if the server fails. */
 export interface RealServer {
   readonly directory: string;
-  /** The number of trials that have had it, this one included. */
+  /** The number of trials that have used this server, including the current trial. */
   readonly uses: number;
   connect(): number;
   /** Sends `bytes`, and returns what has arrived as soon as anything has, or after `waitMs`. */
   exchange(socket: number, bytes: Uint8Array | null, waitMs: number): Uint8Array;
   close(socket: number): void;
-  /** Keeps it from later trials, because this one has changed what a reset does not undo. */
+  /** Keeps the server from later trials, because this trial has changed what no reset undoes. */
   discard?(): void;
-  /** Closes its sockets, and leaves it to the next trial unless it has failed. */
+  /** Closes the sockets to the server. The next trial reuses the server unless it has failed. */
   release(): void;
 }
 
@@ -52,5 +52,5 @@ export interface ServerRunner {
   readonly compares?: boolean;
 }
 
-/** The trial cannot go on with this server. It is inconclusive. */
+/** The server is unusable, so the trial ends as inconclusive. */
 export class ServerError extends Error {}

@@ -51,7 +51,7 @@ export class Recording<Driver> {
     return this.#steps;
   }
 
-  /** Every step so far came from an earlier run, which has no more. */
+  /** Whether every step so far was replayed from an earlier run, and that recording has ended. */
   get isReplayed(): boolean {
     return this.#live === null && this.#recorded.length === 0;
   }
@@ -66,7 +66,7 @@ export class Recording<Driver> {
     return this.#recorded.at(-1)?.[0] === hashOf(label, request);
   }
 
-  /** Whether all steps so far came from an earlier run that nowhere has this one. */
+  /** Whether every step so far was replayed from an earlier run that never made this request. */
   replaysWithout(label: string, request: string): boolean {
     return this.#live === null && this.#known.size > 0 && !this.#known.has(hashOf(label, request));
   }

@@ -1,4 +1,4 @@
-/** The places that a flow connects, in one shape. */
+/** The inputs and destinations of a flow, converted from their declared forms to one type. */
 
 import type { Respond } from './calls.ts';
 import type { Flow, FlowDestination, FlowEnd, IdOf, ReadRecords } from './flow.ts';
@@ -9,7 +9,7 @@ export interface DeclaredEnd {
   readonly name: string;
   readonly id: IdOf;
   readonly isInput?: boolean;
-  /** The dependency that serves it: `machine` or `machine/name`. */
+  /** The dependency that serves this end: `machine` or `machine/name`. */
   readonly at?: string | undefined;
   /** The `name` and the `type` that a `{ dependency }` end gives. */
   readonly pattern?: string | undefined;

@@ -1,7 +1,6 @@
 /**
- * What a process of the scenario's own may say of itself while it is on trial: operations with their
- * outcomes, reports, what it reached. Ordinary Node code imports it as `ordeal/process`; a program on
- * the port is given it beside its host.
+ * What a service can report during a trial: operations with their outcomes, facts, and situations
+ * that it reached. Node code imports this as `ordeal/process`. A `program` gets it as an argument.
  */
 
 /** Facts for checkers and reports: plain data. */

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { effects } from '../observed/effect-kinds.ts';
 import { actionNames } from './actions.ts';
 
-/** It has no line number, so a plan survives edits elsewhere in the file. */
+/** A point has no line number, so a plan survives edits elsewhere in the file. */
 export const pointSchema = z.strictObject({
   effect: z.enum(effects),
   operation: z.string().max(300),

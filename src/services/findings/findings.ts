@@ -17,7 +17,7 @@ export interface StandIn {
 }
 
 export interface FlowFailure {
-  /** All that fail in this way. */
+  /** The ids of all records that fail in this way. */
   readonly ids: readonly string[];
   /** The service that had the record, and the machines that it passed. */
   readonly service: string;
@@ -35,7 +35,7 @@ export interface Narrated {
   readonly story: Story;
 }
 
-/** For steps that are gone once the process is stopped. An error is thrown later, by the result. */
+/** Builds a story now, before its process is stopped. The returned function throws its error. */
 export function captured<Case>(tell: Tell<Case>): Tell<Case> {
   try {
     const told = tell();
@@ -56,7 +56,7 @@ export class Findings {
   readonly standIns: StandIn[] = [];
   /** What the history alone shows about each violation of a flow, by `keyOfFlow`. */
   readonly flows = new Map<string, FlowFailure>();
-  /** By the `about` of each violation. They are called after the verdict. */
+  /** By the `about` of each violation, the function that builds its story after the verdict. */
   readonly stories = new Map<About, Tell>();
   /** The violations that the scenario's `mayBreak` allows. */
   readonly tolerated: { readonly name: string; readonly service: string }[] = [];

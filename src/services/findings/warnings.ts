@@ -13,7 +13,7 @@ export interface Warning {
   readonly outcome?: string;
   /** The entry of `machines`, or the flow, that it is about. */
   readonly subject: string;
-  /** What tells cases of one rule apart, such as a setting or a topic; often empty. */
+  /** Distinguishes the warnings of one rule, such as by a setting or a topic. Often empty. */
   readonly detail: string;
   readonly count: number;
   /** The first case, in one sentence. */

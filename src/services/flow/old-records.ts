@@ -10,7 +10,7 @@ import type { HasMachines } from '../context/machines.ts';
 
 export const oldRecords = 'old-records';
 
-/** What one run has left in one such end. For an `aggregate` or a `join`, the ids are keys. */
+/** The ids that one run has left in a `read` or `file` end. For an aggregate or join, its keys. */
 export interface ReadIds {
   readonly inputs: ReadonlySet<string>;
   readonly outputs: ReadonlySet<string>;

@@ -13,12 +13,12 @@ import type { Story } from '../story/story.ts';
 import { callsIn, isReadOf } from './calls.ts';
 import { type Effect, effectsIn, type FlowCase, workOf } from './effects.ts';
 
-/** One process gets the record once. */
+/** One delivery of the record to one process. */
 export interface Arrival {
   readonly origin: EventOrigin;
   /** `row`: the process has written the input itself, as a row or a report. */
   readonly by: 'message' | 'request' | 'read' | 'row';
-  /** Undefined unless instrumented code has recorded it. */
+  /** The run of the handler. Undefined unless instrumented code has recorded it. */
   readonly handling?: Handling | undefined;
   readonly groups?: readonly string[];
   readonly read?: ServiceCall;

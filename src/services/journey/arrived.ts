@@ -1,11 +1,11 @@
-/** The first control of a cause: what records did that then arrived cannot have lost another. */
+/** Lists the steps of records that arrived. Such a step cannot be why another record was lost. */
 import { isSameCall } from '../../node-runtime/probe/call-chain.ts';
 import type { Handling, WorkStep } from '../../node-runtime/probe/work.ts';
 import { oncePer } from '../context/end.ts';
 import { type Effect, effectsIn, type FlowCase, keyOfSite, workOf } from './effects.ts';
 import { routesOf } from './routes.ts';
 
-/** Its line, with the class of its error or the form of its reply. */
+/** The line of a step, with the class of its error or the form of its reply. */
 function keyOf(step: WorkStep | Effect): string {
   if ('did' in step) return `${keyOfSite(step.site)} ${step.did} ${step.text?.split(':')[0]}`;
   const reply = step.call?.reply?.split('\n')[0]?.slice(0, step.isFailed ? 5 : 30);

@@ -74,7 +74,7 @@ export class StoryBuilder {
     return tell?.(this.story, entered?.site);
   }
 
-  /** Adds each copy up to this one, its arrival, and what other services did with it. */
+  /** Adds each copy of the record up to `to`, its delivery, and what other services did with it. */
   path(to: Hop): void {
     for (const hop of this.journey.pathTo(to)) {
       if (hop.parent) {

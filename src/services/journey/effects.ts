@@ -27,7 +27,7 @@ export interface Effect {
   readonly origin: EventOrigin;
   /** What the service sent. */
   readonly text: string;
-  /** The topic, store or HTTP service in which it leaves a copy of the record, if it succeeds. */
+  /** The topic, store or HTTP service that gets a copy of the record if the effect succeeds. */
   readonly place: string | null;
   readonly isWrite: boolean;
   readonly isFailed: boolean;

@@ -24,9 +24,9 @@ export interface Hop {
   readonly effect: Effect;
   /** Null for an input, and for a copy whose writer got the record in an unseen way. */
   readonly parent: Attempt | null;
-  /** No recorded handling connects it to its parent. */
+  /** Only the record's id connects this hop to its parent, and no recorded run of a handler. */
   readonly isMatch: boolean;
-  /** The number of records for which it was done. */
+  /** The number of records in the batch that caused this effect. */
   readonly batch: number;
   readonly attempts: Attempt[];
 }
@@ -38,7 +38,7 @@ export interface Attempt extends Arrival {
   readonly works: ReadonlyMap<Work, number>;
   /** In order of time. */
   readonly effects: Hop[];
-  /** Batches that it wrote, in which the record cannot be told from the others. */
+  /** The batches that the attempt wrote, in which this record cannot be told from the others. */
   readonly unclear: Effect[];
 }
 
@@ -62,7 +62,7 @@ export class Journey {
   readonly #pending: Effect[] = [];
   readonly #seen = new Set<Effect | string>();
 
-  /** Without a flow, it begins at `start`. */
+  /** Without a flow, the journey begins at `start`. */
   constructor(given: FlowCase, id: string, start?: Effect) {
     this.given = given;
     this.id = id;
@@ -83,7 +83,7 @@ export class Journey {
     return this.hops.find(({ effect }) => effect.item === item)!;
   }
 
-  /** The copies that lead to this one, and itself. */
+  /** The copies of the record from the input to `hop`, including `hop`. */
   pathTo(hop: Hop): Hop[] {
     return [...(hop.parent ? this.pathTo(hop.parent.hop) : []), hop];
   }

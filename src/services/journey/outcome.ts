@@ -12,21 +12,21 @@ import { effectsIn, type FlowCase, keyOfSite, workOf } from './effects.ts';
 import type { Attempt } from './journey.ts';
 
 export interface Fact extends WorkStep {
-  /** The number of records that share it. */
+  /** The number of records in the batch for which this step ran. */
   readonly batch: number;
   /** A `store` whose value was never taken out, and is no longer there. */
   isGone?: boolean;
 }
 
 export interface Outcome {
-  /** In the order in which they happened. */
+  /** The steps of the attempt, in order of time. */
   readonly facts: readonly Fact[];
   /** Timers and buffers that have led to a write for some record. */
   readonly deferred: readonly Fact[];
   /** What had not finished when the process ended. */
   readonly open: readonly Fact[];
   readonly release: SourceSite | undefined;
-  /** The line that removed it from a buffer, unused. */
+  /** The line that removed the record from a buffer without using it. */
   readonly discard: Fact | undefined;
   /** The last `throw` or `catch`, unless this or another handling recovered from it. */
   readonly error: Fact | undefined;

@@ -17,7 +17,7 @@ import { routesOf } from './routes.ts';
 export interface Whereabouts extends Omit<FlowFailure, 'ids'> {
   /** The services that can have caused the violation. */
   readonly services: readonly string[];
-  /** A lost record: its service gave it up, and then had the time to finish. */
+  /** The service acknowledged the lost record, and then had enough time to finish its work. */
   readonly isFinal: boolean;
 }
 

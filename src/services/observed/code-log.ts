@@ -20,7 +20,7 @@ export interface Thrown {
 export interface Wait {
   readonly site: SourceSite;
   readonly fromUs: Micros;
-  /** Infinity while it lasts. */
+  /** When the wait ended; Infinity while it lasts. */
   toUs: Micros;
 }
 

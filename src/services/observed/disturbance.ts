@@ -7,7 +7,7 @@ export interface Disturbance {
   readonly machines: readonly string[];
   readonly fromUs: Micros;
   readonly toUs: Micros;
-  /** The request that it failed or held. */
+  /** The request that the fault failed or held. */
   readonly operation?: string;
   /** The line at which an `at-point` fault acted. */
   readonly site?: SourceSite | null;

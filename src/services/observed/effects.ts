@@ -20,7 +20,7 @@ export interface EventOrigin {
   readonly atUs: Micros;
   /** The line of the service that caused the event. Set only in a run with `callSites`. */
   readonly site?: SourceSite;
-  /** The inputs whose handling caused it. Set like `site`, unless that is unknown. */
+  /** The inputs whose handler caused the event, if known. Set only in a run with `callSites`. */
   readonly [doneFor]?: Work;
 }
 
@@ -57,7 +57,7 @@ export interface Exchange {
 
 export interface Traffic {
   readonly connections: { readonly server: string; readonly exchanges: Exchange[] }[];
-  /** Once it is negative, the record is incomplete. */
+  /** The bytes of traffic that may still be recorded. Once it is negative, calls are missing. */
   bytesLeft: number;
 }
 

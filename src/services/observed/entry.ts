@@ -4,7 +4,7 @@ import type { EventOrigin } from './effects.ts';
 
 /** One input or output, as its end supplies it. */
 export interface Entry {
-  /** Who wrote it, and when. */
+  /** Which process wrote the entry, and when. */
   readonly origin: EventOrigin;
   readonly record: Pick<FlowRecord, 'value'> & Partial<FlowRecord>;
   /** Entries of one sequence have an order. By default, an end is one sequence. */
@@ -13,6 +13,6 @@ export interface Entry {
   readonly isKeyed?: boolean;
   /** Set for a request to a service: when it was sent. `origin` is then the service. */
   readonly sentUs?: Micros;
-  /** It may have an output but needs none, as a request that failed. */
+  /** The input may have an output but needs none, such as a request that failed. */
   readonly isOptional?: boolean;
 }

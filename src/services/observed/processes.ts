@@ -21,7 +21,7 @@ export interface RejectedSend {
   readonly server: string;
   readonly operation: string;
   readonly records: string;
-  /** Null if it got no response. */
+  /** The injected error. Null if the send got no response. */
   readonly error: string | null;
 }
 
@@ -87,11 +87,11 @@ export abstract class ServiceProcess {
   /** Whether it takes its input from the messaging system. */
   abstract readonly isConsumer: boolean;
   abstract readonly subscriptions: readonly string[];
-  /** Whether it has given up all of its input. */
+  /** Whether the process has left all of its consumer groups. */
   abstract readonly hasLeft: boolean;
   /** How long it may be silent before its input goes to another process; null if it never does. */
   abstract readonly sessionMs: number | null;
-  /** Called with what it writes to the messaging system, in a run with call sites. */
+  /** Called with the bytes that the process sends to the brokers, in a run with call sites. */
   abstract wrote(
     localPort: number,
     bytes: Uint8Array,

@@ -22,7 +22,7 @@ export class WatchedQuery {
   /** `machine` or `machine/name`. Undefined for the default database of the only machine. */
   readonly database: string | undefined;
   readonly changes: RowChange[] = [];
-  /** The error of its latest run. */
+  /** The error of the query's latest run. */
   problem: string | null = null;
   #text = '';
 

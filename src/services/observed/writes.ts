@@ -7,7 +7,7 @@ import { getOrCreate } from '../../base/collections.ts';
 import type { Entry } from './entry.ts';
 
 export interface Write extends Entry {
-  /** What a flow end selects it by: a key, or the path of a file or of a URL. */
+  /** A key, or the path of a file or of a URL. A flow end selects its writes by this name. */
   readonly name: string;
   /** The HTTP method, or a dependency's type of data. */
   readonly type?: string | undefined;

@@ -23,7 +23,7 @@ export interface FrontParts {
   readonly trial: DependencyTrial;
   readonly reader: ServerReader;
   readonly port: number;
-  /** Those that have not been read. They outlast the process. */
+  /** The commits whose changes have not been read yet. They outlast the server's process. */
   readonly commits: Commit[];
   initialize(): Promise<void>;
 }
@@ -37,7 +37,7 @@ const holdsForUs = 1_000_000;
 const readsEveryUs = 2_000_000;
 
 export class Front {
-  /** The one for the server's program. */
+  /** The host that the server's program gets. */
   readonly host: Host;
   whyNotReady: string | null = 'it does not listen';
   readonly #parts: FrontParts;
@@ -90,7 +90,7 @@ export class Front {
       await reader.read(known, isRecovery);
       commits.splice(0, known.length);
     });
-    // The next read makes up for it, and the last one must succeed.
+    // The next read makes up for a failed one. Only the last read must succeed.
     this.#reading = done.catch(() => {});
     return done;
   }
@@ -149,7 +149,7 @@ export class Front {
     const { trial, reader, commits } = this.#parts;
     const { timers, random } = this.host;
     const machine = peer.split(':')[0]!;
-    // Other servers, such as replicas, talk to it directly.
+    // Other servers, such as replicas, bypass the proxy.
     if (trial.context.declared.has(machine)) return {};
     if (this.whyNotReady !== null) {
       timers.after(0, next.reset);

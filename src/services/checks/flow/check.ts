@@ -30,7 +30,7 @@ import { type Checking, report } from './report.ts';
 export class FlowCheck {
   readonly name: string;
   readonly properties = flowProperties;
-  /** `conclude` fills these. The outputs include the dead letters. */
+  /** `conclude` sets `outputs` and `deadLetters`. The outputs include the dead letters. */
   outputs: readonly Item[] = [];
   deadLetters: readonly Item[] = [];
   /** Set by `conclude` if an end cannot be read, or if a callback has thrown. */

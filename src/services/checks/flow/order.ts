@@ -46,7 +46,7 @@ export function checkOrder(flow: Flow, given: FlowCase, report: Report): string 
     const message = `the outputs of ${spread[0]} are in several partitions of ${nameOfEnds(destination)}, so a consumer can read them in any order`;
     context.findings.warnings.add('key-in-several-partitions', ends.name, message, spread.length);
   }
-  // One that needs no fault is the simplest.
+  // An inversion that needs no fault has the simplest story.
   const shown =
     inversions.find(
       ({ earlier: { input, output } }) =>

@@ -13,7 +13,7 @@ export class ArmedFault {
   readonly forMs: number | undefined;
   action: EffectAction;
   operation: string;
-  /** Which of a protocol's usual errors it injects. */
+  /** The index of the error to inject, among the usual errors of the protocol. */
   variant = 0;
   hits = 0;
   /** The machine on which it has acted. */

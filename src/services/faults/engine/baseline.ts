@@ -8,19 +8,19 @@ import { type Effect, effects } from '../../observed/effect-kinds.ts';
 import { withoutChain } from './locate.ts';
 
 export const mostKnownEffects = 100;
-/** Of one operation. The rarer ones count as its usual place. */
+/** The most places that one operation keeps. Its rarer places count as its usual place. */
 const mostPlaces = 6;
 
 export const knownEffectSchema = z.strictObject({
   effect: z.enum([...effects, 'fetch']),
   operation: z.string().max(300),
-  /** Its line, or the write before it. Missing for the operation's most frequent place. */
+  /** The source line, or else the write before the effect. Missing for the most frequent place. */
   place: z.string().max(500).optional(),
-  /** The longest time that it took to come under the full load; 0 if it is not part of the work. */
+  /** The longest wait for this effect under the full load; 0 if the load does not cause it. */
   withinMs: z.int().min(0).max(86_400_000).default(0),
-  /** It came only once, so a fault does not wait for it again. */
+  /** The effect occurred only once, so a fault does not wait for a second time. */
   isSingle: z.boolean().optional(),
-  /** One instance had it more than once under load, so it is no part of the start-up. */
+  /** One instance repeated the effect under load, so it is no part of the start-up. */
   isWork: z.boolean().optional(),
 });
 

@@ -67,9 +67,9 @@ export class EachEffect {
   readonly fault: EachEffectFault;
   readonly tries: Try[] = [];
   isOver = false;
-  /** After the fault had ended, a ready service repeated an effect that it had not met. */
+  /** After the fault had ended, a ready service repeated an effect at which no action had acted. */
   hasMissedWork = false;
-  /** The services have not been seen to work since its last turn. */
+  /** The services have not been seen to work since this fault last acted. */
   awaitsRecovery = false;
   /** Hangs come after all other turns, because a restart would end them. */
   #isAtHangs = false;
@@ -149,7 +149,7 @@ export class EachEffect {
     );
   }
 
-  /** Returns the fault that is due. `isBlocked`: that of another service is in effect. */
+  /** Returns the fault that is due. `isBlocked`: a fault on another service is in effect. */
   visit(
     machine: string,
     seen: Seen,
@@ -194,7 +194,7 @@ export class EachEffect {
     return armed;
   }
 
-  /** Call it now and then. `turnUs` is when any service last had a turn. */
+  /** Ends or advances the fault by time. `turnUs` is when an action last began on any service. */
   poll(turnUs: Micros, isBlocked: boolean): void {
     const [nowUs, { current, fault, tries }] = [this.#now(), this];
     // A request whose connection has closed gets no response to act on.

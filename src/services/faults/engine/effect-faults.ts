@@ -19,7 +19,7 @@ import type { EachEffect } from './each-effect.ts';
 import { withoutChain } from './locate.ts';
 
 export const effectFaultFields = {
-  /** The first that applies to the effect is carried out. */
+  /** The first action that applies to the effect is carried out. */
   actions: z
     .array(z.enum(Object.keys(effectActions) as EffectAction[]))
     .min(1)
@@ -43,17 +43,19 @@ export interface EffectCoverage {
   readonly faults: readonly string[];
   /** The faults that the first ten seeds give it. Missing in the results of earlier releases. */
   readonly applicable?: readonly string[];
-  /** It only reads, and only at start-up. The first ten seeds give faults to a sample of these. */
+  /**
+   * The effect is a read at start-up. The first ten seeds give faults to a sample of such reads.
+   */
   readonly isSampled?: boolean;
 }
 
 interface Actor {
   readonly service: string;
   readonly machine: string;
-  /** Its retries then depend on the host, and must not change a seed's choices. */
+  /** The retries of such a process depend on the host, and must not change a seed's choices. */
   readonly isStartingInRealTime?: boolean;
   readonly isReady?: boolean;
-  /** Null if it is in no group. */
+  /** The session timeout of the process; null if it is in no consumer group. */
   readonly sessionMs?: number | null;
   /** Turns wait meanwhile: no service can complete a record whose every delivery meets a crash. */
   readonly isNearDeliveryLimit?: boolean;
@@ -64,10 +66,10 @@ interface Actor {
 export interface Seen extends Effect {
   readonly service: string;
   readonly place?: string | undefined;
-  /** What each process does only once belongs to its start-up. */
+  /** How often each process has had the effect. An effect that it has once belongs to start-up. */
   readonly by: Map<Actor, number>;
   isRepeated: boolean;
-  /** A process has had it often enough to show that the service is at work. */
+  /** A process has repeated the effect often enough to show that the service is at work. */
   isSteady: boolean;
   /** Whether it repeats without faults, if that is known. `isRepeated` also counts retries. */
   isKnownWork?: boolean;
@@ -75,7 +77,7 @@ export interface Seen extends Effect {
   isAfterStartUp?: boolean;
 }
 
-/** A framework makes dozens of these, and a fault at one usually costs another start. */
+/** A framework makes dozens of reads at start-up, and a fault at each would cost another start. */
 export const isStartUpRead = (seen: Seen): boolean =>
   onlyReads(seen) &&
   seen.by.size > 0 &&

@@ -24,7 +24,7 @@ export class FailingWrite {
   readonly armed: ArmedFault;
   readonly #writer: ServiceProcess;
   readonly #content: string;
-  /** The handling that sent it, if the process is instrumented. */
+  /** The run of the handler that sent the write, if the process is instrumented. */
   readonly #work: Work | null;
   readonly #firstUs: Micros;
   #lastUs: Micros;
@@ -62,7 +62,7 @@ export class FailingWrite {
     return nowUs - this.#lastUs > silenceUs && !this.#isAwaited;
   }
 
-  /** Whether the request shows that the fault has taken a long backoff for giving up. */
+  /** Whether the request is a retry that shows that the library had not given up after all. */
   isLateRetry(request: RequestFrame): boolean {
     return (
       request.effect?.operation === this.armed.operation &&

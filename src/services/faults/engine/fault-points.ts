@@ -34,7 +34,7 @@ export const mostPoints = 2_000;
 const pollUs = 500_000;
 
 export class FaultPoints {
-  /** What the faults did. Only this, not the time for which they were armed, excuses anything. */
+  /** When the faults acted. A fault that only waited for its effect excuses nothing. */
   readonly disturbances: Disturbance[] = [];
   readonly armed: ArmedAtPoint[] = [];
   readonly effects = new EffectFaults(mostPoints);

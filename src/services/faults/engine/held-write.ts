@@ -22,7 +22,7 @@ export class HeldWrite {
   readonly second: Hold['second'];
   readonly afterMs: number;
   readonly isDelayed: boolean;
-  /** When another request of its operation last got past it. */
+  /** When another request of the same operation last overtook the held write. */
   overtakenUs: Micros = -1;
   readonly #content: string;
   #errors = { atUs: -1, count: 0 };

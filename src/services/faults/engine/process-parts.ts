@@ -14,7 +14,7 @@ export interface ProcessParts {
   readonly supervisor: Supervisor;
   readonly machine: Machine;
   readonly watched: ServiceProcess;
-  /** The real path of its entry file. */
+  /** The real path of the service's entry file. */
   readonly entry: string;
   readonly sourceRoot: string | null;
   /** All instances of its service. */

@@ -269,7 +269,7 @@ export class ProcessPoints {
       action,
       forMs = infoOf(action).forMs(watched.sessionMs ?? defaultSessionMs, effect.effect),
     } = armed;
-    // A lasting fault spares the same operation at another place, and no line shows that here.
+    // A lasting fault acts at one place only. A real process has no source line, so name the place.
     const isNarrow = watched.log !== null && armed === atEffect && armed.repeats && place !== '';
     const operation = isNarrow ? `${effect.operation} ${place}` : effect.operation;
     const begin: Due['begin'] = (kind = action, { name } = machine, lengthMs = forMs) => {

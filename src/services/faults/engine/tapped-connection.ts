@@ -12,7 +12,7 @@ import type { Failure, RequestFrame } from '../../observed/protocol.ts';
 export interface Exchange {
   readonly request: RequestFrame;
   readonly port: number;
-  /** Where it starts among all bytes that were written. */
+  /** The offset of the request among all bytes that were written to the connection. */
   readonly offset: number;
   /** Calls `act` when the response has arrived, before the process gets it. */
   beforeResponse(act: () => void): void;
@@ -29,7 +29,7 @@ export interface Exchange {
   silence(onGivenUp: () => void): void;
 }
 
-/** A request without a response, such as one with `acks=0`, has arrived by then. */
+/** A request without a response, as with `acks=0`, reaches its server within this time. */
 const arrivalUs = 5_000;
 
 /** Runs steps in order, and keeps them while it is held. */

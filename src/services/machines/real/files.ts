@@ -8,7 +8,7 @@ import type { ProcessPoints } from '../../faults/engine/process-points.ts';
 const temporary = /^\/(tmp|run|var\/tmp|ordeal\/tmp)(\/|$)|\/(\.cache|__pycache__)(\/|$)/;
 
 export class ServiceFiles implements FileWatcher {
-  /** Those of the current process. */
+  /** The fault points of the current process. */
   points: ProcessPoints | undefined;
   recorder: FileRecorder | undefined;
   readonly #folders: readonly string[];

@@ -57,7 +57,7 @@ export class ReadEnd implements EndSource {
     return this.#state === 'final' || this.#state === 'located';
   }
 
-  /** Until `finish`, it returns what the previous call has caused to be read. */
+  /** Starts a read. Until `finish`, it returns the records of the previous read. */
   entries(itemOf: (entry: Entry) => Item): readonly Entry[] {
     if (this.#state === 'idle') {
       this.#state = 'reading';

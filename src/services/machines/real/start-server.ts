@@ -45,7 +45,7 @@ export async function startServer(
   if (settle) services.onServersReady.push(settle);
   const { effects } = machine.disk;
   let [failures, diskErrors] = [0, 0];
-  // `awaitDependencies` releases it.
+  // A server with `dependsOn` waits until `awaitDependencies` starts it.
   const run = settings.dependsOn?.length ? 'runLater' : 'run';
   if (run === 'runLater') services.waitingServers.add(name);
   trial.faultContext.supervisor[run](machine, running.program, (_, reason) => {
