@@ -13,7 +13,7 @@ async function spinners(code: string): Promise<unknown[]> {
   const entry = join(writePackage({ 'main.cjs': source, 'package.json': '{}' }), 'main.cjs');
   const phases = { warmUpMs: 0, chaosMs: 1000, calmMs: 500 };
   const { result } = await trial({ ...base, phases, machines: { app: { entry } } }, { seed: 1 });
-  return result.violations.filter((one) => one.property === 'never-spins').map((one) => one.about);
+  return result.violations.filter((one) => one.property === 'no-busy-loop').map((one) => one.about);
 }
 
 it.each([

@@ -7,9 +7,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { flow, trial } from '../../src/index.ts';
 import { freePorts } from '../cli/served-cluster.ts';
+import { capturedIn, keepWorkersWarm } from '../cli/warm-workers.ts';
 import { bin } from './containers/kit.ts';
 import { hasSupervisor, phases } from './kit.ts';
 
+keepWorkersWarm();
 afterEach(() => void vi.unstubAllEnvs());
 
 function folderWith(files, parent = '/tmp') {
@@ -130,17 +132,18 @@ describe.runIf(hasSupervisor())('a process that writes, renames and deletes', ()
     await startUntil(/Ready to accept/, 'redis-server', flags, { cwd: dirname(file) });
     const queue = ['--queue', `redis://127.0.0.1:${port}`, '-j', '1'];
     await startUntil(/ready/, process.execPath, [bin, 'worker', ...queue], options);
-    const words = [bin, 'run', file, '--seed', '1', '--no-shrink', ...queue];
+    const words = [bin, 'run', file, '--seed', '1', '--no-shrink', '--keep', 'none', ...queue];
     expect(spawnSync(process.execPath, words, options).stdout).toContain('changed all');
     expect(content()).toEqual(before);
   });
 
-  it("leaves the host's files as they were in every other command that starts it", () => {
+  it("leaves the host's files as they were in every other command that starts it", async () => {
     const { file, args, options, content } = exitingService();
+    for (const name of ['HOME', 'PATH']) vi.stubEnv(name, options.env[name]);
     const before = content();
     const seed = [file, '--seed', '1'];
     for (const words of [
-      ['run', ...seed, '--no-shrink', '-j', '1'],
+      ['run', ...seed, '--no-shrink', '--keep', 'none', '-j', '1'],
       ['replay', ...seed],
       ['shrink', ...seed, '-j', '1'],
       ['explain', ...seed, '-j', '1'],
@@ -149,7 +152,7 @@ describe.runIf(hasSupervisor())('a process that writes, renames and deletes', ()
       ['try', file],
       ['init', '--command', `sh -c 'sh change.sh ${args.join(' ')} && exit 7'`],
     ]) {
-      const { stdout, stderr } = spawnSync(process.execPath, [bin, ...words], options);
+      const { stdout, stderr } = await capturedIn({ path: options.cwd }, ...words);
       expect(stdout + stderr, words[0]).toMatch(/changed all|exit code 7/);
       expect(content(), words[0]).toEqual(before);
     }

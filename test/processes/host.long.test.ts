@@ -7,7 +7,8 @@ import { trial } from '../../src/index.ts';
 import { keptCapabilities, withoutPrivileges } from '../../src/processes/capabilities.ts';
 import { cachePath } from '../../src/processes/workspace.ts';
 import { ScenarioFolder } from '../cli/scenario-folder.ts';
-import { hasSupervisor, phases } from './kit.ts';
+import { capturedIn } from '../cli/warm-workers.ts';
+import { hasSupervisor, listen, phases, scriptThenIdle as shell } from './kit.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -31,11 +32,6 @@ const idle = (machine, more = {}) => ({
   machines: { one: { mayIdle: true, ...machine } },
   ...more,
 });
-const shell = (script) => [
-  'sh',
-  '-c',
-  `${script}; exec node -e 'http.createServer().listen(process.env.PORT, "127.0.0.1")'`,
-];
 const resultOf = async (machine, more) =>
   (await trial(idle({ cwd: folderWith(), ...machine }, more))).result;
 const outputOf = async (machine, more) => (await resultOf(machine, more)).processes[0].output;
@@ -44,7 +40,10 @@ describe.runIf(hasSupervisor())('the power of a process', () => {
   it.each([{}, { realTime: true }, { realNetwork: true }])(
     'is at most that of a container: %o',
     async (mode) => {
-      const [line] = await outputOf({ command: shell('grep CapPrm /proc/self/status'), ...mode });
+      const [line] = await outputOf({
+        command: shell('grep CapPrm /proc/self/status', mode),
+        ...mode,
+      });
       expect(BigInt(`0x${line.slice(-16)}`) & ~keptCapabilities).toBe(0n);
     },
   );
@@ -59,7 +58,7 @@ describe.runIf(hasSupervisor())('the power of a process', () => {
       const look = 'find /dev -type b; find /sys/kernel -maxdepth 0 -writable 2>/dev/null';
       const settings = 'cd /proc && ! test -w sys/kernel/panic && echo read-only';
       const asNobody = 'setpriv --reuid=65534 id -u';
-      const command = shell(`sh write.sh; ${look}; ${settings}; ${asNobody}`);
+      const command = shell(`sh write.sh; ${look}; ${settings}; ${asNobody}`, mode);
       expect(await outputOf({ command, cwd, env: { NAMED: named }, ...mode })).toEqual([
         'a',
         'read-only',
@@ -85,7 +84,7 @@ describe.runIf(hasSupervisor())('the power of a process', () => {
       const writes = [packages, parent, other].map((one) => `echo a >${one}/a && cat ${one}/a`);
       const cwd = folderWith({ 'write.sh': writes.join('\n') }, parent);
       vi.stubEnv('PYTHONPATH', packages);
-      expect(await outputOf({ command: shell('sh write.sh'), cwd, ...mode })).toEqual([
+      expect(await outputOf({ command: shell('sh write.sh', mode), cwd, ...mode })).toEqual([
         'a',
         'a',
         'a',
@@ -115,7 +114,7 @@ describe.runIf(hasSupervisor())('the power of a process', () => {
 
   it.each([{}, { realTime: true }])("does not reach the host's processes: %o", async (mode) => {
     const look = `kill -0 ${process.pid} 2>/dev/null || test -e /proc/${process.pid} || echo hidden`;
-    expect(await outputOf({ command: shell(look), ...mode })).toEqual(['hidden']);
+    expect(await outputOf({ command: shell(look, mode), ...mode })).toEqual(['hidden']);
   });
 
   it('leaves instances in real time their variables and distinct process ids', async () => {
@@ -229,7 +228,7 @@ describe.runIf(hasSupervisor())('the host of a process', () => {
     const machine = { command: shell('echo $USER'), cwd: folderWith() };
     const machines = {
       one: { ...machine, mayIdle: true },
-      db: { ...machine, server: { port: 1 } },
+      db: { ...machine, command: ['sh', '-c', `exec ${listen}`], server: { port: 1 } },
     };
     const { processes, toolchain } = await resultOf({}, { machines });
     expect(processes.map(({ output }) => output)).toEqual([['colleague']]);
@@ -269,9 +268,9 @@ describe.runIf(hasSupervisor())('the host of a process', () => {
       `export default { ...${JSON.stringify(given)}, load: ${load} };`,
     );
     const ordeal = async (command, ...more) =>
-      (await folder.ordeal(command, file, '--seed', '1', ...more)).stdout;
+      (await capturedIn(folder, command, file, '--seed', '1', ...more)).stdout;
     const sweep = async () =>
-      (await folder.ordeal('run', file, '--runs', '1', '--no-shrink')).stdout;
+      (await capturedIn(folder, 'run', file, '--runs', '1', '--no-shrink', '-j', '1')).stdout;
     const stored = /--plan (\S*store\S*)/.exec(await sweep())[1];
 
     install(tool, 'exit 0');

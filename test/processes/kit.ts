@@ -6,6 +6,13 @@ export const node = (file, ...args) => ['node', join(import.meta.dirname, file),
 
 export const phases = { warmUpMs: 0, chaosMs: 1_000, calmMs: 0 };
 
+export const listen = `node -e 'http.createServer().listen(process.env.PORT, "127.0.0.1")'`;
+
+/** Runs a shell script. In real time it then listens, which ends the wait for its start. */
+export function scriptThenIdle(script, { realTime, realNetwork } = {}) {
+  return ['sh', '-c', `${script}; exec ${realTime || realNetwork ? listen : 'sleep 1000'}`];
+}
+
 export const billing = (machine = {}, more = {}) => ({
   ...base,
   phases,

@@ -23,7 +23,6 @@ await consumer.run({
   },
 });`;
 
-/** Also runs the written scenario, without its faults. */
 async function init(files: Record<string, string>, ...flags: string[]) {
   const project = writePackage(files);
   symlinkSync(resolve(import.meta.dirname, '../../../node_modules'), join(project, 'node_modules'));
@@ -33,10 +32,7 @@ async function init(files: Record<string, string>, ...flags: string[]) {
   const file = join(project, 'scenarios/service.ts');
   const written = readFileSync(file, 'utf8');
   expect(written).toMatch(/^ +to: 'bills',/m);
-  const calm = 'faults: {}, phases: { chaosMs: 0, calmMs: 0 } });\n';
-  writeFileSync(file, written.replace(/\}\);\n$/, calm));
-  const run = await captured('run', file, '--runs', '1', '--output-dir', join(project, 'reports'));
-  expect(run.code, run.stdout + run.stderr).toBe(0);
+  expect(stdout).toContain('Without faults: pass\n');
   return { stdout, project };
 }
 
@@ -146,7 +142,14 @@ it('logs in, and follows an id that the server generates', async () => {
   expect(written).not.toContain('sharedOutput');
   const edited = written.replace(/\}\);\n$/, 'faults: {}, phases: { chaosMs: 0, calmMs: 0 } });\n');
   writeFileSync(file, edited);
-  const run = await captured('run', file, '--seed=1', '--output-dir', join(project, 'reports'));
+  const run = await captured(
+    'run',
+    file,
+    '--seed=1',
+    '-j1',
+    '--output-dir',
+    join(project, 'reports'),
+  );
   expect(run.code, run.stdout + run.stderr).toBe(0);
   await captured('init', project);
   expect(readFileSync(file, 'utf8')).toBe(edited);

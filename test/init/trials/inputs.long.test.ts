@@ -1,4 +1,4 @@
-/** The load and the flows that `init` proposes. Each written scenario also runs, without faults. */
+/** The load and the flows that `init` proposes. Most written scenarios also run, without faults. */
 import { expect, it } from 'vitest';
 import { keepWorkersWarm } from '../../cli/warm-workers.ts';
 import { client, consumer, initOf, server } from './project.ts';
@@ -42,7 +42,7 @@ it('proposes anyOf for two outcomes, and the dead-letter topic that the code nam
 
 it('marks a dead-letter topic that no record was seen to go to', async () => {
   const each = "await send(message.value === null ? 'carts.dlq' : 'bills', message.value);";
-  const { written } = await init(consumer(each));
+  const { written } = await initOf(client + consumer(each));
   expect(written).toContain("{ name: 'carts.dlq' }, // TODO");
   expect(written).toMatch(/TODO: This topic is a guess.*\s+deadLetter: { topic: 'carts.dlq'/);
 });
@@ -66,7 +66,7 @@ it.each([
   const each = `const text = message.value;
     try { JSON.parse(text); } catch { return ${call}; }
     await send('bills', text).catch(() => send('carts.dlq', text));`;
-  const { written } = await init(consumer(each));
+  const { written } = await initOf(client + consumer(each));
   expect(written).toContain("deadLetter: { topic: 'carts.dlq'");
   expect(written).toMatch(note);
 });

@@ -44,17 +44,8 @@ export async function initOf(
     const calm = 'faults: {}, phases: { chaosMs: 10_000, calmMs: 0 } });\n';
     writeFileSync(file, written.replace(/\}\);\n$/, calm));
     const reports = join(project, 'reports');
-    const ended = await captured(
-      'run',
-      file,
-      '--runs',
-      '1',
-      '--no-shrink',
-      '--reporter',
-      'verbose',
-      '--output-dir',
-      reports,
-    );
+    const flags = '--runs 1 -j 1 --no-shrink --keep none --reporter verbose'.split(' ');
+    const ended = await captured('run', file, ...flags, '--output-dir', reports);
     return { code: ended.code, output: ended.stdout + ended.stderr + written };
   };
   return { project, stdout, code, written, run };

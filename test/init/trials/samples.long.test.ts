@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
+import { keepWorkersWarm } from '../../cli/warm-workers.ts';
 import { client, consumer, initOf } from './project.ts';
+
+keepWorkersWarm();
 
 const files = {
   'cart.proto': 'syntax = "proto3"; message Cart { string cart_id = 1; int32 cents = 2; }',

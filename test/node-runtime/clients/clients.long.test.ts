@@ -1,6 +1,6 @@
 /**
  * Kafka clients for Node, unmodified, against the simulated cluster: what they acknowledge and read
- * while a broker crashes, and that the same seed gives the same digest.
+ * while a broker crashes. test/golden pins the digests of both clients.
  */
 import { describe, expect, it } from 'vitest';
 import { ForeignClients } from './cluster.ts';
@@ -17,15 +17,6 @@ describe.each(Object.entries(clients))('%s', (_name, file) => {
       stage.exits.some((line) => line.startsWith(`${name}: 0 `)),
     );
     expect(ended).toEqual([...producers, ...consumers]);
-  });
-
-  it('does the same in each run of a seed, and other things in another', async () => {
-    const digests: string[] = [];
-    for (const seed of ['1', '1', '2']) {
-      digests.push((await traffic(seed, file, 12)).cluster.world.digest);
-    }
-    expect(digests[0]).toBe(digests[1]);
-    expect(digests[0]).not.toBe(digests[2]);
   });
 
   it('administers topics', async () => {

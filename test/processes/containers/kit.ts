@@ -15,7 +15,7 @@ export function newFolder() {
   const top = fs.mkdtempSync(join(tmpdir(), 'ordeal-container-'));
   onTestFinished(() => fs.rmSync(top, { recursive: true }));
   fs.chmodSync(top, 0o755);
-  for (const name of ['project/inner', 'empty', 'upper', 'work', 'tmp', 'cache'])
+  for (const name of ['project/inner', 'empty', 'upper', 'upper-work', 'tmp', 'cache'])
     fs.mkdirSync(join(top, name), { recursive: true });
   fs.writeFileSync(join(top, 'project/package.json'), '{ "type": "module" }');
   return top;
@@ -45,11 +45,12 @@ export function writeScenario(top, machines, more = {}) {
   fs.writeFileSync(join(top, 'project/look.ts'), `export default ${JSON.stringify(all)};`);
 }
 
-/** The result of seed 1, with the output of all processes. */
+/** The result of seed 1, with the `output` of all processes, and the `outputs` by machine. */
 export function resultIn(top, options) {
   const words = ['run', 'look.ts', '--seed', '1', '-j', '1', '--no-shrink', '--reporter', 'json'];
   const { stdout, stderr } = ordeal(top, words, options);
   if (!stdout.startsWith('{')) throw new Error(stderr);
   const [result] = JSON.parse(stdout).runs;
-  return { ...result, output: result.processes.flatMap(({ output }) => output) };
+  const outputs = Object.fromEntries(result.processes.map((one) => [one.machine, one.output]));
+  return { ...result, outputs, output: Object.values(outputs).flat() };
 }

@@ -2,17 +2,25 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { keptCapabilities } from '../../../src/processes/capabilities.ts';
-import { hasSupervisor } from '../kit.ts';
+import { hasSupervisor, scriptThenIdle } from '../kit.ts';
 import { dockerLacks, newFolder, ordeal, resultIn, shell, writeScenario } from './kit.ts';
 
-const overlay = (lower, at) =>
-  `mount -t overlay -o lowerdir=${lower},upperdir=upper,workdir=work overlay ${at}`;
-/** In real time, a server that listens ends the wait for its start. */
-const serving = (script, more) => ({
-  command: ['sh', '-c', `${script}; exec node -e 'http.createServer().listen(process.env.PORT)'`],
+const overlay = (lower, at, upper = 'upper') =>
+  `mount -t overlay -o lowerdir=${lower},upperdir=${upper},workdir=${upper}-work overlay ${at}`;
+const serving = (script, mode) => ({
+  command: scriptThenIdle(script, mode),
   mayIdle: true,
-  ...more,
+  ...mode,
 });
+const asNobody = (mode) => ({
+  ...serving('touch {{scratch}}/own && id -un; grep CapBnd /proc/self/status', mode),
+  user: 'nobody',
+});
+
+function expectNobody([name, capabilities]) {
+  expect(name).toBe('nobody');
+  expect(BigInt(`0x${capabilities.slice(-16)}`) & ~keptCapabilities).toBe(0n);
+}
 
 describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container', () => {
   it.each([
@@ -51,43 +59,44 @@ describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container',
     },
   );
 
-  it.each([{}, { realTime: true }])("leaves the container's /etc as it was: %o", (mode) => {
-    const top = newFolder();
-    fs.writeFileSync(join(top, 'mounted'), 'mounted\n');
-    const writes = 'echo a >new && mv new group && echo b >default/new && echo c >>shells';
-    const script = `cd /etc && ${writes} && cat group default/new shells`;
-    writeScenario(top, { one: serving(script, mode) });
-    const setUp = `${overlay('/etc', '/etc')}; mount --bind mounted /etc/shells`;
-    expect(resultIn(top, { setUp }).output).toEqual(['a', 'b', 'mounted', 'c']);
-    expect(fs.readdirSync(join(top, 'upper'))).toEqual([]);
-    expect(fs.readFileSync(join(top, 'mounted'), 'utf8')).toBe('mounted\n');
-  });
-
-  it.each([false, true])('has a project with a volume in it, sharedFiles %s', (sharedFiles) => {
-    const top = newFolder();
-    const machines = {
-      first: { command: ['sh', '-c', 'echo a >top; echo b >inner/deep'], setUp: true },
-      one: shell('cat top inner/deep'),
-    };
-    writeScenario(top, machines, { sharedFiles });
-    expect(resultIn(top, { setUp: 'mount --bind empty project/inner' }).output).toEqual(['a', 'b']);
-    expect(['project/top', 'empty/deep'].filter((one) => fs.existsSync(join(top, one)))).toEqual(
-      [],
-    );
-  });
-
+  // One command checks all of a container's mounts, because starting it costs more than the trial.
   it.each([
     [{}, false],
     [{}, true],
     [{ realTime: true }, false],
-  ])('cannot write to a folder without an overlay: %o, sharedFiles %s', (mode, sharedFiles) => {
+    [{ realTime: true }, true],
+  ])('has its mounts and users, and changes no mount: %o, sharedFiles %s', (mode, sharedFiles) => {
     const top = newFolder();
-    writeScenario(top, { one: serving('touch /srv/new', mode) }, { sharedFiles });
-    // The kernel stacks at most two overlays.
-    const second = 'mount -t overlay -o lowerdir=tmp,upperdir=u,workdir=w overlay /srv';
-    const setUp = `mkdir u w; ${overlay('empty', 'tmp')}; ${second}`;
-    expect(resultIn(top, { setUp }).output).toEqual([expect.stringContaining('Read-only')]);
-    expect(fs.readdirSync(join(top, 'u'))).toEqual([]);
+    fs.writeFileSync(join(top, 'mounted'), 'mounted\n');
+    const writes = 'echo a >new && mv new issue && echo b >default/new && echo c >>shells';
+    const machines = {
+      first: { command: ['sh', '-c', 'echo a >top; echo b >inner/deep'], setUp: true },
+      volume: serving('cat top inner/deep', mode),
+      etc: serving(`cd /etc && ${writes} && cat issue default/new shells`, mode),
+      srv: serving('touch /srv/new', mode),
+      user: asNobody(mode),
+    };
+    writeScenario(top, machines, { sharedFiles });
+    const setUp = [
+      'mkdir volume etc etc-work srv srv-work',
+      'mount --bind volume project/inner',
+      overlay('/etc', '/etc', 'etc'),
+      'mount --bind mounted /etc/shells',
+      // The kernel stacks at most two overlays, so Ordeal can put none over /srv.
+      overlay('empty', 'tmp'),
+      overlay('tmp', '/srv', 'srv'),
+    ];
+    const { outputs, realTime } = resultIn(top, { setUp: setUp.join('; ') });
+    expect(realTime).toBe(mode.realTime);
+    expect(outputs).toMatchObject({
+      volume: ['a', 'b'],
+      etc: ['a', 'b', 'mounted', 'c'],
+      srv: [expect.stringContaining('Read-only')],
+    });
+    expectNobody(outputs.user);
+    expect(['volume', 'etc', 'srv'].flatMap((one) => fs.readdirSync(join(top, one)))).toEqual([]);
+    expect(fs.existsSync(join(top, 'project/top'))).toBe(false);
+    expect(fs.readFileSync(join(top, 'mounted'), 'utf8')).toBe('mounted\n');
   });
 
   it.each([{}, { realTime: true }])('is told the remedy for such a failed write: %o', (mode) => {
@@ -102,21 +111,20 @@ describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container',
   });
 
   it.each([
-    [dockerLacks, {}, false],
-    [dockerLacks, {}, true],
-    [dockerLacks, { realTime: true }, false],
-    [dockerLacks, { realTime: true }, true],
-    [dockerLacks, { realNetwork: true }, false],
-    ['-sys_ptrace', {}, false],
-    ['-net_admin', {}, true],
-  ])('runs a process as its user with %s: %o, sharedFiles %s', (lacks, mode, sharedFiles) => {
-    const top = newFolder();
-    const script = 'touch {{scratch}}/own && id -un; grep CapBnd /proc/self/status';
-    writeScenario(top, { one: serving(script, { user: 'nobody', ...mode }) }, { sharedFiles });
-    const { output, realTime } = resultIn(top, { lacks });
-    expect([output[0], realTime]).toEqual(['nobody', mode.realTime ?? mode.realNetwork]);
-    expect(BigInt(`0x${output[1].slice(-16)}`) & ~keptCapabilities).toBe(0n);
-  });
+    [dockerLacks, { realNetwork: true }, false, ':'],
+    // With SYS_ADMIN and NET_ADMIN, it needs no whole /proc.
+    ['-sys_ptrace', {}, false, 'mount --bind /dev/null /proc/uptime'],
+    ['-net_admin', {}, true, ':'],
+  ])(
+    'runs a process as its user with %s: %o, sharedFiles %s',
+    (lacks, mode, sharedFiles, setUp) => {
+      const top = newFolder();
+      writeScenario(top, { one: asNobody(mode) }, { sharedFiles });
+      const { output, realTime } = resultIn(top, { lacks, setUp });
+      expect(realTime).toBe(mode.realNetwork);
+      expectNobody(output);
+    },
+  );
 
   it('gets an error for a user that it cannot become', () => {
     const top = newFolder();
@@ -125,12 +133,5 @@ describe.runIf(process.getuid() === 0 && hasSupervisor())('root in a container',
     expect(stderr).toContain('machines.one.user: root lacks SETUID here');
     expect(stderr).toContain('--cap-add SETUID');
     expect(status).toBe(64);
-  });
-
-  it('needs no whole /proc with SYS_ADMIN and NET_ADMIN', () => {
-    const top = newFolder();
-    writeScenario(top, { one: shell('date +%F') });
-    const setUp = 'mount --bind /dev/null /proc/uptime';
-    expect(resultIn(top, { setUp, lacks: '-sys_ptrace' }).output).toEqual(['2026-01-01']);
   });
 });

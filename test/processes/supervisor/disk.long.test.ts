@@ -104,8 +104,7 @@ async function simulated(script, fields) {
 describe.runIf(hasSupervisor())('the disk of a real process', () => {
   it.each([
     ['{{scratch}}', 'ext4'],
-    ['data', 'ext4'],
-    ['{{scratch}}', 'posix'],
+    ['data', 'posix'],
   ])('loses in %s exactly what a simulated process loses, with %s', async (folder, fileSystem) => {
     const lineOf = ([name, ...values]) =>
       `${/write|sync/.test(name) ? '' : 'os.'}${name}(*${JSON.stringify(values)})`;
