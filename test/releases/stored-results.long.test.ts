@@ -144,8 +144,7 @@ describe('a failure of 0.10.0 whose property has been renamed', () => {
     const words = ['scenarios/renamed.ts', '--seed', '1', '--plan', 'reports/renamed/1/plan.json'];
     const { code, stdout, stderr } = await captured('replay', ...words);
     expect([code, stdout], stderr).toEqual([1, expect.stringContaining('low-latency-after')]);
-    expect(stdout).toContain('the link from p1 to b2');
-    expect(existsSync('reports/renamed/1/replay/report.html')).toBe(true);
+    expect(text('reports/renamed/1/replay/report.html')).toContain('the link from p1 to b2');
   });
 });
 
