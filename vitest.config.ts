@@ -10,7 +10,7 @@ const [long, isolated] = ['test/**/*.long.test.ts', 'test/**/*.isolated.test.ts'
 const simulated = [
   'test/{confluent,dependencies,golden,harness,kafka,kafka-*,regressions,services,sim,trial}/**/*.long.test.ts',
   'test/{kafkats-group-by,order-service,stand-in-examples,stream-bugs,third-party}.long.test.ts',
-  'test/node-runtime/clients/{bugs,judged}.long.test.ts',
+  'test/node-runtime/clients/{bugs,checked}.long.test.ts',
   'test/tools/{corpus,pairs}.long.test.ts',
 ];
 /** Fewer garbage collections in processes that run many trials. */

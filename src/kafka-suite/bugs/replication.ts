@@ -1,5 +1,6 @@
 /**
- * Historical bugs of replication: where followers cut, who may join an ISR, what a leader may count.
+ * Historical bugs of replication: where followers cut, who may join an ISR, what a leader may
+ * count.
  */
 import { errorCode } from '../../kafka/protocol/errors.ts';
 import { kafkaReplicationRules } from '../../kafka/replication/rules.ts';

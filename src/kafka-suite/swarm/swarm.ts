@@ -1,8 +1,8 @@
 /**
  * Swarm: a configuration generated from a seed, over the ranges that `docs/guides/apache-kafka.md`
  * lists. Extremes are generated more often than users have them: what is dangerous happens where
- * things are small, short and few. What a configuration promises follows from the table of guarantees,
- * as for any other.
+ * things are small, short and few. What a configuration promises follows from the table of
+ * guarantees, as for any other.
  */
 import { pickOne } from '../../base/pick.ts';
 import { latencyOf, networkSchema, phasesSchema } from '../../harness/scenario/scenario.ts';

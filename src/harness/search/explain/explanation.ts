@@ -24,7 +24,10 @@ export interface FaultNeed {
   readonly lasting: Edge | null;
   /** Whether it was tried at other times. */
   readonly isMoved: boolean;
-  /** How early and how late it may be injected, in milliseconds of chaos; null where it does not matter. */
+  /**
+   * How early and how late it may be injected, in milliseconds of chaos; null where it does not
+   * matter.
+   */
   readonly earliest: Edge | null;
   readonly latest: Edge | null;
   /** Those of which less is not enough. */

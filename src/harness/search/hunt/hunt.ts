@@ -137,8 +137,8 @@ export class Hunt {
   }
 
   /**
-   * Of a few random candidates, the one that has most of what is rare by now, for its cost. Its variations
-   * make that less rare, so that the hunt moves on.
+   * Of a few random candidates, the one that has most of what is rare by now, for its cost. Its
+   * variations make that less rare, so that the hunt moves on.
    */
   #generate(kept: readonly Kept[]): Kept {
     const some = Array.from({ length: contenders }, () => pickOne(kept, this.#random));
