@@ -110,3 +110,8 @@ it.each([
 ])('names the line of wrong input %#', (content, message) => {
   expect(() => read(content)).toThrow(message);
 });
+
+it('reads a deeply nested value', () => {
+  const deep = `{"a":${'['.repeat(10_000)}1${']'.repeat(10_000)}}`;
+  expect(recordOfLine(deep, false)).toEqual({ value: deep });
+});

@@ -22,6 +22,8 @@ const isAltered = (text: string): boolean =>
 
 /** Like `JSON.parse`, with a `Digits` for each number that `keeps` selects. */
 export function parseExact(json: string, keeps: (text: string) => boolean = isAltered): unknown {
+  // A reviver is slower, and recurses once for each level of nesting.
+  if (!json.match(/-?\d[\d.e+-]*/gi)?.some((text) => keeps(text))) return JSON.parse(json);
   return JSON.parse(json, (_, value, { source = '' }) =>
     typeof value === 'number' && keeps(source) ? new Digits(source) : value,
   );
