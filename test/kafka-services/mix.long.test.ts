@@ -75,7 +75,7 @@ describe('at-effect', () => {
     });
     const facts = entries.filter((one) => one.includes('"is":"fault"'));
     expect(facts).toEqual([
-      expect.stringMatching(/"injections".*"machines":\["billing\d"\],"durationMs":500/),
+      expect.stringMatching(/"begins".*"machines":\["billing\d"\],"durationMs":500/),
       expect.stringContaining('"ends"'),
     ]);
   });
