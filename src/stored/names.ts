@@ -106,8 +106,3 @@ export function refuseOldMembers(given: object, of: keyof typeof oldMembers): vo
   const name = old === 'seen' ? 'story' : programNames.get(old)!;
   throw new TypeError(`${of} has no member "${old}" since 0.11.0: ${upgradeStep(old, name)}`);
 }
-
-const labels = new Map([...faultNames].map(([old, name]) => [name, old]));
-
-/** The spelling of a fault's kind or target in digests. */
-export const digestLabelOf = (name: string): string => labels.get(name) ?? name;

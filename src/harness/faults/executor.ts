@@ -88,6 +88,9 @@ const faultFact = (
   more: Partial<FaultFact>,
 ): FaultFact => ({ is: 'fault', step, id, kind, target, ...more });
 
+/** Part of the digest. */
+const labelOf = ({ kind, target }: BaseFault): string => `${kind} on ${target}`;
+
 const nowhere: Placement = {
   counted: [],
   injected: [],
@@ -118,7 +121,7 @@ export class FaultExecutor {
     for (const [id, planned] of faults.entries()) {
       if (planned.byHand === true) continue;
       const fault = this.#rules.complete(planned);
-      const label = `fault ${this.#label(fault)}`;
+      const label = `fault ${labelOf(fault)}`;
       this.timetable.add({ id, fault, label, start: () => this.#begin(id, fault) });
     }
   }
@@ -140,7 +143,7 @@ export class FaultExecutor {
   #triggered(armed: Armed, subjects: TriggerSubjects): void {
     this.#armed = this.#armed.filter((one) => one !== armed);
     const { id, fault, afterMs } = armed;
-    const label = `fault ${this.#label(fault)}`;
+    const label = `fault ${labelOf(fault)}`;
     this.#world.schedule(msToMicros(afterMs), label, () => this.#due(id, fault, subjects));
   }
 
@@ -193,15 +196,6 @@ export class FaultExecutor {
     });
   }
 
-  /** Part of the digest, so it is the same for a current name and its former one. */
-  #label({ kind, target }: BaseFault): string {
-    return `${this.#stored(kind)} on ${this.#stored(target)}`;
-  }
-
-  #stored(name: string): string {
-    return this.#rules.labelOf?.(name) ?? name;
-  }
-
   #begin(id: number, fault: BaseFault): void {
     if (fault.when === undefined) {
       this.#due(id, fault);
@@ -239,7 +233,7 @@ export class FaultExecutor {
         : budget.unmetNeed(fault, counted);
     const skipped = (why: string) => () => faultFact('skipped', id, fault, { skipped: why });
     if (skip !== null) {
-      world.note('fault withheld', `${this.#label(fault)}: ${skip.label}`, skipped(skip.reason));
+      world.note('fault skipped', `${labelOf(fault)}: ${skip.label}`, skipped(skip.reason));
       this.#skip(id, fault, atMs, skip.reason);
       return;
     }
@@ -251,7 +245,7 @@ export class FaultExecutor {
       : () => faultFact('begins', id, fault, { machines: affected, durationMs, ...custom });
     world.note(
       'fault',
-      `${this.#label(fault)} (${counted.join(', ')}) for ${durationMs} ms`,
+      `${labelOf(fault)} (${counted.join(', ')}) for ${durationMs} ms`,
       reason === null ? begins : skipped(reason),
     );
     this.#previousTarget = counted;
@@ -270,9 +264,7 @@ export class FaultExecutor {
     this.#injections.push(injection);
     this.#inForce.add(injection);
     budget.injected?.(fault, counted);
-    world.schedule(msToMicros(durationMs), `end of ${this.#label(fault)}`, () =>
-      this.#end(injection),
-    );
+    world.schedule(msToMicros(durationMs), `end of ${labelOf(fault)}`, () => this.#end(injection));
   }
 
   #announce(
@@ -299,7 +291,7 @@ export class FaultExecutor {
     const { counted, affected: machines } = placed;
     this.#world.note(
       'fault ends',
-      `${this.#stored(fault.kind)} on ${counted.join(', ')}`,
+      `${fault.kind} on ${counted.join(', ')}`,
       machines.length === 0 || this.#rules.kindOf(fault).waits
         ? undefined
         : () => faultFact('ends', id, fault, { machines }),

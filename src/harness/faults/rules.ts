@@ -54,6 +54,4 @@ export interface FaultRules {
   watch(trigger: BaseTrigger): (event: never) => TriggerSubjects | null;
   /** The form of a target, for coverage. */
   formOf(target: string): string;
-  /** The name of a kind or target in digests. */
-  labelOf?(name: string): string;
 }

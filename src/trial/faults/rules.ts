@@ -13,7 +13,6 @@ import type { HttpResponded, RpcMessage } from '../../kafka-suite/model/events.t
 import { isObservation } from '../../kafka-suite/model/events.ts';
 import type { ClusterEvent } from '../../kafka-suite/model/seen.ts';
 import type { ClusterTopology } from '../../kafka-suite/model/topology.ts';
-import { digestLabelOf } from '../../stored/names.ts';
 import { Budget } from './budget.ts';
 import { isLoad, placeOnKafka } from './placement.ts';
 import type { Fault } from './registry.ts';
@@ -29,7 +28,6 @@ export function kafkaFaultRules(
   return {
     context,
     budget: new Budget(context, custom),
-    labelOf: digestLabelOf,
     kindOf: (fault) => kindOf(fault, custom),
     isCustom: ({ kind }) => custom.some(({ name }) => name === kind),
     complete: (fault) => completeFault(fault as Fault, custom),
