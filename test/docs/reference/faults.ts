@@ -15,11 +15,10 @@ import { code, glossary, type Parts, table } from './markdown.ts';
 import type { Sources } from './types.ts';
 
 const isLive = (kind: string): boolean => liveKinds.some(({ name }) => name === kind);
-const aliasFields = ['answers', 'when.event', 'byHand'];
 
 export function faultsParts(sources: Sources): Parts {
   const input = sources.exportedType('src/trial/faults/registry.ts', 'FaultInput');
-  const common = fieldsOf(z.object(commonFields)).filter(({ name }) => !aliasFields.includes(name));
+  const common = fieldsOf(z.object(commonFields)).filter(({ name }) => name !== 'byHand');
   const subjects = ['partitions', 'nodes', 'voters', 'groups', 'transactions', 'services'] as const;
   const events = subjects.map((subject) => [subject, sightsOf(subject).map(code).join(', ')]);
   return {
@@ -32,7 +31,7 @@ export function faultsParts(sources: Sources): Parts {
         ({ name, description: does, notGenerated, schema }) => [
           code(name),
           notGenerated === undefined ? does : `${does}. Not for \`faults.random\`: ${notGenerated}`,
-          parametersOf(schema, [...Object.keys(commonFields), ...aliasFields]),
+          parametersOf(schema, Object.keys(commonFields)),
           isLive(name) ? 'yes' : '',
         ],
       ),
