@@ -14,6 +14,15 @@ import { trial } from '../src/index.ts';
 import { stepsOf } from '../src/report/services.ts';
 import { lanesOf } from '../src/report/text/lanes.ts';
 
+/** Without a stated limit, a trial waits 15 minutes for a lost record that is still in a store. */
+function limited(given) {
+  const machines = Object.entries(given.machines).map(([name, one]) => [
+    name,
+    one.entry ? { ...one, catchUpWithinMs: 90_000 } : one,
+  ]);
+  return { ...given, machines: Object.fromEntries(machines) };
+}
+
 it.each([
   ['redis-receipts', receipts, markFirst, '1', 'cache'],
   ['avro-shipments', shipments, skipErrors, '4', 'registry'],
@@ -22,7 +31,7 @@ it.each([
   // The name seeds the trial, so both get the same faults.
   const passing = await trial({ ...correct, name: buggy.name }, { seed, complete: true });
   expect(passing.result).toMatchObject({ verdict: 'pass', standIns: [{ name: standIn }] });
-  const { result } = await trial(buggy, { seed });
+  const { result } = await trial(limited(buggy), { seed });
   expect(result.violations.map(({ property }) => property)).toEqual(['flow-at-least-once']);
   expect(JSON.stringify(result.violations)).toContain(`${folder}/main.mjs`);
 });
@@ -30,7 +39,7 @@ it.each([
 it('nest-orders', async () => {
   const passing = await trial({ ...outbox, name: dualWrite.name }, { seed: 1, complete: true });
   expect(passing.result.verdict).toBe('pass');
-  const [{ about, evidence }] = (await trial(dualWrite, { seed: 1 })).result.violations;
+  const [{ about, evidence }] = (await trial(limited(dualWrite), { seed: 1 })).result.violations;
   expect(about.cause).toBe('row-without-output');
   expect(evidence.map(({ did }) => did)).toEqual(
     expect.arrayContaining(['sql-commit', 'no-output']),
@@ -48,7 +57,7 @@ it.each([
   expect(passing.result.verdict).toBe('pass');
   // An injected error in the burst would show the swallowed conflict without any race.
   const faults = { service: { without: ['pairs'] } };
-  const { result } = await trial({ ...race(name, true), faults, phases }, { seed });
+  const { result } = await trial({ ...limited(race(name, true)), faults, phases }, { seed });
   const [violation] = result.violations;
   expect(violation.property).toBe(property);
   if (name === 'outbox-gap') expect(violation.about.cause).toBe('committed-out-of-order');

@@ -102,7 +102,10 @@ describe('final-error', () => {
       if ((await fetch('http://bank/pay', { method: 'POST', body: value, headers: { retry } })).ok) return;
       await new Promise((resolve) => setTimeout(resolve, 1000 * 2 ** retry));
     } })();`);
-    expect(await run({ billing }, at('POST bank/pay', 'final-error'))).toMatchObject(lost);
+    // Each input of those minutes makes seven requests.
+    const load = [{ topic: 'orders', perSecond: 0.2, record: order }];
+    const more = { ...at('POST bank/pay', 'final-error'), load };
+    expect(await run({ billing }, more)).toMatchObject(lost);
   });
 
   it('outlasts a long first backoff in a library, and names one in the service', async () => {
