@@ -176,7 +176,7 @@ describe('the JSON reporter', () => {
     expect(documentOf(null)).toEqual({
       checked: { exercised: {}, anomalies: [] },
       version: '1.2.3',
-      formatVersion: 3,
+      formatVersion: 4,
       commit: 'abc1234',
       runtime: 'node 20.0.0',
       cut: null,

@@ -99,8 +99,8 @@ describe('a merge', () => {
   });
 
   it('refuses a newer blob and writes nothing', async () => {
-    const { code, stderr, out } = await mergeWith([{ ...last, version: 4 }]);
-    expect(stderr).toMatch(/4\.json has format version 4.*Upgrade Ordeal/);
+    const { code, stderr, out } = await mergeWith([{ ...last, version: 9 }]);
+    expect(stderr).toMatch(/4\.json has format version 9.*Upgrade Ordeal/);
     expect([code, existsSync(out)]).toEqual([64, false]);
   });
 

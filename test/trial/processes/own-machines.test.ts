@@ -166,7 +166,7 @@ describe('promises of time', () => {
 describe('a kind of fault of its own', () => {
   const hiccups = faultKind({
     name: 'hiccups',
-    does: 'the process freezes again and again',
+    description: 'the process freezes again and again',
     harm: 'nothing',
     onClients: true,
     fields: {},
@@ -184,7 +184,7 @@ describe('a kind of fault of its own', () => {
       next();
       return { end: () => (ended = true), effect: () => ({ count }) };
     },
-    words: { count: 'froze the process % times' },
+    messages: { count: 'froze the process % times' },
   });
   const given = {
     ...small,
