@@ -56,6 +56,26 @@ describe('a consumer', () => {
     expect([found, about.limitMs]).toEqual([['service-recovers too-slow'], 120_000]);
   });
 
+  it.each([
+    ['fails a stated limit, although its flow has a filter', 22_000, ['service-recovers too-slow']],
+    ['passes if only records that the filter rejects have no output', 0, []],
+  ])('that stops its outputs for 22 s %s', async (_, lateMs, found) => {
+    const isDue = ({ value }) => lateMs > 0 || !/o(?:[5-9]|[12]\d)\b/.test(value);
+    const service = program((api) => {
+      const wasPaused = watchPause(api);
+      let late = null;
+      return api.consume({}, async (record, commit) => {
+        if (wasPaused()) late ??= api.sleep(lateMs);
+        if (isDue(record)) void Promise.resolve(late).then(() => api.send('payments', record));
+        return commit();
+      });
+    });
+    const faults = script(pause, { ...restart, atMs: 10_000, afterRecovery: true });
+    const given = { ...small, ...faults, expect: paid({ filter: isDue }) };
+    const machine = { catchUpWithinMs: 10_000 };
+    expect((await run(service, { ...given, machine })).found).toEqual(found);
+  });
+
   it('may recover by exiting', async () => {
     const service = afterPause((api) => api.host.exit(1, 'gave up'));
     const faults = script(pause, { ...restart, atMs: 10_000, afterRecovery: true });

@@ -109,6 +109,11 @@ describe('a program with an old name gets the new one', () => {
     await expect(trial({ ...given, ...fields })).rejects.toThrow(`write "${name}" in place of`);
   });
 
+  it('in a dependency', () => {
+    const machines = { mail: { dependency: { kind: 'mail', create() {}, calls() {} } } };
+    expect(() => scenario({ ...given, machines })).toThrow('no member "calls" since 0.11.0');
+  });
+
   it('in a property or a fault kind', () => {
     expect(() => property({ name: 'own', pledge: 'always' })).toThrow('write "appliesWhen"');
     expect(() => faultKind({ name: 'own', fields: {}, strike() {} })).toThrow('write "inject"');

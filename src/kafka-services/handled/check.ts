@@ -7,7 +7,7 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import { reported } from '../../harness/check/exit.ts';
+import { noCase, reported } from '../../harness/check/exit.ts';
 import { type EffectRow, isAttempt, isKept } from '../../services/effects/table/row.ts';
 import { tableOf } from '../../services/effects/table/table.ts';
 import type { LoadState } from '../../services/load/pace.ts';
@@ -91,7 +91,7 @@ export class HandledCheck {
     const readUs = this.#context.now();
     // Reading takes every event, so it becomes rarer while nothing changes.
     const everyUs = Math.max(readEveryUs, this.#last.readUs - this.#last.changedUs);
-    if (readUs - this.#last.readUs < everyUs) return;
+    if (readUs - this.#last.readUs < everyUs) return noCase;
     this.#read();
     const lacking = this.#lacking();
     const changedUs = lacking.length === this.#last.lacking ? this.#last.changedUs : readUs;

@@ -4,12 +4,12 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import { microsToMs } from '../../base/time.ts';
+import { microsToMs, msToMicros } from '../../base/time.ts';
 import { lanesOfRoutes } from '../../dependencies/registry.ts';
 import { captured, type Narrated, type Tell } from '../../services/findings/findings.ts';
 import type { Disturbance } from '../../services/observed/disturbance.ts';
 import { destinationsOf, noteResumed } from '../../services/recovery/destinations.ts';
-import { largestBatchIn, unservedIn } from '../../services/recovery/lane.ts';
+import { laneAt, largestBatchIn, unservedIn } from '../../services/recovery/lane.ts';
 import { usualUs } from '../../services/recovery/times.ts';
 import { noteUndecidedRoutes } from '../../services/recovery/undecided.ts';
 import { Story } from '../../services/story/story.ts';
@@ -26,6 +26,14 @@ interface Suspect extends Work {
   readonly tell: Tell<object>;
 }
 
+/** Work that was unfinished at `atUs`, which is `waitedUs` after the end of the fault. */
+interface Look {
+  readonly work: Work;
+  readonly fault: Disturbance;
+  readonly atUs: Micros;
+  readonly waitedUs: Micros;
+}
+
 /** Fewer inputs can wait in a batch that is not full, or fail by chance. */
 const leastUnserved = 5;
 
@@ -40,6 +48,8 @@ export class RecoveryCheck {
   #suspects: readonly Suspect[] = [];
   /** By name, what still did not work after its service's stated `catchUpWithinMs`. */
   readonly #late = new Map<string, Suspect>();
+  /** The last look at each late flow with a filter, by flow and fault. `conclude` decides these. */
+  readonly #lateUnlessFiltered = new Map<string, Look>();
   /** The state before the final SIGTERM, at which a service may still flush its records. */
   #final: { readonly atUs: Micros; readonly absent: readonly string[] } | null = null;
 
@@ -63,27 +73,50 @@ export class RecoveryCheck {
 
   /** Call it when the wait for this work has run out. */
   ranOut(all: readonly Work[], fault: Disturbance, waitedUs: Micros): void {
-    this.#suspects = all.map((one) => this.#suspectOf(one, fault, waitedUs));
+    const atUs = this.#context.now();
+    this.#suspects = all.map((work) => this.#suspectOf({ work, fault, atUs, waitedUs }));
     this.#late.clear();
+    this.#lateUnlessFiltered.clear();
   }
 
   /** Call it whenever this work is seen after the stated limit of their service. */
   exceeded(all: readonly Work[], fault: Disturbance, waitedUs: Micros): void {
     for (const work of all) {
-      if (microsToMs(waitedUs) <= (this.#late.get(work.name)?.waitedMs ?? 0)) continue; // reported
-      const suspect = this.#suspectOf(work, fault, waitedUs);
-      if (work.lane === undefined || suspect.unserved >= leastUnserved)
-        this.#late.set(work.name, suspect);
+      const look = { work, fault, atUs: this.#context.now(), waitedUs };
+      if (work.lane?.hasFilter) this.#lateUnlessFiltered.set(`${work.name} ${fault.fromUs}`, look);
+      else this.#noteLate(look);
     }
   }
 
-  #suspectOf(work: Work, fault: Disturbance, waitedUs: Micros): Suspect {
+  #noteLate(look: Look): void {
+    const { name, lane } = look.work;
+    if (microsToMs(look.waitedUs) <= (this.#late.get(name)?.waitedMs ?? 0)) return;
+    const suspect = this.#suspectOf(look);
+    if (lane === undefined || suspect.unserved >= leastUnserved) this.#late.set(name, suspect);
+  }
+
+  /** After the load, the filters have said which inputs needed an output. */
+  #noteLateFiltered(): void {
+    if (this.#lateUnlessFiltered.size === 0) return;
+    const lanes = lanesOfFlows(this.#subjects);
+    for (const look of this.#lateUnlessFiltered.values()) {
+      const { work, atUs } = look;
+      const whole = lanes.find(({ name }) => name === work.name);
+      const lane = whole && laneAt(whole, atUs);
+      const limitUs = msToMicros(this.#context.machines[work.service]!.catchUpWithinMs!);
+      if (lane && atUs - (unservedIn(lane)[0]?.atUs ?? atUs) > limitUs)
+        this.#noteLate({ ...look, work: { ...work, lane } });
+    }
+  }
+
+  #suspectOf(look: Look): Suspect {
+    const { work, atUs, waitedUs } = look;
     return {
       ...work,
       unserved: work.lane ? unservedIn(work.lane).filter((one) => !one.awaitsFilter).length : 0,
-      hasDriedUp: this.#context.now() - (work.lane?.inputs.at(-1)?.atUs ?? 0) > usualUs,
+      hasDriedUp: atUs - (work.lane?.inputs.at(-1)?.atUs ?? 0) > usualUs,
       waitedMs: Math.floor(microsToMs(waitedUs) / 1_000) * 1_000,
-      tell: captured(() => this.#storyOf(work, fault)),
+      tell: captured(() => this.#storyOf(look)),
     };
   }
 
@@ -97,6 +130,7 @@ export class RecoveryCheck {
     if (this.#suspects.length === 0)
       noteUndecidedRoutes(this.#context, lanesOfRoutes(this.#context));
     this.#noteResumed();
+    this.#noteLateFiltered();
     for (const one of this.#late.values()) if (isReported(one)) this.#late.delete(one.name);
     const open = this.#suspects.filter((one) => !isReported(one));
     this.#suspects = open.filter(
@@ -155,16 +189,16 @@ export class RecoveryCheck {
     this.#context.findings.warnings.add('faults-left-out', service, message, 1, name);
   }
 
-  #storyOf({ machine, lane }: Work, last: Disturbance): Narrated {
-    const { processes, disturbances, now } = this.#context;
+  #storyOf({ work: { machine, lane }, fault: last, atUs }: Look): Narrated {
+    const { processes, disturbances } = this.#context;
     const story = new Story(this.#context);
     const waiting = lane ? unservedIn(lane) : [];
     const served = lane?.inputs.at(-waiting.length - 1);
     for (const input of [served, waiting[0], waiting.at(-1)]) input?.tell(story);
     const first = (waiting[0] && disturbances(0, waiting[0].atUs).at(-1)) ?? last;
     for (const fault of [first, last]) story.fault(fault);
-    const holder = processes.on(machine).at(-1)!;
-    story.thrown(holder, first.fromUs, now());
+    const holder = processes.on(machine).findLast(({ startedUs }) => startedUs <= atUs)!;
+    story.thrown(holder, first.fromUs, atUs);
     if (lane?.kind !== 'route') story.waited(holder, first.fromUs, last.fromUs + 1_000_000);
     story.output(holder, first.fromUs);
     return { story };

@@ -77,8 +77,7 @@ export function tooSlow(
   const known = all.filter(showsSlowness);
   const late = known.filter((one) => {
     const allowance = services.get(one.service);
-    if (allowance?.limitUs === undefined || one.partition?.mayBeUnknown || awaitsFilter(one))
-      return false;
+    if (allowance?.limitUs === undefined || one.partition?.mayBeUnknown) return false;
     return nowUs >= endOfLimit(allowance, sinceUs);
   });
   // An output or a response may wait for another service, which still has time.

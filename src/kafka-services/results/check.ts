@@ -3,7 +3,7 @@
 import { sameItems } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
-import { holds, reported } from '../../harness/check/exit.ts';
+import { holds, noCase, reported } from '../../harness/check/exit.ts';
 import type { Property } from '../../kafka-suite/checks/property.ts';
 import type { End, EndSource, Item } from '../../services/context/end.ts';
 import { type DeclaredEnd, nameOfEnds } from '../../services/declared/ends.ts';
@@ -83,7 +83,7 @@ export class ResultCheck {
 
   /** Call it before `stalledAt`. It detects the rows that were updated since its last call. */
   noteUpdates(): void {
-    if (this.#to.read !== undefined) return;
+    if (this.#to.read !== undefined) return noCase;
     const [{ outputs }, seen] = [this, this.#seen];
     this.#seen = { outputs, atUs: this.#context.now() };
     const hasNew = outputs.some(({ origin }) => origin.atUs > seen.atUs);

@@ -149,10 +149,15 @@ export interface DependencyMachine {
   readonly dependency: Dependency;
 }
 
-export const dependencySchema: z.ZodType<Dependency, Dependency> = z.custom<Dependency>(
-  (given) => typeof (given as Dependency | null)?.create === 'function',
-  'expected a Dependency. A built-in one, such as postgres(), takes the place of the whole entry',
-);
+export const dependencySchema: z.ZodType<Dependency, Dependency> = z
+  .custom<Dependency>(
+    (given) => typeof (given as Dependency | null)?.create === 'function',
+    'expected a Dependency. A built-in one, such as postgres(), takes the place of the whole entry',
+  )
+  .refine(
+    (given) => typeof (given as { calls?: unknown }).calls !== 'function',
+    'a dependency has no member "calls" since 0.11.0: remove it, and report writes with trial.wrote',
+  );
 
 /** One dependency of each kind. */
 export const kindsOf = ({ declared }: ServiceContext): Dependency[] => [

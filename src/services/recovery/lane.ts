@@ -35,6 +35,14 @@ export interface Lane {
 export const unservedIn = ({ inputs }: Lane, untilUs: Micros = Infinity): LaneInput[] =>
   inputs.slice(inputs.findLastIndex(({ served }) => served && served.atUs <= untilUs) + 1);
 
+/** The lane as it was at that time. */
+export const laneAt = (lane: Lane, untilUs: Micros): Lane => ({
+  ...lane,
+  inputs: lane.inputs
+    .filter(({ atUs }) => atUs <= untilUs)
+    .map((one) => (one.served && one.served.atUs > untilUs ? { ...one, served: undefined } : one)),
+});
+
 /**
  * Whether the lane is working off a backlog. Dead letters of newer inputs suggest that only retries
  * of older ones succeed, so the outputs must then go on for longer than retries do.

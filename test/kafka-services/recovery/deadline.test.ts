@@ -74,12 +74,6 @@ describe('a stated limit after a fault', () => {
       [],
     ],
     [
-      'does not apply before the filter is called',
-      [work('flow', lane({ awaitsFilter: true }))],
-      500,
-      [],
-    ],
-    [
       'spares an output that another service delays',
       [work('flow', lane()), work('instance'), ofOther],
       500,
