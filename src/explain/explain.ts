@@ -1,4 +1,7 @@
-/** The last step of a trial. It tests the stories with controls, and cannot change the verdict. */
+/**
+ * The last step of a trial. It tests the story (causal explanation) of each violation with control
+ * runs, and cannot change the verdict.
+ */
 
 import { withSameInputs } from '../trial/controls/same-inputs.ts';
 import type { FinishedTrial } from '../trial/run/experiment.ts';
@@ -27,13 +30,14 @@ export async function explain(
   return { ...tested, ...(needsFault !== undefined && { needsFault }) };
 }
 
-/** It also adds the source lines of real processes and of settings. */
+/** Tests the stories, and then adds the source lines of real processes and of settings. */
 async function withTestedStories(done: FinishedTrial, result: TrialResult): Promise<TrialResult> {
   const { context } = done.experiment.services ?? {};
   if (context === undefined) return result;
   const { scenario, options } = done.start;
   const accounts: (ViolationReport | undefined)[] = [];
-  // A search on Apache Kafka would take minutes. `limp` is a fault that no control cuts off.
+  // Whether to search for the fault that the failure needs. On Apache Kafka that would take
+  // minutes, and no control run can remove the `limp` fault.
   const searches =
     !options.apache && !done.experiment.plan.limp && done.measured.needsFault !== false;
   const all = faultsIn(result.faults, context.disturbances(0, context.now()));

@@ -12,7 +12,10 @@ import { control } from '../trial/steps/control.ts';
 import { explained, failed, hasStory } from '../trial/steps/stories.ts';
 import { responsesOf, verdict } from '../trial/steps/verdict.ts';
 
-/** `replay` if a replay would add something to the result. Otherwise, the tests that it needs. */
+/**
+ * Returns `replay` if a replay would add to the result. Otherwise returns which tests `explain`
+ * should run.
+ */
 export function needsReplay(
   { start: { scenario, options }, experiment }: FinishedTrial,
   { violations }: TrialResult,
@@ -43,7 +46,7 @@ export async function replayed(
     const warned = explained(result, failed(done.start.scenario.name, 'the replay', error));
     return { result: warned, digest: null };
   }
-  // A callback that keeps state, or a service that sends its stacks, can make it another run.
+  // The replay can diverge if a callback keeps state, or if a service sends its stack traces.
   if (factsOf(second) !== factsOf(result)) return { result, digest: null };
   const stories = second.violations.filter(hasStory);
   const known = foundIn(result).map(({ property }) => property);
@@ -65,7 +68,7 @@ function replayOptions(done: FinishedTrial): KafkaOptions {
     plan: done.trial.plan,
     callSites: true,
     brokerChecks: true,
-    // The server runs again only if it has run, to show whether its responses repeat.
+    // If the first run used a real server, run the server again to see whether it responds alike.
     ...(servers &&
       recorded && { servers: { ...servers, recorded, compares: servers.recorded === undefined } }),
   };

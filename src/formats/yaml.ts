@@ -16,7 +16,7 @@ export interface Place {
   readonly line: number;
   readonly from: number;
   readonly to: number;
-  /** By key or index. An alias and a merged key have no places. */
+  /** The places of the children, by key or index. Aliases and merge keys are not followed. */
   readonly inner: ReadonlyMap<string, Place>;
 }
 
@@ -31,9 +31,9 @@ export interface YamlDocument {
   /** Plain JSON data. Incomplete if there are errors. */
   readonly data: unknown;
   readonly errors: readonly YamlError[];
-  /** The lines of the keys that their map has already. `data` has the last value. */
+  /** The line numbers of duplicate keys. `data` has the last value of each such key. */
   readonly repeated: readonly number[];
-  /** The paths of the values with Compose's tag `!reset` or `!override`. `data` lacks the former. */
+  /** The paths of values with Compose's `!reset` or `!override` tag. `data` omits reset keys. */
   readonly replaced: readonly string[][];
   readonly place: Place;
 }
@@ -44,12 +44,12 @@ const schemas = {
   typed: { schema: 'core' },
 };
 
-/** The size of a file whose aliases are expanded. */
+/** The maximum size of a file after its aliases are expanded. */
 const mostCharacters = 16_000_000;
-/** Resolving one alias searches all of them. */
+/** Limited because the parser searches all aliases each time it resolves an alias. */
 const mostAliases = 5_000;
 
-/** With `text`, every scalar stays the text that was written. It throws nothing. */
+/** Never throws. If `scalars` is `text`, every scalar stays a string, as it was written. */
 export function parseYaml(text: string, scalars: keyof typeof schemas): YamlDocument[] {
   const lineCounter = new LineCounter();
   const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;
@@ -104,6 +104,6 @@ export function parseYaml(text: string, scalars: keyof typeof schemas): YamlDocu
 
 const tagOf = (node: unknown): string => (isNode(node) && node.tag) || '';
 
-/** Whether the scalar is a number such as a long id or `007`. */
+/** Whether the scalar would lose digits as a number, as a long id or `007` would. */
 const losesDigits = ({ value, source = '' }: Scalar): boolean =>
   typeof value === 'number' && /^(0\d+|-?\d{16,})$/.test(source);

@@ -34,7 +34,7 @@ const fileSchema = z.strictObject({
     .min(1)
     .readonly()
     .optional(),
-  /** Of each node; those beside the first are `disk2`, `disk3`, … in its folder. */
+  /** Log directories per node. The extra ones are `disk2`, `disk3`, … in the node's folder. */
   logDirectories: z.int().min(1).default(1),
 });
 

@@ -1,6 +1,6 @@
 /**
- * Faults on a live cluster: each hits now or when its time or its trigger comes, and ends after
- * its duration or when it is ended. What became of it is data at any time.
+ * Injects faults into a live cluster: immediately, at a set time, or on a trigger. A fault ends
+ * after its duration or on request. Its status can be read at any time.
  */
 import * as z from 'zod';
 import type { ActiveFault } from '../harness/faults/kind.ts';
@@ -38,17 +38,17 @@ interface InjectionState {
   phase: FaultReport['phase'];
   affected: Affected;
   active: ActiveFault | null;
-  /** Effects as they were at the end. */
+  /** The fault's counters, saved when it ended. */
   effect: FaultReport['effect'];
   why: string | null;
   timer: NodeJS.Timeout | null;
   watch: Watch | null;
-  /** Whom the sight was about that it waited for. */
+  /** The machine that the trigger event was about. Empty until the trigger fires. */
   seen: readonly string[];
 }
 
 const nobody: Affected = { machines: [], client: null };
-/** Reports of those that are over are kept for so many. */
+/** Above this number of faults, the oldest ended or skipped faults are forgotten. */
 const mostKept = 1_000;
 
 export class Injections {
@@ -80,7 +80,7 @@ export class Injections {
     return reportOf(injection);
   }
 
-  /** Each hits when its time comes; what cannot then is skipped. */
+  /** Schedules each fault for its `atMs`. A fault that cannot be injected when due is skipped. */
   play(faults: readonly LiveFault[]): FaultReport[] {
     return faults.map((fault) => {
       const injection = this.#add(fault);
@@ -101,7 +101,7 @@ export class Injections {
     }
   }
 
-  /** Null where there is no such fault. Ending one that is over changes nothing. */
+  /** Returns the fault's report, or null for an unknown id. Ending a fault twice is harmless. */
   end(id: number): FaultReport | null {
     const injection = this.#injections.get(id);
     if (injection === undefined) return null;

@@ -7,7 +7,7 @@ import { RealTimeEngine } from './real-time/engine.ts';
 import { requireSupervisor } from './virtual/availability.ts';
 import { VirtualEngine } from './virtual/engine.ts';
 
-/** Null unless the user has asked for real time. A trial has one clock, so one machine decides. */
+/** Why the trial runs in real time, or null. A trial has one clock, so any machine can force it. */
 export function whyRealTime({ machines }: HasMachines): string | null {
   for (const [name, machine] of Object.entries(machines))
     for (const field of ['realTime', 'realNetwork'] as const)

@@ -9,13 +9,16 @@ import { sealProcess } from '../sim/guard.ts';
 import type { KafkaOptions } from '../trial/run/experiment.ts';
 import { UsageError } from './exit.ts';
 
-/** Makes the `cwd` of each command absolute, from the project of the scenario's file. */
+/** Resolves each command's `cwd` against the project that contains the scenario's `file`. */
 export function placeCommands({ machines }: HasMachines, file: string): void {
   for (const machine of Object.values(machines))
     if (isReal(machine)) machine.cwd = cwdOf(machine, packageAround(file)?.directory);
 }
 
-/** For processes that no scenario describes. Throws a UsageError with the remedy of `doctor`. */
+/**
+ * Checks, without a scenario, that this host can run real processes. Otherwise throws a UsageError
+ * with the remedy that `doctor` gives.
+ */
 export async function checkHost(): Promise<void> {
   try {
     await requireEngine();

@@ -24,7 +24,7 @@ describe('ordeal trace', () => {
     expect(all.length).toBe(folder.read('trace.jsonl').trimEnd().split('\n').length - 1);
   });
 
-  it('tells trigger client whom what, on both sides, and what was answered', async () => {
+  it('prints each request at its sender and at its receiver, and then the response', async () => {
     const asked = await lines('--only', 'rpc');
     const answered = /\t(p1)\treceives a response from b\d:\d+ Produce v\d+ #(\d+)$/;
     const [, client, number] = asked.map((line) => answered.exec(line)).find(Boolean)!;

@@ -133,7 +133,7 @@ describe('through Redis', () => {
 });
 
 describe('through HTTP', () => {
-  it('blames the server that accepted the record, and generates its reply as text', async () => {
+  it('blames the server that accepted the record, and escapes its reply in HTML', async () => {
     const { blamed, line, evidence } = await pipeline('orders post', 'http drop');
     expect(blamed).toBe('last dropped');
     expect(line).toContain('writeHead');

@@ -40,7 +40,7 @@ it('holds a trace back only if another run may be reported', () => {
   expect(tracesFirstRun('10', inRealTime)).toBe(false);
 });
 
-it('tries the situation of a saved failure, unless the plan must run exactly', () => {
+it('runs variants of a saved failure, unless the plan must run exactly', () => {
   const saved = courseOf('1').generated;
   const tries = (options, seed = '1') =>
     courseOf(seed, { plan: saved, ...options }, { locates: true }).triesSituation;

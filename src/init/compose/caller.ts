@@ -3,8 +3,8 @@
 import type { Secrets } from '../read/variables/secrets.ts';
 
 /**
- * `place` is a path, optionally with `:line`. `problem` has the cause and its remedy, and no value.
- * If the function returns, the loader leaves out the part with the problem, and goes on.
+ * `place` is a path, optionally with `:line`. `problem` states the cause and its remedy, and quotes
+ * no value. If the function does not throw, the loader skips the bad part and continues.
  */
 type OnProblem = (place: string, problem: string) => void;
 
@@ -13,11 +13,11 @@ export interface Caller {
   readonly secrets: Secrets;
   /** The text of a file, with `\n` for line ends. */
   text(file: string): string;
-  /** Whether the secrets that this Compose file states itself get placeholders too. */
+  /** Whether secrets that are written directly in this Compose file also get placeholders. */
   isPrivate(file: string): boolean;
   /** Whether `${NAME}` treats a variable with this value as unset. */
   isUnset(value: string): boolean;
-  /** A file of variables does not exist. The loader reads `example` in its place. */
+  /** Called for a missing env file. The loader reads `example` in its place, if there is one. */
   onMissing(file: string, example: string | undefined): void;
   /** A whole file cannot be used. */
   readonly onUnreadable: OnProblem;

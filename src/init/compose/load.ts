@@ -54,7 +54,7 @@ export function load(
   return project;
 }
 
-/** A service, merged over the one that it extends. `below` are the services that extend it. */
+/** The service merged over its `extends` base. `below` lists the services that extend it. */
 function extended(
   reader: Reader,
   file: string,

@@ -1,4 +1,4 @@
-/** Compose's rules for a later file, and for a service that extends another. */
+/** Compose's merge rules, for override files and for `extends`. */
 
 import { type Fields, isFields } from '../read/repository.ts';
 
@@ -13,7 +13,7 @@ export function merge(base: unknown, over: unknown, key = ''): unknown {
   );
 }
 
-/** A copy without the value that `!reset` or `!override` removes. */
+/** Copies `all` without the value at the given key path, for `!reset` and `!override`. */
 export function without(all: Fields, [key = '', ...rest]: readonly string[]): Fields {
   const { [key]: value, ...others } = all;
   if (rest.length === 0) return others;

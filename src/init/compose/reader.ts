@@ -11,7 +11,10 @@ import type { Caller } from './caller.ts';
 import { checkedService, type Service } from './service.ts';
 import { joined, nameOfWord, type Scope, Variables } from './variables.ts';
 
-/** `include`, `extends` and variables can each multiply a small file. */
+/**
+ * Limits of the whole project, because `include`, `extends` and variables can expand a small file
+ * enormously.
+ */
 const [mostParts, mostCharacters] = [1_000, 2_000_000];
 /** The limits of one service. */
 const [mostValues, mostDepth] = [2_000, 20];
@@ -62,7 +65,7 @@ export class Reader {
     return parsed;
   }
 
-  /** The variables of `outer`, and those of the files. */
+  /** Returns the variables of the env files and of `outer`. `outer` takes precedence. */
   scopeOf(files: readonly EnvFile[], outer: Scope): Scope {
     const { real, hidden } = this.#read(files, outer).scope;
     const onlySet = (env: Env): Env =>
@@ -70,7 +73,7 @@ export class Reader {
     return joined({ real: onlySet(real), hidden: onlySet(hidden) }, outer);
   }
 
-  /** All but `services`. The values of `x-` keys are dropped. */
+  /** Returns the file's top-level keys except `services`. The values of `x-` keys become null. */
   topLevel(file: string, folder: string, scope: Scope): Fields {
     const entries = Object.entries(this.parse(file).data)
       .filter(([key]) => key !== 'services')
@@ -81,7 +84,7 @@ export class Reader {
     return top;
   }
 
-  /** Its `env_file` has only the files that were read, each with its `values`. */
+  /** Returns one service. Its `env_file` lists only the files that were read, with `values`. */
   service(file: string, folder: string, name: string, scope: Scope): Service {
     const { data, linesOf, isPrivate } = this.parse(file);
     const all = fields(data.services);
@@ -108,7 +111,7 @@ export class Reader {
     return { ...service, env_file: this.#read(sources, scope).entries };
   }
 
-  /** A missing file is read from its example, such as `.env.example`. */
+  /** Reads env files. For a missing file it reads the example file, such as `.env.example`. */
   #read(files: readonly EnvFile[], outer: Scope) {
     let scope: Scope = { real: {}, hidden: {} };
     const entries = files.flatMap(({ isOptional, ...entry }) => {
@@ -137,7 +140,7 @@ export class Reader {
           reject(`more than ${mostValues} values are too many: remove some`);
         if (values > mostValues || typeof leaf !== 'string') return null;
         if (leaf.includes('\0')) reject('remove its NUL character');
-        // A tag or a digest looks like a secret.
+        // `image` gets the real values, because a tag or a digest would be mistaken for a secret.
         const env = path.length === 3 && path[2] === 'image' ? scope.real : scope.hidden;
         const filled = this.variables.fill(leaf, env, file, key);
         return this.#fits(file, key.length + filled.length, 0) ? filled : null;
@@ -146,7 +149,7 @@ export class Reader {
     );
   }
 
-  /** Counts a part of the project, and returns whether the project is still within its limits. */
+  /** Adds to the project's size, and returns whether the project is still within its limits. */
   #fits(file: string, characters: number, parts: number): boolean {
     const isWithin = (): boolean => this.#parts <= mostParts && this.#characters <= mostCharacters;
     if (!isWithin()) return false;

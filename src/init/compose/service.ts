@@ -1,6 +1,6 @@
 /**
- * Checks a service of a Compose file, and gives each key one form: the long one, with absolute
- * paths, and as a map where Compose merges by name. Keys that it does not know stay as they are.
+ * Validates and normalizes a Compose service: each key gets its long syntax and absolute paths. A
+ * list that Compose merges by name becomes a map. Unknown keys stay as they are.
  */
 
 import { posix } from 'node:path';
@@ -25,7 +25,7 @@ const variables = either(
 
 const word = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gs;
 
-/** As a shell splits a line, without its operators and variables. */
+/** Splits a line into words as a shell does, but does not interpret operators or variables. */
 export const wordsIn = (line: string): string[] =>
   (line.replaceAll('\\\n', '').match(word) ?? []).map((one) => unquote(one));
 
@@ -162,6 +162,6 @@ export function checkedService(
   return checkedService(Object.fromEntries(rest), folder, onInvalid);
 }
 
-/** The variables of the service's `env_file`. They hold the secrets that those files state. */
+/** The variables from the service's `env_file`, including the secrets written in those files. */
 export const fileEnvOf = ({ env_file: files = [] }: Service): Env =>
   Object.assign({}, ...files.map(({ values }) => values));

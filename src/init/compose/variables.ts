@@ -1,6 +1,7 @@
 /**
- * The variables of a Compose project. The shell's are never read. A secret from a file of variables
- * becomes a placeholder, also where the Compose file repeats it, so that a login still works.
+ * The variables of a Compose project. The shell's environment is never read. A secret from an env
+ * file becomes a placeholder. Copies of that secret in the Compose file get the same placeholder,
+ * so that a login still works.
  */
 
 import { type Env, interpolate, maxValueLength } from '../../formats/shell.ts';
@@ -8,13 +9,13 @@ import { parseComposeEnv } from '../read/variables/env-file.ts';
 import { Secrets } from '../read/variables/secrets.ts';
 import type { Caller } from './caller.ts';
 
-/** What `${NAME}` stands for, with and without secrets. */
+/** The values of `${NAME}`. `real` has the secrets, and `hidden` has placeholders for them. */
 export interface Scope {
   readonly real: Env;
   readonly hidden: Env;
 }
 
-/** Each line can refer to all lines above it, so the work grows with the square. */
+/** Limited because each line can refer to all lines above it, so the work is quadratic. */
 const mostLines = 2_000;
 const mostCharacters = 1_048_576;
 
@@ -49,7 +50,7 @@ export class Variables {
     this.#secrets = new KnownSecrets(caller.secrets);
   }
 
-  /** From now on, the secrets in `value` are known. */
+  /** Replaces the secrets in `value` with placeholders, and remembers them for `hideKnown`. */
   hide(name: string, value: string): string {
     const key = `${name}=${value}`;
     this.#secrets.learns = true;
@@ -57,7 +58,7 @@ export class Variables {
     return this.#hidden.get(key)!;
   }
 
-  /** Replaces only the known secrets. An image may have any other password built in. */
+  /** Replaces only secrets that `hide` has seen. Any other password may be built into an image. */
   hideKnown(name: string, value: string): string {
     this.#secrets.learns = false;
     return this.#secrets.hide(name, value);
@@ -66,12 +67,15 @@ export class Variables {
   hasPlaceholder = (text: string): boolean =>
     [...this.#secrets.placeholders.values()].some((one) => text.includes(one));
 
-  /** The user has given these values for the scenario, so they stay, also in files. */
+  /** Never hides these values, even in env files, because the user gave them for the scenario. */
   exempt(env: Env): void {
     for (const value of Object.values(env)) this.#secrets.exempt.add(value);
   }
 
-  /** The variables of a file. `written` has its own secrets, but none that it only refers to. */
+  /**
+   * Reads an env file. In `written`, the file's own secrets are unchanged, and secrets that it
+   * references through `${NAME}` are placeholders.
+   */
   read(file: string, outer: Scope): Scope & { readonly written: Env } {
     const rejected = (problem: string) => {
       this.#caller.onInvalid(file, problem);
@@ -114,7 +118,7 @@ export class Variables {
     Object.fromEntries(Object.entries(env).map(([name, value]) => [name, this.hide(name, value)]));
 }
 
-/** The name of the variable whose rules for secrets apply to a word of a command. */
+/** The variable name to use when hiding `words[at]`: `PASSWORD` after a password flag, else ''. */
 export const nameOfWord = (words: readonly string[], at: number): string =>
   /^--[\w-]*pass\w*$/.test(words[at - 1] ?? '') ? 'PASSWORD' : '';
 

@@ -13,7 +13,7 @@ const mostBytes = 1_048_576;
 export const badFile = (file: string, problem: string): UsageError =>
   new UsageError(printable(`--images: ${relative('', file) || '.'}: ${problem}`));
 
-/** With `\n` for line ends, and no byte order mark. */
+/** Returns the file's text, with `\n` for line ends and no byte order mark. */
 export function textOf(file: string): string {
   if (!isFile(file)) throw badFile(file, 'it is not a file: correct the path');
   const bytes = attempt(() => (statSync(file).size > mostBytes ? undefined : readFileSync(file)));

@@ -26,7 +26,7 @@ export interface ComposeProject {
 }
 
 export interface Wanted {
-  /** Files, or folders with the usual files. */
+  /** Compose files, or folders in which to look for `compose.yaml` and its alternatives. */
   readonly paths: readonly string[];
   readonly profiles: readonly string[];
   /** The values of `--env`, which take the place of the shell's variables. */
@@ -74,7 +74,7 @@ export function readCompose({ paths, profiles, env }: Wanted, notes: Notes): Com
   return { name, files, folder, profiles: enabled, services: all, rest, variables };
 }
 
-/** Every problem ends the command, because the draft must have all that the files say. */
+/** Throws on an unreadable file or invalid value, since the drafted scenario must omit nothing. */
 function strictCaller(notes: Notes): Caller {
   const reject = (place: string, problem: string): never => {
     throw badFile(place, problem);

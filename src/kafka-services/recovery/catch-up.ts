@@ -1,7 +1,7 @@
 /**
- * One round of catching up after the load: the services must process everything that the topics
- * hold at its start. Their outputs can be the inputs of others, so the runner starts rounds until
- * nothing changes. Only `poll` changes the state of a round.
+ * One round of catching up after the load: the services must process every record that the topics
+ * hold when the round starts. One service's output can be another's input, so the runner starts
+ * rounds until nothing changes. Only `poll` changes the state of a round.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -22,31 +22,31 @@ const nameOfTransaction = ({ begin }: ObservedTransaction): string =>
   `transaction ${begin.transactionalId}`;
 
 export class CatchUp {
-  /** Equal for two rounds if nothing was written between their starts. */
+  /** A fingerprint of the work. Two rounds have the same goal if nothing was written in between. */
   readonly goal: string;
   readonly #services: KafkaServices;
   readonly #isShort: boolean;
   readonly #targets: Targets;
   readonly #open: readonly ObservedTransaction[];
-  /** Readers that are excused or reported. The runner keeps the set across rounds. */
+  /** The readers that were already excused or reported as stuck. All rounds share this set. */
   readonly #settled: Set<string>;
-  /** The other work that has passed its deadline, by name. */
+  /** The names of the transactions and process starts that have passed their deadline. */
   readonly #givenUp = new Set<string>();
   readonly #beganUs: Micros;
-  /** `catchUpWithinMs` counts from here. It is in the future while a timer is waited for. */
+  /** `catchUpWithinMs` counts from this time, which is in the future during a wait for a timer. */
   #sinceUs: Micros;
-  /** When anything other than an output was last unfinished. */
+  /** The last time that any work other than a missing output was unfinished. */
   #busyUs: Micros;
   #nextLookUs: Micros = 0;
   /** When each wait for timers began. */
   readonly #timerWaitsUs: Micros[] = [];
-  /** Decided once, when the usual time for the outputs is over. */
+  /** Whether a missing output can still come. Computed once, when its normal deadline passes. */
   #mayStillArrive: boolean | undefined;
-  /** The first service that has needed more than its usual time, or `expect` for a late output. */
+  /** The first service that passed its normal deadline, or `expect` if an output was late. */
   #slow: string | undefined;
   #hasRunOut = false;
 
-  /** `isShort`: the round waits for outputs only while the services do anything. */
+  /** With `isShort`, the round stops waiting for outputs once the services are idle. */
   constructor(services: KafkaServices, settled: Set<string>, isShort: boolean) {
     const { context, flows, readers } = services;
     const { processes, transactions } = context.observer;
@@ -63,7 +63,7 @@ export class CatchUp {
     this.goal = JSON.stringify([ends, inputs, transactions.all.length]);
   }
 
-  /** Looks at the services, and reports the work that is overdue. */
+  /** Checks the services' progress, and reports the work that is overdue. */
   poll(): WaitStatus {
     const { context } = this.#services;
     const nowUs = context.now();
@@ -120,7 +120,10 @@ export class CatchUp {
     return unfinishedWork({ ...state, missingOutput }, ({ kind }) => kind === 'output');
   }
 
-  /** Excuses a reader that has read its topic once on purpose. Returns the partitions of others. */
+  /**
+   * Returns the partitions of a reader that is behind. A reader that deliberately stopped after
+   * reading its topic once is excused with a warning instead.
+   */
   #settleOrRead(reader: Reader): PartitionState[] {
     const { context } = this.#services;
     const name = nameOfReader(reader);
@@ -148,7 +151,10 @@ export class CatchUp {
     };
   }
 
-  /** When the usual time is over, a stored record and then a timer can extend the wait. */
+  /**
+   * Waits for a missing output. After the normal deadline, `mayStillArrive` and then a pending
+   * timer can extend the wait.
+   */
   #awaitOutput(output: Work): WaitStatus {
     const { context } = this.#services;
     const nowUs = context.now();
@@ -167,7 +173,10 @@ export class CatchUp {
     return nowUs < deadlineUs() ? 'waiting' : 'ran-out';
   }
 
-  /** Reports a reader or a transaction. A process that cannot start is left to the other checks. */
+  /**
+   * Stops waiting for overdue work, and reports a stuck reader or an open transaction. Other checks
+   * report a process that cannot start.
+   */
   #giveUp({ kind, name, service, partition }: Work): void {
     const { context, readers, stuck } = this.#services;
     this.#hasRunOut ||= kind !== 'start';
@@ -195,8 +204,8 @@ export class CatchUp {
 }
 
 /**
- * The missing instances, if a wait for them would give a required output more time than the stated
- * limit of their service. Otherwise none.
+ * Returns the missing instances if waiting for any of them would give a required output more time
+ * than their service's `catchUpWithinMs`. Otherwise returns an empty list.
  */
 export function instancesPastLimit({ context, flows, recovery }: KafkaServices): Work[] {
   const { findings, isolated, now } = context;

@@ -7,30 +7,30 @@ import type { Work } from './work.ts';
 
 /** What the scenario and Kafka allow one service. */
 export interface Allowance {
-  /** Its `catchUpWithinMs`, if it states one. */
+  /** The service's `catchUpWithinMs`, if it sets one. */
   readonly limitUs?: Micros | undefined;
-  /** Its `mayBreak` lists `service-makes-progress`. */
+  /** Whether the service's `mayBreak` lists `service-makes-progress`. */
   readonly isRelaxed?: boolean;
-  /** A record of a share group that a fault has left locked comes again after this time. */
+  /** The share group's lock duration. A record that a fault left locked is redelivered after it. */
   readonly lockUs?: Micros;
-  /** Until then, its partitions may stay with a member that has ended. */
+  /** Until this time, a group member that has exited may still hold the service's partitions. */
   readonly heldUntilUs?: Micros;
 }
 
 export type Terms = {
   readonly beganUs: Micros;
-  /** The end of the last fault, of the load, or of the last timer that is waited for. */
+  /** When the last fault or the load ended, or when the last awaited timer fires. */
   readonly sinceUs: Micros;
-  /** The longest wait of this trial. */
+  /** The length of the long wait, which is the most that this trial allows for a recovery. */
   readonly longUs: Micros;
 } & (
   | { readonly after: 'fault' }
   | {
       readonly after: 'load';
       readonly services: ReadonlyMap<string, Allowance>;
-      /** When anything other than an output was last unfinished. */
+      /** The last time that any work other than a missing output was unfinished. */
       readonly busyUs: Micros;
-      /** Set if the wait is shortened: when the services last did anything. */
+      /** When the services were last active. Set only for a short wait. */
       readonly activeUs?: Micros | undefined;
     }
 );
@@ -39,10 +39,10 @@ export type Terms = {
 export function deadlineOf(work: Work, terms: Terms): Micros {
   const { beganUs, sinceUs, longUs } = terms;
   if (work.optionalSinceUs !== undefined) return work.optionalSinceUs + 2 * intervalUs;
-  // The wait goes on after a stated limit, to tell a slow service from one that is stuck.
+  // The wait continues past `catchUpWithinMs`, to distinguish a slow service from a stuck one.
   if (terms.after === 'fault') return Math.max(sinceUs + longUs, beganUs + timeoutUs);
   const { services, busyUs, activeUs = Infinity } = terms;
-  // Once every partition is read, no lock and no session of an ended member delays an output.
+  // Once every partition is read, record locks and dead members' sessions cannot delay an output.
   const readUs = work.kind === 'output' ? Math.max(busyUs, sinceUs) : Infinity;
   const deadlineFor = (service: Allowance): Micros => {
     const usualEndUs = Math.min(
@@ -55,7 +55,7 @@ export function deadlineOf(work: Work, terms: Terms): Micros {
   return Math.min(Math.max(0, ...services.values().map(deadlineFor)), activeUs + momentUs);
 }
 
-/** Whether a service can get the long wait after the load. */
+/** Whether the service may get the long wait (`longUs`) after the load. */
 export const isPatientWith = ({ limitUs, isRelaxed }: Allowance): boolean =>
   limitUs === undefined && !isRelaxed;
 
@@ -67,7 +67,7 @@ function endOfLimit(
   return Math.max(sinceUs + limitUs + lockUs, heldUntilUs);
 }
 
-/** After a fault, the work that has outlasted the stated limit of its service. */
+/** Returns the work that has exceeded its service's `catchUpWithinMs` after a fault. */
 export function tooSlow(
   all: readonly Work[],
   services: ReadonlyMap<string, Allowance>,
@@ -80,15 +80,15 @@ export function tooSlow(
     if (allowance?.limitUs === undefined || one.partition?.mayBeUnknown) return false;
     return nowUs >= endOfLimit(allowance, sinceUs);
   });
-  // An output or a response may wait for another service, which still has time.
+  // A late output or response may be waiting on another service that is still within its limit.
   const isOwn = ({ kind }: Work): boolean => kind === 'partition' || kind === 'instance';
   return late.length === known.length ? late : late.filter(isOwn);
 }
 
-/** A service may seldom commit or write, so a wait for those does not show that it is slow. */
+/** Whether late work means that its service is slow. Commits and writes may just be rare. */
 export const showsSlowness = ({ kind }: Work): boolean =>
   kind !== 'commit' && kind !== 'destination';
 
-/** Whether a flow may merely lack an input that its filter accepts. */
+/** Whether the flow's oldest waiting input has not been filtered yet, so may need no output. */
 export const awaitsFilter = ({ lane }: Work): boolean =>
   lane !== undefined && unservedIn(lane)[0]?.awaitsFilter === true;

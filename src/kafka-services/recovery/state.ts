@@ -40,7 +40,7 @@ export interface Subjects {
   readonly completed: ReadonlySet<string>;
 }
 
-/** By service. A member that ended before `sinceUs` may still hold its partitions. */
+/** The allowance of each service. A member that exited before `sinceUs` may hold partitions. */
 export function allowancesOf(context: KafkaContext, sinceUs: Micros): Map<string, Allowance> {
   const { machines, observer, findings } = context;
   const allowanceOf = (service: string, limitMs: number | undefined): Allowance => {
@@ -124,7 +124,10 @@ function staleResultsOf({ flows, context }: Subjects, cutoffUs: Micros): Subject
     });
 }
 
-/** Only `handled` and `read` ends need these: other checks know which outputs are missing. */
+/**
+ * The destinations that services write to. Empty unless the scenario has a `handled` check or a
+ * `read` end, because the other checks know which outputs are missing.
+ */
 function watchedDestinations(subjects: Subjects): DestinationState[] {
   const { handled, readEnds, context } = subjects;
   if (handled.length + readEnds.length === 0) return [];
@@ -139,7 +142,7 @@ function watchedDestinations(subjects: Subjects): DestinationState[] {
   }));
 }
 
-/** A request that got its response after `cutoffUs` counts as a later input. */
+/** When the load sent each input. A request that ended after `cutoffUs` counts from its end. */
 function inputsUsOf({ context, load }: Subjects, cutoffUs: Micros): Micros[] {
   const sentUs = context.history.observed.events.flatMap((one) => {
     if (one.is === 'request') return one.atUs > cutoffUs ? one.atUs : one.sentUs;
@@ -162,7 +165,7 @@ export function firstInputUs({ context, load }: Subjects, sinceUs: Micros): Micr
   return (sent ?? load.rows.find(({ sentUs }) => sentUs > sinceUs))?.atUs;
 }
 
-/** `earlier` is the last result, from which it keeps the roles that were shared before. */
+/** The state of each instance. `sharedRoles` accumulates from `earlier`, the previous result. */
 export function instanceStatesOf(
   { context, completed }: Subjects,
   earlier: readonly InstanceState[],
@@ -193,7 +196,7 @@ function rolesOf({ observer, router, now }: KafkaContext, machine: string): Map<
 export const hasOpenHang = ({ disturbances, now }: KafkaContext): boolean =>
   disturbances(now(), now()).some(({ kind }) => isHang(kind));
 
-/** Whether a missing output can still come: from a topic, from a call, or from a store. */
+/** Whether an uncommitted record, a hanging call or stored data may yet yield a missing output. */
 export function mayStillArrive({ context, flows, readers }: Subjects): boolean {
   const logs = context.logs();
   const hasUncommitted = readers.some(({ group, isShared, partitions }) =>

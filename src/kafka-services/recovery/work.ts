@@ -27,11 +27,11 @@ export interface Work extends Subject {
     | 'output';
   readonly lane?: Lane;
   readonly partition?: PartitionState;
-  /** Its consumer does not even fetch, so more input cannot make it go on. */
+  /** Whether the consumer has stopped fetching the partition, so more input cannot wake it. */
   readonly isBlocked?: boolean;
-  /** Set for a commit or a write that a correct service may never make: since when it is absent. */
+  /** Since when a commit or write is missing. Set only if a correct service may never make it. */
   readonly optionalSinceUs?: Micros;
-  /** After the load: a fault, a store or a pending call can explain a long delay. */
+  /** After the load: whether a fault, stored data or a pending call can explain a long delay. */
   readonly mayBeLate?: boolean;
 }
 
@@ -39,11 +39,11 @@ export interface Work extends Subject {
 export interface PartitionState extends Subject {
   /** Such as `group billing`. */
   readonly reader: string;
-  /** When the oldest record that the reader has not passed was written, or else Infinity. */
+  /** When the oldest record that the reader has not consumed was written. Infinity if none. */
   readonly unpassedUs: Micros;
-  /** The same for the records that it has not fetched. */
+  /** When the oldest unfetched record was written. Infinity if there is none. */
   readonly unfetchedUs: Micros;
-  /** The same for those that it has not committed. Infinity also if it has never committed. */
+  /** When the oldest uncommitted record was written. Infinity if none, or before any commit. */
   readonly uncommittedUs: Micros;
   readonly lastInputUs: Micros;
   /** In order of time. */
@@ -53,7 +53,7 @@ export interface PartitionState extends Subject {
 }
 
 export interface InstanceState extends Omit<Subject, 'name'> {
-  /** Its present roles, such as `a server`, and when it last showed each. */
+  /** The instance's current roles, such as `a server`, and when it was last seen in each. */
   readonly roles: ReadonlyMap<string, Micros>;
   /** The roles that all instances of its service once had at the same time. */
   readonly sharedRoles: readonly string[];
@@ -71,21 +71,21 @@ export interface AfterFault {
   readonly nowUs: Micros;
   readonly faultEndUs: Micros;
   readonly cutoffUs: Micros;
-  /** A scripted fault keeps its time unless work is known to be missing. */
+  /** Whether the next fault is scripted. Only work that is known to be missing delays it. */
   readonly isScripted: boolean;
   readonly routes: readonly Lane[];
   readonly instances: readonly InstanceState[];
-  /** Null if the wait leaves the records to the end of the trial. */
+  /** Null if this wait ignores records, which are then checked at the end of the trial. */
   readonly records: RecordsState | null;
   serviceOf(origin: EventOrigin): string | undefined;
 }
 
-/** The members that are functions cost more to find, so they are called only when needed. */
+/** The function members are expensive to compute, so they are called only when needed. */
 export interface RecordsState {
   readonly partitions: readonly PartitionState[];
   readonly flows: readonly Lane[];
   lastWriteUs(service: string): Micros;
-  /** The aggregates and joins that lack an input up to the cutoff, and get no outputs. */
+  /** The aggregates and joins that do not reflect an input up to the cutoff, and have stalled. */
   staleResults(): readonly Subject[];
   destinations(): readonly DestinationState[];
   /** When the load sent each input, in order. */
@@ -97,7 +97,7 @@ export interface AfterLoad {
   readonly after: 'load';
   readonly nowUs: Micros;
   readonly hadFault: boolean;
-  /** A fault has left a request unanswered, and its process still waits. */
+  /** Whether a process is still waiting for a response that a fault withholds. */
   readonly hasOpenHang: boolean;
   readonly partitions: readonly PartitionState[];
   readonly openTransactions: readonly Subject[];
@@ -107,7 +107,7 @@ export interface AfterLoad {
   readonly missingOutput: { readonly name: string; readonly mayStillArrive: boolean } | null;
 }
 
-/** `counts` is false for the work that nothing waits for. */
+/** Lists the unfinished work. Items for which `counts` returns false are left out. */
 export function unfinishedWork(
   state: AfterFault | AfterLoad,
   counts: (work: Work) => boolean = () => true,
@@ -115,7 +115,8 @@ export function unfinishedWork(
   if (state.after === 'load') return workAfterLoad(state).filter(counts);
   const { records } = state;
   const serving = [...downRoutes(state), ...absentInstances(state.instances, state.faultEndUs)];
-  // A consumer that stands still explains missing commits, and those explain missing results.
+  // Only the first stage that finds work counts: a stalled consumer explains missing commits, and
+  // missing commits explain missing results.
   const stages = records && [
     () => [...stalledPartitions(state, records), ...stalledFlows(state, records)],
     () => missingCommits(state, records),
@@ -137,11 +138,11 @@ function workAfterLoad(state: AfterLoad): Work[] {
     ...state.openTransactions.map(
       (one): Work => ({ ...one, kind: 'transaction', mayBeLate: state.hasOpenHang }),
     ),
-    // After an exit with an error, the next process must run for a while to show that it can.
+    // After an error exit, wait `timeoutUs` to see whether the restarted process stays up.
     ...state.starts
       .filter(({ failedUs = nowUs }) => nowUs - failedUs < timeoutUs)
       .map((one): Work => ({ ...one, kind: 'start' })),
-    // Any service may owe an output, so it belongs to the scenario's `expect`.
+    // The output could come from any service, so it is attributed to the scenario's `expect`.
     ...(output ? [output] : []).map(
       ({ name, mayStillArrive: mayBeLate }): Work => ({
         kind: 'output',
@@ -159,7 +160,7 @@ function ofPartition(partition: PartitionState): Work {
   return { kind: 'partition', name, service, machine, partition };
 }
 
-/** A lane that has never been served has nothing to recover. */
+/** The work item for a lane. A lane that was never served has nothing to recover, so gets none. */
 function ofLane({ serviceOf }: AfterFault, lane: Lane): Work[] {
   const origin = lane.inputs.findLast(({ served }) => served)?.served;
   const service = origin && serviceOf(origin);
@@ -206,13 +207,16 @@ function stalledFlows(state: AfterFault, { flows }: RecordsState): Work[] {
   return flows.flatMap((lane) => {
     const waiting = unservedIn(lane);
     if ((waiting[0]?.atUs ?? Infinity) > cutoffUs || isCatchingUp(lane, cutoffUs)) return [];
-    // A lane that owes no output and gets no input cannot show whether it works.
+    // A lane with no required output pending and no recent input cannot show whether it works.
     const canShow = waiting.some(({ atUs, isRequired }) => isRequired || nowUs - atUs < usualUs);
     return canShow ? ofLane(state, lane) : [];
   });
 }
 
-/** Without a flow, only a commit shows that a client which fetches ahead handles its records. */
+/**
+ * The readers without a flow whose commits are overdue. Clients prefetch, so only a commit shows
+ * that such a reader processes its records.
+ */
 function missingCommits(state: AfterFault, records: RecordsState): Work[] {
   const { cutoffUs, nowUs } = state;
   const byReader = Map.groupBy(records.partitions, ({ reader }) => reader);
@@ -223,7 +227,7 @@ function missingCommits(state: AfterFault, records: RecordsState): Work[] {
     const isOwn = (lane: Lane): boolean =>
       own.some((one) => isFedBy(lane, one)) || hasOutputSince(state, lane, service, -1);
     if (records.flows.some(isOwn)) return [];
-    // A service that still writes, or that gets no more input, may commit rarely.
+    // The commit is optional if the service still writes or gets no input, as it may commit rarely.
     const isIdle =
       due.some(({ lastInputUs }) => nowUs - lastInputUs < usualUs) &&
       nowUs - records.lastWriteUs(service) >= usualUs;
@@ -235,13 +239,14 @@ function missingCommits(state: AfterFault, records: RecordsState): Work[] {
 const staleResults = (records: RecordsState): Work[] =>
   records.staleResults().map((one) => ({ ...one, kind: 'result' }));
 
-/** A service may have no more to write to a destination, so these writes are optional. */
+/** The destinations whose writes have not resumed. Optional: there may be nothing more to write. */
 function silentDestinations({ cutoffUs, isScripted }: AfterFault, records: RecordsState): Work[] {
   const destinations = records.destinations();
   const inputsUs = destinations.length > 0 ? records.inputsUs() : [];
   const inputUs = inputsUs.findLast((one) => one <= cutoffUs);
   if (inputUs === undefined) return [];
-  // A late write may only finish older work, so more must follow, unless the load ended before it.
+  // One write long after the input may only be backlog. It counts as resumed only if writes
+  // continue, or if the load had already ended.
   const hasResumed = (timesUs: readonly Micros[]): boolean =>
     timesUs[0] !== undefined &&
     (isScripted ||
@@ -256,7 +261,7 @@ function silentDestinations({ cutoffUs, isScripted }: AfterFault, records: Recor
     });
 }
 
-/** A path with fewer served requests may contain an id, and never be requested again. */
+/** A path that was served fewer times than this may contain an id, and never be requested again. */
 const leastRequests = 3;
 
 function downRoutes(state: AfterFault): Work[] {
@@ -264,7 +269,7 @@ function downRoutes(state: AfterFault): Work[] {
   return state.routes.flatMap((lane) => {
     const [served, last] = [lane.inputs.filter((one) => one.served), lane.inputs.at(-1)!];
     const silentUs = nowUs - last.atUs;
-    // A request that hangs is known only when it has timed out.
+    // A hanging request is recorded only when it times out, so silence may hide a hang.
     const mayHang = silentUs < timeoutUs + momentUs && served.length >= leastRequests;
     const isDown = last.served
       ? last.atUs < faultEndUs && mayHang
@@ -273,7 +278,7 @@ function downRoutes(state: AfterFault): Work[] {
   });
 }
 
-/** The instances that have not shown a shared role since `sinceUs`, while another one has it. */
+/** The instances not seen in a shared role since `sinceUs`, while some instance has that role. */
 export const absentInstances = (instances: readonly InstanceState[], sinceUs: Micros): Work[] =>
   instances.flatMap(({ service, machine, roles, sharedRoles }) =>
     sharedRoles

@@ -1,11 +1,11 @@
 /**
- * Settings of topics that a seed may generate, for new topics and as changes of those there are.
+ * The topic settings that a seed can generate, for new topics and for changes to existing topics.
  */
 import { pickOne } from '../../base/pick.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Configs, StageTopic } from './stage.ts';
 
-/** Null: the default again. */
+/** The possible values of each setting. Null resets the setting to its default. */
 const choices: Readonly<Record<string, readonly (string | null)[]>> = {
   'retention.ms': ['5000', '3600000', null],
   'retention.bytes': ['20000', null],
@@ -21,7 +21,7 @@ const choices: Readonly<Record<string, readonly (string | null)[]>> = {
 
 const names = Object.keys(choices);
 
-/** At most so many, by their names. */
+/** Generates up to `most` settings for a new topic. */
 export function generatedConfigs(random: RandomStream, most: number): Configs {
   const configs: Record<string, string> = {};
   const count = random.int(most + 1);
@@ -33,7 +33,10 @@ export function generatedConfigs(random: RandomStream, most: number): Configs {
   return configs;
 }
 
-/** One or two; `min.insync.replicas` never below `copies`, by which the trial goes. */
+/**
+ * Generates a change of one or two settings. `min.insync.replicas` never drops below `copies`, on
+ * which the trial's guarantees rely.
+ */
 export function generatedChange(
   random: RandomStream,
   { replicationFactor }: StageTopic,

@@ -5,14 +5,14 @@
 
 import type { HistoricalBug, WrongRules } from './historical-bug.ts';
 
-/** Its `rules` make Ordeal's broker do what Kafka does. Its id also names its scenario. */
+/** A defect of Kafka. `rules` reproduce it in Ordeal's broker, and `id` also names its scenario. */
 export interface KafkaFinding extends Omit<HistoricalBug, 'until'> {
   /** The name of its page in `docs`, if that is not `findings/<id>`. */
   readonly page?: string;
   /** Each serious finding has a program in `scenarios/apache/plain`, named like its page. */
   readonly grade: 'serious' | 'minor' | 'designed';
   readonly title: string;
-  /** What the Kafka project knows of it, if anything. */
+  /** The finding's status in the Kafka project, if it is known there. */
   readonly upstream?: string;
   readonly harm: string;
   /** The conditions under which it occurs. */
@@ -21,7 +21,7 @@ export interface KafkaFinding extends Omit<HistoricalBug, 'until'> {
   readonly plan: 'generated' | 'scripted';
 }
 
-/** Alone it breaks nothing, so it is no finding. It is one half of the torn transaction. */
+/** One of the two causes of the torn transaction. It is not a finding, as alone it is harmless. */
 export const uncommittedDecision: HistoricalBug = {
   id: 'uncommitted-decision',
   until: 'current',

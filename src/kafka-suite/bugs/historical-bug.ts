@@ -1,7 +1,7 @@
 /**
- * The contract of an bug: a decision that Kafka once got wrong, as rules to put in place of the
- * right ones. An bug is an object, listed in `registry.ts`; a trial of it is an ordinary trial
- * of a stock scenario, on a cluster (or with clients) that decides as Kafka once did.
+ * Defines an injected bug: a decision that Kafka once got wrong, as rules that replace the correct
+ * rules. `registry.ts` lists the bugs. A trial of a bug is an ordinary trial of a built-in
+ * scenario, whose cluster or clients use the wrong rules.
  */
 
 import type { NodeRules } from '../../kafka/broker/node-rules.ts';
@@ -17,7 +17,7 @@ import { kafkaReplicationRules, type ReplicationRules } from '../../kafka/replic
 import { kafkaShareRules, type ShareRules } from '../../kafka/share/rules.ts';
 import { kafkaTransactionRules, type TransactionRules } from '../../kafka/transaction/rules.ts';
 
-/** Wrong rules by room; what is not named stays right. */
+/** The wrong rules, by module. A rule that is not listed stays correct. */
 export interface WrongRules {
   readonly replication?: Partial<ReplicationRules>;
   readonly log?: Partial<LogRules>;
@@ -33,32 +33,33 @@ export interface WrongRules {
 }
 
 export interface HistoricalBug {
-  /** The KIP or KAFKA id by which it is known; a suffix tells halves of one apart. */
+  /** The bug's KIP or KAFKA id. A suffix distinguishes the parts of one issue. */
   readonly id: string;
   /** The Kafka release that fixed it, or the other system that had it, or `synthetic`. */
   readonly until: string;
   /** What went wrong, in one sentence. */
   readonly sentence: string;
-  /** What its users were promised and did not get. */
+  /** The guarantee that the bug broke. */
   readonly promise: string;
   readonly rules: WrongRules;
   /** The built-in scenarios that run its code, if `swarm` does not. */
   readonly scenarios?: readonly string[];
   /**
-   * Defence in depth: the bug whose rule, while it is right, makes up for this wrong one.
-   * Another bug has both wrong.
+   * The id of the bug whose correct rule masks this bug (defence in depth). A third, combined bug
+   * has both rules wrong.
    */
   readonly coveredBy?: string;
-  /** The bugs of which this one is made: their wrong rules at once. */
+  /** For a combined bug, the ids of the bugs whose wrong rules it applies together. */
   readonly together?: readonly string[];
   /**
-   * Why no trial can see it, and which test shows it instead; absent where one can. The test takes
-   * these very rules, and fails where they decide nothing otherwise than the right ones.
+   * Set if no trial can detect the bug: the reason, and the test that shows the bug instead. That
+   * test uses this bug's `rules`, and fails if they never decide differently from the correct
+   * rules.
    */
   readonly unseen?: { readonly why: string; readonly test: string };
 }
 
-/** Several bugs' wrong rules at once, of which one covers the other. */
+/** Combines the wrong rules of several bugs, for bugs that are masked when injected alone. */
 export function together(
   facts: Omit<HistoricalBug, 'rules' | 'together'>,
   parts: readonly HistoricalBug[],
@@ -72,7 +73,7 @@ export function together(
   return { ...facts, rules, together: parts.map(({ id }) => id) };
 }
 
-/** The rules of nodes and clients with these in place of the right ones. */
+/** Returns the rules of nodes and clients, with `wrong` replacing the correct rules. */
 export function swapped(wrong: WrongRules): { nodes: Partial<NodeRules>; clients: ClientRules } {
   return {
     nodes: {

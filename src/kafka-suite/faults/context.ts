@@ -19,6 +19,6 @@ export interface ClusterFaultContext extends BaseFaultContext {
   readonly content: InjectedErrors;
   /** The SASL credentials of each service's machine. */
   readonly credentials: Pick<Credentials, 'of'>;
-  /** The next process on a node's machine has these settings in place of the scenario's. */
+  /** Overrides the scenario's settings for the next process that starts on a node's machine. */
   readonly reconfigure: (machine: Machine, settings: SettingsOverrides) => void;
 }

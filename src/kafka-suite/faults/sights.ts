@@ -2,7 +2,7 @@
 import type { NodeId } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
 
-/** A node has written its answer to a request; trigger client has not heard it yet. */
+/** A node has written its response to a request, but the requester has not received it yet. */
 export interface Answered {
   readonly kind: 'answered';
   readonly node: NodeId;

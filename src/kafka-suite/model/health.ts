@@ -1,9 +1,8 @@
 /**
- * Whether the cluster is whole: every machine runs, every broker has registered since its process
- * began and is unfenced, every partition is led, has all its replicas in the ISR and none on their
- * way in or out. That a broker
- * has registered matters: one that has just come back may still be in an ISR by virtue of what it
- * was before.
+ * Tracks whether the cluster is healthy. Every machine must be running. Every broker must be
+ * unfenced, and have registered since its process started. Every partition must have a leader, a
+ * full ISR and no reassignment. The registration matters because a broker that has just restarted
+ * may still be in an ISR from its previous incarnation.
  */
 import type { NodeId } from '../../base/ids.ts';
 import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
@@ -23,15 +22,15 @@ export class ClusterHealth {
   readonly #view: ClusterView;
   readonly #supervisor: Supervisor;
   readonly #nodes: readonly WatchedNode[];
-  /** Which incarnation of its machine registered under each broker's newest epoch. */
+  /** For each broker, its newest epoch and the machine incarnation that registered with it. */
   readonly #registered = new Map<NodeId, { epoch: number; incarnation: number }>();
 
-  /** How often a broker has yet to find nothing before its records count as good. */
+  /** For each damaged broker, how many more clean scrubs it needs to count as a good replica. */
   readonly #damaged = new Map<NodeId, number>();
   readonly #healsDamage: boolean;
   readonly #membership: Membership;
 
-  /** `healsDamage`: brokers read their records again soon enough for a trial. */
+  /** `healsDamage`: whether brokers scrub their logs often enough to find damage within a trial. */
   constructor(
     world: World,
     view: ClusterView,
@@ -49,8 +48,8 @@ export class ClusterHealth {
   }
 
   /**
-   * A disk has damaged what a broker holds: it is no good copy before the broker has looked at all
-   * of it again, and found nothing. Once is not enough, for it may be doing so just now.
+   * Notes that a disk has damaged a broker's data. The broker is not a good replica until a full
+   * scrub finds no damage. It takes two clean scrubs, because the first may already be under way.
    */
   damaged(machine: string): void {
     const node = this.#nodes.find((one) => one.machine === machine);
@@ -77,7 +76,7 @@ export class ClusterHealth {
     this.#registered.set(broker, { epoch, incarnation });
   }
 
-  /** What keeps it from being whole, in words; null when it is. */
+  /** Why the cluster is not healthy, or null if it is healthy. */
   obstacle(): string | null {
     for (const node of this.#nodes) {
       const absent = this.#membership.has(node.nodeId) ? this.#absence(node) : null;
@@ -92,7 +91,7 @@ export class ClusterHealth {
     return node === undefined || this.#membership.has(node.nodeId);
   }
 
-  /** A broker whose process runs, has registered and is unfenced. */
+  /** Whether the broker is running, registered, unfenced and undamaged. */
   isPresent(broker: NodeId): boolean {
     const node = this.#nodes.find(({ nodeId }) => nodeId === broker);
     return node !== undefined && this.#absence(node) === null;

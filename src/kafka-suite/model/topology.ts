@@ -4,15 +4,15 @@ import type { Topology } from '../../harness/faults/topology.ts';
 /** Names of the machines of a trial, and which node runs on which. */
 export interface ClusterTopology extends Topology {
   readonly brokers: readonly string[];
-  /** The voters at the start; a broker may be one. `ClusterView.voters` follows the changes. */
+  /** The initial KRaft voters, which may include brokers. `ClusterView.voters` tracks changes. */
   readonly voters: readonly string[];
   /** Controllers that start as observers. */
   readonly spareControllers?: readonly string[];
-  /** The brokers of each rack, by its name. */
+  /** The brokers of each rack, by rack name. */
   readonly racks: ReadonlyMap<string, readonly string[]>;
-  /** The machines of each consumer group's members, by its name. */
+  /** The machines of each consumer group's members, by group name. */
   readonly groups: ReadonlyMap<string, readonly string[]>;
-  /** Clients that write transactions, under ids called as they are. */
+  /** The clients that write transactions. Each client's name is also its transactional id. */
   readonly transactional: readonly string[];
   /** The topics that the `load` writes to. Missing without a load. */
   readonly loadTopics?: readonly string[];

@@ -11,17 +11,17 @@ export interface FaultContext {
   readonly names: readonly string[];
   machine(name: string): LiveMachine;
   idOf(name: string): NodeId;
-  /** Puts an order in force at a machine. */
+  /** Applies `order` to a machine until the returned fault is ended. */
   order(machine: string, order: Order): ActiveFault;
-  /** Has another replica in sync lead the partition, while all live. */
+  /** Moves the partition's leadership to another in-sync replica, without stopping a broker. */
   moveLeader(partition: string): Promise<void>;
-  /** The partition in which a group is kept. */
+  /** The `__consumer_offsets` partition that stores the group. */
   partitionOfGroup(group: string): string;
-  /** The one in which the transactions of a transactional id are kept. */
+  /** The `__transaction_state` partition that stores the transactional id. */
   partitionOfTransactions(transactionalId: string): string;
 }
 
-/** Several that end together, their counts added up. */
+/** Combines several active faults into one fault, which ends them all and sums their counters. */
 export function together(parts: readonly ActiveFault[]): ActiveFault {
   return {
     end() {

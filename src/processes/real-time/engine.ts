@@ -14,7 +14,7 @@ export class RealTimeEngine implements ProcessEngine {
     this.whyInexact = why;
   }
 
-  /** No seed replays anyway, so the scenario's own functions may use the real clock. */
+  /** A no-op. Real-time trials never replay, so the scenario's code may use the real clock. */
   guard(): TrialGuard {
     return { remove() {} };
   }

@@ -19,7 +19,7 @@ const clockUs = (): Micros => Math.floor(performance.now() * 1000);
 export class Pacer {
   readonly #kernel: Kernel;
   readonly #stalls: { readonly atUs: Micros; readonly lengthUs: Micros }[] = [];
-  /** For each second, whether the host had next to no idle time. */
+  /** For each second, whether the host had almost no idle CPU time. */
   readonly #busy: boolean[] = [];
   #idle = { atUs: clockUs(), ms: idleMs() };
   #originUs = 0;
@@ -30,14 +30,17 @@ export class Pacer {
     this.align();
   }
 
-  /** Makes the current virtual time the present. */
+  /** Aligns the current virtual time with the current wall-clock time. */
   align(): void {
     const kernel = this.#kernel;
     this.#originUs = clockUs() - kernel.now;
     kernel.epochMs = Date.now() - Math.floor(kernel.now / 1000);
   }
 
-  /** The result runs its callbacks in order, each in an event at the time of its call. */
+  /**
+   * Returns a function that queues callbacks. They run in order, each in a simulation event at the
+   * time at which it was queued.
+   */
   queue(after: (delayUs: Micros, run: () => void) => unknown): (callback: () => void) => void {
     const waiting: (() => void)[] = [];
     return (callback) => {

@@ -46,7 +46,10 @@ import { giveTo, otherUserOf } from '../user.ts';
 import { Workspace } from '../workspace.ts';
 import { Pacer } from './pacer.ts';
 
-/** The set-up of the cluster runs faster than real time, and no clock may step back after it. */
+/**
+ * The simulated wall clock starts this far in the past. Cluster set-up runs faster than real time,
+ * and the clock must not step back when it is then aligned with the real clock.
+ */
 const setUpMs = 60_000;
 
 export class RealProcesses implements CommandRunner {
@@ -60,7 +63,7 @@ export class RealProcesses implements CommandRunner {
   readonly #onWait: () => void;
   readonly #world: World;
   readonly #ports = new Ports();
-  /** The latest one of each machine. */
+  /** The latest incarnation of each machine. */
   readonly #running = new Map<string, Incarnation>();
   readonly #networks: { close(): Promise<void> }[] = [];
   readonly #setUps: Root[] = [];
@@ -72,7 +75,7 @@ export class RealProcesses implements CommandRunner {
   #sharedFiles: SharedFiles | undefined;
   #pacer: Pacer | undefined;
 
-  /** It starts nothing. It keeps calling `onWait` while it waits for its turn at a fixed port. */
+  /** Starts no process. `onWait` is called repeatedly while `open` waits for a fixed port. */
   constructor(world: World, why: string, onWait: () => void) {
     this.whyInexact = why;
     this.#onWait = onWait;
@@ -153,7 +156,7 @@ export class RealProcesses implements CommandRunner {
     pacer.align();
     world.pacer = pacer;
     const parts: IncarnationParts = { pacer, network, real, server: settings.server, steps };
-    // Not an event of the process: what it printed before a crash or a pause counts too.
+    // Scheduled on the world, so that output from before a crash or pause is still delivered.
     const post = pacer.queue((delayUs, run) => world.schedule(delayUs, 'output', run));
     machine.onState = (state) => current()?.become(state);
     return {
@@ -250,7 +253,7 @@ export class RealProcesses implements CommandRunner {
     return (text) => text.replace(placeholder, (whole, name) => values.get(name) ?? whole);
   }
 
-  /** Serves the ports in the sources of processes on the host's network. */
+  /** Listens on the ports that are hard-coded in services which use the host's network. */
   async #openFixed(): Promise<void> {
     const services = Object.entries(servicesIn(this.#wiring.layout)).filter(([name]) =>
       this.shared.has(name),

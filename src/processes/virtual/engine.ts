@@ -24,7 +24,8 @@ export class VirtualEngine implements ProcessEngine {
   }
 
   /**
-   * Its error is an InvalidInputError for the first use of the real clock, timers or randomness.
+   * The guard's `error` is an InvalidInputError for the scenario's first use of the real clock,
+   * timers or randomness.
    */
   guard(): TrialGuard {
     const orRealTime = hasImages(this.#scenario) ? '' : ', or set realTime: true on a machine';
@@ -41,7 +42,7 @@ export class VirtualEngine implements ProcessEngine {
       },
       remove() {
         removeGuard();
-        // The trial may have taken this error for one of a service, and gone on.
+        // Rethrow, because the trial may have mistaken this for a service's error and continued.
         if (error) throw error;
       },
     };

@@ -58,7 +58,7 @@ function startOf(given: Scenario, seed: string, asked: KafkaOptions): TrialStart
     servers: realServers,
     ...asked,
     strict: asked.strict === true || process.env.ORDEAL_STRICT === '1',
-    // The wrong steps that lead to an expected bug of Kafka stay suspicions.
+    // If a known Kafka bug is expected, internal violations that lead to it stay mere suspicions.
     ...(breaks && { guaranteesOnly: true }),
   };
   return {

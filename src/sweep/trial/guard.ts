@@ -1,10 +1,10 @@
-/** Keeps the code of a trial from the real machine. */
+/** Stops the code of a trial from using the real machine, such as its clock or network. */
 
 import type { TrialGuard } from '../../services/commands/engine.ts';
 import { installGuard, sealProcess, throwIfEscaped } from '../../sim/guard.ts';
 import { workerFlag } from '../self.ts';
 
-/** For a trial without real processes. It throws an EscapeError when it is removed. */
+/** The guard for a trial without real processes. `remove` throws EscapeError if code escaped. */
 export function guardSimulation(): TrialGuard {
   if (process.argv.includes(workerFlag)) sealProcess(true);
   const removeGuard = installGuard();
@@ -16,7 +16,7 @@ export function guardSimulation(): TrialGuard {
   };
 }
 
-/** Removes `guard` when `run` has ended. The guard's error takes the place of the result. */
+/** Calls `run`, and then removes `guard`. An error from the guard replaces the result of `run`. */
 export async function guarded<T>(run: () => Promise<T>, guard = guardSimulation()): Promise<T> {
   try {
     return await run();

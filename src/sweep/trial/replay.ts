@@ -1,6 +1,6 @@
 /**
- * The step that replays a failure with instrumented code and the brokers' own checks. That gives
- * its stories their source lines, and its page a trace.
+ * The step that replays a failure with instrumented code and the brokers' own checks. The replay
+ * adds source lines to the failure's stories, and records a trace for the report page.
  */
 
 import { rmSync } from 'node:fs';
@@ -22,11 +22,11 @@ import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
 export interface Advice {
   /** The failures of the scenario that have been replayed. */
   readonly known: readonly Signature[];
-  /** The failures with snapshots that need no further trial with real starts. */
+  /** The failures already confirmed without JVM snapshots, which need no second confirmation. */
   readonly confirmed?: readonly Signature[];
   /** Records source lines in the first run, so that a known failure needs no replay. */
   readonly callSites: boolean;
-  /** The trial's folder, if the replay of a new failure is to leave a trace for its page. */
+  /** The folder in which the replay of a new failure writes the report page's trace, or null. */
   readonly traceIn: string | null;
 }
 
@@ -37,7 +37,7 @@ export interface Located {
 
 interface Replayed extends Located {
   readonly result: TrialResult;
-  /** Which further runs the explanation is worth. */
+  /** Which control runs `explain` should make. */
   readonly tests: Tests;
 }
 
@@ -72,7 +72,7 @@ function isAmong({ known, callSites }: Advice, result: TrialResult, done: Finish
   return failure !== null && known.some((one) => breaks({ violations: [failure] }, one, callSites));
 }
 
-/** A trial in real time cannot be replayed, so its page gets the trace that it has kept. */
+/** A real-time trial cannot be replayed, so this writes its in-memory trace for the report page. */
 function keptTraceIn(folder: string | null, done: FinishedTrial, result: TrialResult): Located {
   const { trace: kept } = done.trial.options;
   if (!(kept instanceof KeptTrace) || result.violations.length === 0) return {};
@@ -83,7 +83,7 @@ function keptTraceIn(folder: string | null, done: FinishedTrial, result: TrialRe
 }
 
 interface PageTrace extends Pick<TraceFile, 'write'> {
-  /** Closes the file and returns its path. Removes it and returns null if it is of no use. */
+  /** Closes the file. Returns its path, or deletes an unwanted or bad file and returns null. */
   finish(isWanted: boolean): string | null;
 }
 
@@ -104,7 +104,7 @@ function openPageTrace(folder: string | null, { start }: FinishedTrial): PageTra
       },
     };
   } catch {
-    // The verdict must not be lost. Writing the page reports the problem.
+    // Ignore the error so that the verdict is not lost. Writing the page will report the problem.
     return null;
   }
 }

@@ -21,7 +21,7 @@ import { type Advice, type Located, replay } from './replay.ts';
 /** What a caller wants beside the verdict. */
 export interface Wanted extends Needs {
   readonly advice?: Advice | undefined;
-  /** Gets the outcome before the runs that explain it, which can take minutes. */
+  /** Called with the outcome before the explanation runs start, since they can take minutes. */
   readonly announce?: ((outcome: TrialOutcome) => void) | undefined;
 }
 
@@ -41,7 +41,7 @@ export async function runSteps(
   done = await trace(done, course);
 
   const outcome = verdict(done);
-  // The caller replays the plan that a failure from another architecture has led to.
+  // For a failure from another architecture, the caller replays the plan that was found here.
   if (!wanted.locates || (asked.options.failedOn && outcome.result.regression)) return outcome;
   if (!outcome.result.realTime) wanted.announce?.(outcome);
 

@@ -5,7 +5,7 @@ import type { FinishedTrial } from '../run/experiment.ts';
 import { controlOf } from './control.ts';
 import { guessBehind, hasGuesses, lagsIn, recursIn } from './guesses.ts';
 
-/** With `explains`, a failure gets the control even if its verdict does not depend on it. */
+/** With `explains`, the control runs for a failure even if the verdict does not depend on it. */
 export async function withSameInputs(
   done: FinishedTrial,
   explains = false,

@@ -13,7 +13,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { controlOptions, withoutOwnChecks } from './control.ts';
 
 export interface SharedControl<T> extends Omit<Change, 'seed'> {
-  /** What the result depends on, apart from the scenario, the release and the engine. */
+  /** The cache key, in addition to the scenario, the Kafka release and the engine. */
   readonly dependsOn?: unknown;
   /** The control runs this plan with the plan's seed, and without its faults. */
   readonly plan: Plan;
@@ -29,7 +29,7 @@ export class SharedControls<T> {
     this.#mostKept = mostKept;
   }
 
-  /** Runs the control, unless this worker has its result. */
+  /** Runs the control, unless this worker has already cached its result. */
   async resultOf(start: TrialStart, control: SharedControl<T>): Promise<T | Error> {
     const { apache, engine } = start.options;
     const key = keyOf([control.dependsOn, apache?.version, engine?.can, start.scenario]);
@@ -63,6 +63,6 @@ export function sharedPlan({ scenario, options }: TrialStart, chaosMs: number): 
   return { ...plan, phases: { ...scenario.phases, chaosMs, calmMs: leastCalmMs(scenario) } };
 }
 
-/** Whatever its seed has chosen, a shared control starts its JVMs as most seeds do. */
+/** Makes a shared control ignore the seed's choice, and use JVM snapshots as most seeds do. */
 export const withUsualStarts = (plan: Plan, { snapshots = true }: Scenario): Plan =>
   plan.snapshots === undefined ? plan : { ...plan, snapshots };

@@ -43,7 +43,7 @@ export class Coverage extends BaseCoverage {
     return this.#code;
   }
 
-  /** Registers the scenario's `sometimes`, so that those that are never reached are known. */
+  /** Registers the scenario's `sometimes` conditions, so that unreached ones can be reported. */
   hope(
     hopes: readonly Sometimes[],
     { topology, view }: Pick<FaultContext, 'topology' | 'view'>,

@@ -60,7 +60,7 @@ export class Decisions {
   }
 }
 
-/** All longer arrays count as the same decision. */
+/** Array results of this length or longer count as the same decision. */
 const most = 3;
 
 /**
@@ -79,7 +79,7 @@ function keyOf(answer: unknown, inputs: readonly unknown[]): unknown {
   return key;
 }
 
-/** A mask of the result's sign, and of the inputs and input fields that equal the result. */
+/** A bit mask of the result's sign, and of which inputs and input fields equal the result. */
 function equality(answer: number, inputs: readonly unknown[]): number {
   let bits = Math.sign(answer) + 1;
   let bit = 4;

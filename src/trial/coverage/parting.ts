@@ -1,8 +1,8 @@
 /**
  * Measures how far the replicas of a partition have diverged, at each leader change, ISR change and
  * truncation. It counts the leader epochs of a replica's uncommitted records, and the other
- * replicas whose uncommitted records end in another epoch. Most trials reach only one epoch and no
- * such replica. Bugs lie deeper, so a hunt prefers plans with new counts.
+ * replicas whose uncommitted records end in another epoch. Most trials reach one epoch and no
+ * diverged replica. Bugs need more divergence, so a hunt prefers plans with new counts.
  */
 import { getOrCreate } from '../../base/collections.ts';
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../base/ids.ts';
@@ -26,7 +26,7 @@ interface Where {
   readonly node: NodeId;
 }
 
-/** All higher counts are the same coverage feature. */
+/** Counts of this size or higher are the same coverage feature. */
 const most = 3;
 
 export class Parting {
@@ -108,7 +108,7 @@ function append(runs: Run[], epoch: LeaderEpoch, end: Offset): void {
   else runs.push({ epoch, end });
 }
 
-/** Truncates `runs` at offset `to`. A run stores no start, which is the end of the previous run. */
+/** Truncates `runs` at offset `to`. Each run starts where the previous run ends. */
 function cut(runs: Run[], to: Offset): void {
   while (runs.length > 1 && runs.at(-2)!.end >= to) runs.pop();
   const last = runs.at(-1);

@@ -142,7 +142,7 @@ export const sorts = [
 
 export type SortName = (typeof sorts)[number]['name'];
 
-/** The sorts that apply to any system, without Kafka's members. */
+/** The categories that apply to any system, without their Kafka-specific `members`. */
 const generalSorts: readonly Sort[] = [
   risk,
   sometimes,

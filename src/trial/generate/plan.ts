@@ -54,7 +54,8 @@ export function generatePlan(
 ): Plan {
   if (scenario.swarm && apache) return generateApachePlan(scenario, seed, random, apache.version);
   const can = abilitiesOf(engine);
-  // In real time, a user would sit through every wait. `breaks` relies on the faults of its seeds.
+  // Keep the faults brief in real time, where the user would sit through every wait. Do so with
+  // `breaks` too, because such a scenario relies on its seeds' faults staying the same.
   const isBrief = !can.skipsIdleTime || scenario.breaks !== undefined;
   const round = roundOf(scenario, seed, random.stream('round'), isBrief);
   const sized = 'parts' in round ? scenario : smallOf(scenario);
@@ -117,14 +118,14 @@ export function generatePlan(
 
 const rackAware = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 
-/** The scenario with all that a swarm generates, at the pace of the generated time-outs. */
+/** The scenario with a swarm's generated settings. Faults are paced to the generated timeouts. */
 function swarmOf(scenario: Scenario, random: RandomSource): Scenario {
   const { pace, ...configuration } = generateConfiguration(random.stream('configuration'));
   const workload = withSequenceProbe(
     generateProducers(configuration.workload, random.stream('producers')),
     random.stream('sequence-probe'),
   );
-  // Where activities change how long records stay, it is looked for what is too old in time.
+  // Short intervals let retention run within the trial after an activity has changed it.
   const logRetentionCheckIntervalMs = pickOne([2_000, 5_000, 300_000], random.stream('retention'));
   const selectors = ['', rackAware] as const;
   const replicaSelectorClass = pickOne(selectors, random.stream('replica-selector'));

@@ -1,4 +1,4 @@
-/** Finds the files and the date that a real service lacked, which a setting would provide. */
+/** Finds real services that lacked a host file or a later date, which a setting would provide. */
 
 import { hasWorked } from '../../services/checks/works.ts';
 import type { Experiment } from '../run/experiment.ts';
@@ -8,9 +8,9 @@ const notYetValid =
   /not.?yet.?valid|not valid (yet|before|until)|before issued|ImmatureSignature|jwt not active/i;
 
 /**
- * By service, the reason with its remedy. Programs probe for many files that they do not need, so a
- * path that was only looked up counts only if the service never worked. Call it when the real
- * processes have ended.
+ * Returns the cause and its remedy for each such service. Programs probe for many files that they
+ * do not need, so a path that was only looked up counts only if the service never worked. Call it
+ * after the real processes have ended.
  */
 export function deniedByTrial({ services, commands, scenario }: Experiment): Map<string, string> {
   const denied = new Map<string, string>();

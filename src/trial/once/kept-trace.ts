@@ -1,10 +1,10 @@
-/** A failure in real time cannot be replayed for its trace, so each such run keeps one. */
+/** An in-memory trace for real-time runs, whose failures cannot be replayed to get a trace. */
 
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 
 const mostEntries = 500_000;
 
-/** It leaves out the events of the kernel and the disks. */
+/** Omits kernel events and disk operations. */
 export class KeptTrace implements TraceSink {
   readonly #entries: TraceEntry[] = [];
 

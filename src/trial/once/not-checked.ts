@@ -1,4 +1,4 @@
-/** What a pass does not cover. */
+/** Lists what a passing trial did not check. */
 
 import type { Exercised } from '../../harness/check/ledger.ts';
 import { endsOfExpected } from '../../kafka-services/results/declare.ts';
@@ -15,7 +15,7 @@ const ofCluster = properties.filter(
     tier === 'guarantee' && name !== 'latency-promised' && name !== 'availability-promised',
 );
 
-/** The guarantees of the scenario's subjects that a trial never exercised while they applied. */
+/** The services' or cluster's guarantees that the trial never exercised while they applied. */
 export function notChecked(
   scenario: Scenario,
   exercised: Readonly<Record<string, Exercised>> = {},

@@ -1,4 +1,4 @@
-/** The only function that runs the plan of a Kafka trial. It never runs a second one. */
+/** `runOnce` is the only function that runs a Kafka trial's plan. Each call makes one run. */
 
 import { finish } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
@@ -16,9 +16,9 @@ import { foundIn, notChecked } from './not-checked.ts';
 import { settingWarnings } from './setting-warnings.ts';
 
 /**
- * Returns the facts of the run, with those that no check can know. Throws InvalidInputError for a
- * plan that does not fit. An exception of a node or client violates a property; any other is
- * thrown.
+ * Returns the facts of the run, including facts that no check can see, such as missing host files.
+ * Throws InvalidInputError if the plan does not fit the scenario. An exception in a node or client
+ * becomes a violation. Any other exception propagates.
  */
 export async function runOnce(start: TrialStart): Promise<FinishedTrial> {
   const { scenario, seed, options } = start;

@@ -18,7 +18,7 @@ const withFields = <T extends object>(given: T, fields: Fields<T>): T =>
     Object.entries({ ...given, ...fields }).filter(([, value]) => value !== undefined),
   ) as T;
 
-/** The result inherits all that `change` does not name. */
+/** Returns a copy of `start` with the fields of `change` applied. */
 export const changed = (start: TrialStart, { scenario, seed, options }: Change): TrialStart => ({
   ...start,
   scenario: scenario ? withFields(start.scenario, scenario) : start.scenario,
@@ -29,6 +29,6 @@ export const changed = (start: TrialStart, { scenario, seed, options }: Change):
 export const asError = (error: unknown): Error =>
   error instanceof Error ? error : new Error(String(error));
 
-/** It returns an error instead of throwing it, so that no verdict is lost to a further run. */
+/** Returns an error instead of throwing it, so that a failed extra run cannot lose the verdict. */
 export const rerun = (start: TrialStart, change: Change): Promise<FinishedTrial | Error> =>
   runOnce(changed(start, change)).catch(asError);

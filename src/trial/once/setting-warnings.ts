@@ -12,7 +12,7 @@ import { whyRealStarts } from '../scenario/snapshots.ts';
 export function settingWarnings(experiment: Experiment, facts: Facts): Warning[] {
   const warnings = new Warnings();
   const whyReal = whySnapshotsAreIdle(experiment);
-  // Real starts check no less than snapshots, so this is no gap.
+  // Only a warning, not a coverage gap: real starts check at least as much as snapshots do.
   if (whyReal)
     warnings.add(
       'setting-without-effect',
@@ -34,7 +34,7 @@ export function settingWarnings(experiment: Experiment, facts: Facts): Warning[]
   return warnings.all;
 }
 
-/** Null unless the user asked for snapshots, and every service started for real. */
+/** Why no service could use the JVM snapshots that the user asked for. Otherwise null. */
 function whySnapshotsAreIdle({ scenario, given, plan, commands }: Experiment): string | null {
   const isAsked =
     (given as Scenario | undefined)?.snapshots || (plan.snapshots && hasTimedClients(scenario));

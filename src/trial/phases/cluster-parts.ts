@@ -108,7 +108,7 @@ export function clusterParts(
       ...guarantees,
       ...(options.apache && {
         initial: guarantees.initial.map((one) => topicFor(one, options.apache!.version)),
-        // Eligible leader replicas need it in the metadata log (KIP-966).
+        // Eligible leader replicas (KIP-966) need this default to be in the metadata log.
         initialDefaults: { 'min.insync.replicas': String(topicDefaults.minInsyncReplicas) },
       }),
     },

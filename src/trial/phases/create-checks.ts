@@ -16,7 +16,7 @@ import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { testsBrokers } from '../scenario/service-fields.ts';
 
-/** The checks only watch, so a replay that adds them has the same digest. */
+/** Whether the broker checks run. They only observe, so adding them does not change the digest. */
 export function checksBrokers(scenario: Scenario, options: KafkaOptions): boolean {
   // Without brokers, a replay has no checks to add.
   if (!hasCluster(scenario)) return true;

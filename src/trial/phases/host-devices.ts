@@ -1,11 +1,11 @@
-/** The faults that cannot hit a process which has the host's clock and disk. */
+/** Clock and disk faults cannot affect a real-time process, which uses the host's devices. */
 
 import type { FaultRules } from '../../harness/faults/rules.ts';
 import type { Experiment } from '../run/experiment.ts';
 
 const onDisk = /-disk$|-sync$|^(read-error|wipe|slow-start|failed-directory)$/;
 
-/** A fault of the clock or the disk of a process in real time is reported as without effect. */
+/** Wraps `rules` so that a clock or disk fault on a real-time process is skipped, with a reason. */
 export const withHostDevices = (rules: FaultRules, { commands }: Experiment): FaultRules => ({
   ...rules,
   place(fault, machines) {

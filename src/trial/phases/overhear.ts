@@ -19,7 +19,7 @@ export function overhear(experiment: Experiment): void {
   observer.listen((when, api, show) =>
     ofServices.push([`${when === 'request' ? 'receive' : 'response'} ${api}`, show]),
   );
-  /** An injected error is part of a service's history, but no decision of the broker. */
+  /** An injected error goes only into the service's history, as the broker did not cause it. */
   const emit = (kind: RpcKind, message: RpcMessage): void => {
     const injected = faultContext.content.errors.get(message.request as object);
     if (injected === undefined) events.emit(kind, message);
@@ -38,7 +38,7 @@ export function overhear(experiment: Experiment): void {
   for (const [step, readers] of Object.entries(steps)) {
     for (const { name: api } of apiByKey.values()) {
       const kind = `${step} ${api}` as RpcKind;
-      // Finding the subscribers asks every check, and a trial uses few of the APIs.
+      // Cached on first use, because the lookup asks every check and a trial uses few of the APIs.
       let isWanted: boolean | undefined;
       readers.set(api, ({ machine, peer, request, answer, isClosed, correlationId, version }) => {
         isWanted ??= events.hasSubscribers(kind);

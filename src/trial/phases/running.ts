@@ -63,7 +63,7 @@ import { withHostDevices } from './host-devices.ts';
 import { awaitedApis, overhear, subscribeObservers } from './overhear.ts';
 import { summarize } from './summary.ts';
 
-/** How long the administrator may take, from the first start of all machines. */
+/** The time limit for each wait during set-up, such as for the topics to be created. */
 const setUpWithinUs = secondsToMicros(60);
 /** A heartbeat that a fault has delayed can cost a broker its session this long afterwards. */
 const aftermathUs = secondsToMicros(2);
@@ -115,7 +115,7 @@ export class KafkaRunning implements Running {
     const rules: FaultRules = {
       ...kafkaFaultRules(faultContext, scenario.faults.kinds, awaitedApis(experiment)),
       awaitsRecovery: (fault) => holdBackFault(experiment, fault),
-      // A late start has held its machine since the beginning, and must release it.
+      // `late-start` is never cut off: it has held its machine since the start, and must free it.
       isCutOff: ({ kind }) => faultContext.faultPoints.isCutOff && kind !== 'late-start',
     };
     const { simulatesDevices } = abilitiesOf(options.engine);
@@ -162,7 +162,7 @@ export class KafkaRunning implements Running {
       created = problem;
     };
     const foreign = await ForeignClients.of(experiment);
-    // A placement names brokers, which must have registered.
+    // An explicit replica placement names brokers, so they must register first.
     if (hasPlacement(scenario))
       await experiment.runWhile(() => this.whyUnhealthy() !== null, world.now + setUpWithinUs);
     const { shareGroups } = experiment.plan.workload;

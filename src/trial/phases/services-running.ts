@@ -14,7 +14,7 @@ export class ServicesRunning extends KafkaRunning {
 
   override async finish(): Promise<void> {
     await finishServices(this.experiment, true, this.options.shortWait);
-    // The checks hear of the last exit in an event of its own.
+    // The checks learn of the last process exit in a later event, so run a little longer.
     await this.experiment.runUntil(this.experiment.world.now + 1_000);
     this.experiment.services!.conclude(true);
   }

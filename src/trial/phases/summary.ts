@@ -53,7 +53,7 @@ export function summarize(experiment: Experiment): Summary {
   };
 }
 
-/** No fault reaches a program that has completed by then, such as a migration. */
+/** Whether the service ran to completion before the faults began, as a migration does. */
 function endedBeforeFaults({ services, times }: Experiment, service: string): boolean {
   const own = services!.context.processes.all.filter((one) => one.service === service);
   return own.every(
@@ -84,7 +84,7 @@ export const whyNothingWasDone = (history: TrialHistory): string | null =>
   gotAnythingDone(history) ? null : whyNothingWasAcknowledged(history);
 
 /**
- * Why the services did no work, or null. An idle flow and a rejected load report that themselves.
+ * Why the services did no work, or null. An idle flow and a rejected load are reported elsewhere.
  */
 function whyIdle({ scenario, history, services }: Experiment): string | null {
   const stores = [...(services?.context.effects.writes.stores.values() ?? [])];

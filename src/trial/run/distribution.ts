@@ -12,7 +12,7 @@ export interface ApacheKafka {
   /** The release to which the trial upgrades. */
   readonly upgrade?: ApacheKafka;
   readonly files: LogFiles;
-  /** The folder with the job's cached result; null if there can be none. */
+  /** The folder with the cached output of a set-up command, or null if it cannot be cached. */
   outputOf(job: Job): string | null;
   onProgress(text: string): void;
 }

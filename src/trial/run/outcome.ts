@@ -16,12 +16,12 @@ export interface TrialOutcome extends BaseOutcome {
   readonly history: TrialHistory;
   /** The fault points that were reached, in a trial of an exploration. */
   readonly survey?: Survey;
-  /** For each violation of a flow, all ids that fail in that way. */
+  /** For each violation of a flow, the ids of all records that fail in the same way. */
   readonly flowFailures?: ReadonlyMap<string, FlowFailure>;
   /** What each `handled` check has seen. */
   readonly handled?: readonly HandledSummary[];
-  /** By machine, what its server responded in lock-step. */
+  /** The recorded responses of each real database server, by machine. */
   readonly responses?: Readonly<Record<string, Responses>>;
-  /** By machine, the last output of its node of Apache Kafka. */
+  /** The last log lines of each Apache Kafka node, by machine. */
   readonly nodeLogs?: ReadonlyMap<string, readonly string[]>;
 }

@@ -7,7 +7,7 @@ import type { OwnMachines } from '../../services/context/machines.ts';
 import { endpointsOf, routesOf } from '../scenario/addresses.ts';
 import type { Experiment } from './experiment.ts';
 
-/** `nodes` are the machines of a real cluster. */
+/** `nodes` are the machines that run Apache Kafka, if the trial has any. */
 export function wiringOf(experiment: Experiment, nodes: OwnMachines = {}): Wiring {
   const { scenario } = experiment;
   return new Wiring({

@@ -12,7 +12,7 @@ export const isBefore = (version: string, other: string): boolean =>
 
 const bound = /^(>=|<)(\d+\.\d+(?:\.\d+)?)$/;
 
-/** `breaksOnApache`: a property, and then bounds such as `>=4.0 <4.0.2 || >=4.1 <4.1.1`. */
+/** Splits `breaksOnApache` into a property and a range such as `>=4.0 <4.0.2 || >=4.1 <4.1.1`. */
 export function expectationOf(text: string): { property: string; range: string } {
   const at = text.search(/ +[<>=^~\d]/);
   return at < 0

@@ -1,5 +1,6 @@
 /**
- * The machines that a generated fault of content can hit. Without a cluster, any generated fault.
+ * The machines that a generated content fault, such as `bad-record` or `http-error`, can target. In
+ * a scenario without a cluster, this applies to every generated fault.
  */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';

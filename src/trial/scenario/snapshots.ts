@@ -7,7 +7,7 @@ import type { Environment } from './environment.ts';
 import type { Scenario } from './scenario.ts';
 import { hasTimedClients } from './service-fields.ts';
 
-/** Why every service must start for real, whatever the scenario or a plan asks for; or null. */
+/** Why no service can start from a snapshot, whatever the scenario or plan asks for. Else null. */
 export function whyRealStarts(scenario: Scenario, can: Abilities): string | null {
   if (hasTimedClients(scenario)) return 'activities and workload.script need real starts';
   if (!can.takesSnapshots) return 'the trial ran in real time';
@@ -19,7 +19,10 @@ export function whyRealStarts(scenario: Scenario, can: Abilities): string | null
   return null;
 }
 
-/** One seed in ten starts for real, because restored processes share the values of one start-up. */
+/**
+ * By default one seed in ten uses no snapshots, because processes restored from one snapshot share
+ * the random values of its start-up.
+ */
 export function snapshotsOf(
   scenario: Scenario,
   seed: string,

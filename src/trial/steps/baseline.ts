@@ -1,4 +1,7 @@
-/** The step that gives the faults of a seed the effects that the scenario has without faults. */
+/**
+ * The step that finds the services' side effects in a fault-free run (the baseline), and passes
+ * them to the seed's `at-each-effect` faults.
+ */
 
 import type { Baseline } from '../../services/faults/engine/baseline.ts';
 import { SharedControls, withUsualStarts } from '../controls/shared.ts';
@@ -13,7 +16,7 @@ import { usualAddress, withKnownAddress } from './usual-address.ts';
 
 const baselines = new SharedControls<Baseline>(16);
 
-/** Seeds 1 and 3 do without it, so that a plain bug is reported at once. */
+/** Seeds 1 and 3 need no baseline, so that they report a simple bug without delay. */
 const needsBaseline = ({ faults }: Plan): boolean =>
   faults.some((one) => one.kind === 'at-each-effect' && one.once);
 
@@ -26,7 +29,7 @@ export async function baseline({ start, generated: plan }: Course): Promise<Tria
     options: { purpose: 'the baseline', findsPoints: true, shortWait: true, strict: true },
     read: effectsIn,
   });
-  // The seed has no verdict yet, and would be another run without its baseline.
+  // Throw, because there is no verdict to lose yet, and without a baseline the run would differ.
   if (found instanceof Error) throw found;
   const services = Object.keys(scenario.machines);
   const faults = plan.faults.map((one) => {

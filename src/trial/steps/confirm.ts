@@ -1,9 +1,10 @@
 /**
- * The step that confirms a failure with real starts. Restored processes share the random values of
- * their start-up, such as an id, and their clock jumps. That must not fail a trial. So one that
- * does not pass with snapshots runs again without them. If the same failure recurs, the quicker run
- * is reported. Otherwise the second one is, with a gap: the failure may be real, and depend on
- * timing.
+ * The step that confirms a failure without JVM snapshots ("real starts"). Processes restored from a
+ * snapshot share the random values of their start-up, such as an id, and their clock jumps. Those
+ * artefacts must not fail a trial, so a trial that does not pass with snapshots runs again without
+ * them. If the same failure recurs, the quicker snapshot run is reported. Otherwise the second run
+ * is reported. If it lacks the violation, it gets a gap, because the failure may be real and depend
+ * on timing.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -21,7 +22,7 @@ import { control } from './control.ts';
 import type { Course } from './plan.ts';
 import { verdict } from './verdict.ts';
 
-/** Added to the time of a fault, which comes at about the same time or earlier with real starts. */
+/** Slack after a fault's time. With real starts, the fault comes at about that time or earlier. */
 const marginUs = 1_000_000;
 
 export async function confirm(
@@ -34,7 +35,7 @@ export async function confirm(
   if (result.verdict === 'pass' && violations.length === 0) return first;
   const failure = failureOf(result, first.start.scenario.mayBreak);
   if (failure && isConfirmed(failure, confirmed)) return first;
-  // Each later fault may cost a start, so the first attempt ends with the story's last fault.
+  // Each fault may cost a slow restart, so first try a run that stops after the story's last fault.
   const cutUs = ((failure && lastFaultUs(failure)) ?? Infinity) + marginUs;
   if (result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
     const more = { noFaultFromUs: cutUs, endsFaultsEarly: true };
@@ -48,8 +49,9 @@ export async function confirm(
 }
 
 /**
- * Compares a result with snapshots, which fails by `failure`, with the result of real starts.
- * `alike`: it is another failure, but nothing that the snapshots have violated is missing.
+ * Compares `restored`, which ran with snapshots and has `failure`, with `real`, which ran without.
+ * `alike` means that `failure` did not recur, but `real` violates every property that `restored`
+ * does.
  */
 export function compareStarts(
   restored: TrialResult,
@@ -64,7 +66,7 @@ export function compareStarts(
   return isAlike || violations.length === 0 ? 'alike' : 'differs';
 }
 
-/** Whether a confirmed failure has the property, the service and the cause of this one. */
+/** Whether a confirmed failure has the same property, service and cause as `failure`. */
 export function isConfirmed(failure: ViolationReport, confirmed: Course['confirmed']): boolean {
   if (confirmed === 'any') return true;
   // Otherwise any failure of a flow would match, whatever its cause.

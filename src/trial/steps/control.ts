@@ -1,4 +1,4 @@
-/** The step that adds the facts which only a run without faults can give. */
+/** The step that compares the trial with control runs, which have no faults. */
 
 import { withLifetimeControl } from '../controls/lifetime.ts';
 import { withOldRecordsControl } from '../controls/old-records.ts';

@@ -32,8 +32,8 @@ function warnedGaps({ measured, trial }: FinishedTrial): Gap[] {
 }
 
 /**
- * The kinds of `faults.random` that the plan has, and that Apache Kafka's nodes cannot get. A swarm
- * plans none of them there.
+ * Gaps for the planned `faults.random` kinds that cannot be injected into Apache Kafka. A swarm has
+ * no such gaps, because it does not plan those kinds on Apache Kafka.
  */
 const kindsLeftOut = ({ measured, experiment: { scenario } }: FinishedTrial): Gap[] =>
   (scenario.swarm ? [] : (scenario.faults.random?.kinds ?? []))

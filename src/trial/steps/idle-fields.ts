@@ -1,4 +1,4 @@
-/** Refuses a scenario that asks for something which its trial would not do. */
+/** Rejects a scenario that sets a field which would have no effect in its trial. */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { abilitiesOf } from '../../services/commands/abilities.ts';

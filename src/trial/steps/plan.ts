@@ -13,27 +13,27 @@ import type { Signature } from '../search/shrink/signature.ts';
 import { checkFieldsInUse } from './idle-fields.ts';
 
 export interface Needs {
-  /** Whether a regression tries its situation, and a failure is explained with further runs. */
+  /** Whether to run variants of a regression's plan, and extra runs that explain a failure. */
   readonly locates?: boolean | undefined;
   /** Whether the trial is part of a sweep, which prints failures and writes their pages. */
   readonly isOfSweep?: boolean | undefined;
-  /** The failures with snapshots that need no run with real starts. */
+  /** The failures with snapshots that need no confirmation with real starts. `any` means all. */
   readonly confirmed?: readonly Signature[] | 'any' | undefined;
 }
 
 /** What has been decided before the first run. */
 export interface Course {
   readonly start: TrialStart;
-  /** The plan of the seed; null if the request or the scenario has brought its own. */
+  /** The plan generated from the seed. Null if the request or the scenario supplies a plan. */
   readonly generated: Plan | null;
-  /** Whether no run with real starts may take the place of the plan's own run. */
+  /** Whether the first run is final, so `confirm` must not repeat it with real starts. */
   readonly isOnlyRun: boolean;
   readonly confirmed: readonly Signature[] | 'any';
-  /** Whether the plan is a saved failure, whose situation is tried again if the plan passes. */
+  /** Whether the plan is a saved failure, so that variants of it are run if it passes. */
   readonly triesSituation: boolean;
   /** Whether the first run records source lines and checks the brokers, so no replay is needed. */
   readonly recordsAll: boolean;
-  /** The request's trace, if it must wait until it is known which run is reported. */
+  /** The requested trace sink, if the trace is written only once the reported run is known. */
   readonly lateTrace: TraceSink | null;
 }
 
@@ -76,13 +76,16 @@ export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: 
   };
 }
 
-/** Crashes after each effect find the plain bugs, so this plan is the likeliest to need a story. */
+/**
+ * Whether the plan crashes after each effect. That finds the simple bugs, so this plan is the
+ * likeliest to fail and need a story.
+ */
 const findsPlainBugs = (plan: Plan | null): boolean =>
   plan?.faults.some(
     (one) => one.kind === 'at-each-effect' && !one.once && String(one.actions) === 'crash-after',
   ) === true;
 
-/** A plan with more faults was not shrunk to one situation. */
+/** A saved plan with more faults than this is not treated as shrunk to a single situation. */
 const mostFaults = 3;
 
 function isSituation({ scenario, seed, options }: TrialStart): boolean {

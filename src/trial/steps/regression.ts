@@ -1,6 +1,6 @@
 /**
- * The step that tries a regression's situation. A harmless edit can move a bug's window by
- * milliseconds, so a saved plan that passes proves nothing alone. A few plans near it run too.
+ * The step that runs variants of a regression's saved plan. A harmless edit can move a bug's window
+ * by milliseconds, so a pass of the saved plan alone proves nothing.
  */
 
 import { decide } from '../../harness/run/execute.ts';
@@ -15,7 +15,7 @@ import { control } from './control.ts';
 import type { Course } from './plan.ts';
 import { usualAddress } from './usual-address.ts';
 
-/** Returns the run that stands for the regression. For any other trial, that is `exact`. */
+/** Returns the run to report for a regression. For any other trial, returns `exact`. */
 export async function regression(exact: FinishedTrial, course: Course): Promise<FinishedTrial> {
   const done = course.triesSituation ? await triedSituation(exact, course) : exact;
   const { failedOn } = course.start.options;
@@ -24,7 +24,7 @@ export async function regression(exact: FinishedTrial, course: Course): Promise<
   return { ...done, facts: { ...done.facts, unfinished } };
 }
 
-/** A variant takes the steps that come before this one. */
+/** Runs a variant plan through the steps that precede `regression`. */
 async function runVariant(
   { start }: FinishedTrial,
   plan: Plan,
@@ -58,7 +58,8 @@ async function triedSituation(exact: FinishedTrial, course: Course): Promise<Fin
   const whole = configured(exact.start.scenario, plan);
   const nearby = nearbyPlans(plan, whole);
   const survey = surveyOf(exact.experiment, observer.processes);
-  // A crash at another effect can show the bug, but it is not the saved situation.
+  // A crash at another effect can show the bug. Its pass counts only if the saved plan is itself a
+  // single fault at an effect.
   const isOnePoint = plan.faults.length === 1 && hasPointFaults(plan);
   for (const other of [...plansAtEffects(plan, whole, survey), ...nearby]) {
     const done = await runVariant(exact, other, course).catch(asError);

@@ -1,25 +1,25 @@
-/** Gives the violations of services their stories. A story that throws becomes a warning. */
+/** Adds a story (causal explanation) to each service's violation. An error becomes a warning. */
 
 import { microsToMs } from '../../base/time.ts';
 import type { Findings } from '../../services/findings/findings.ts';
 import { type Warning, Warnings } from '../../services/findings/warnings.ts';
 import type { TrialResult, ViolationReport } from '../run/result.ts';
 
-/** All that an explanation can say about one violation. */
+/** The fields of a violation that an explanation can replace. */
 export type Account = Pick<ViolationReport, 'about' | 'at' | 'evidence'>;
 
 export interface Explanation {
-  /** By the index of the violation. */
+  /** The new fields of each violation, at the violation's index. */
   readonly accounts?: readonly (Account | undefined)[];
   readonly warnings?: readonly Warning[];
-  /** What only the further checks of a replay have found. */
+  /** The findings that only the replay's additional checks made. */
   readonly suspicions?: readonly ViolationReport[];
 }
 
-/** Whether it is the violation of a service. */
+/** Whether the violation is about a service. Only those violations have stories. */
 export const hasStory = ({ evidence }: ViolationReport): boolean => evidence[0]?.is === 'service';
 
-/** The only way from an explanation into a result. It cannot add or remove a violation. */
+/** The only way to merge an explanation into a result. It cannot add or remove a violation. */
 export function explained(
   result: TrialResult,
   { accounts = [], warnings = [], suspicions = [] }: Explanation,

@@ -1,4 +1,7 @@
-/** The step that writes a trace which had to wait. A trace must show only the reported run. */
+/**
+ * The step that writes the trace once the reported run is known, because an earlier step may
+ * replace that run.
+ */
 
 import { KeptTrace } from '../once/kept-trace.ts';
 import { runOnce } from '../once/once.ts';
@@ -19,6 +22,6 @@ export async function trace(
   }
   const options = { plan: done.experiment.plan, trace: lateTrace, coverage: null };
   const again = await control(await runOnce(changed(start, { options })));
-  // Only the first result has the warning that snapshots and real starts differed.
+  // Keep the warnings of `done`, which alone can say that snapshots and real starts differed.
   return { ...again, measured: { ...again.measured, warnings: done.measured.warnings ?? [] } };
 }

@@ -1,7 +1,7 @@
 /**
- * The step for a service on the host's network that never reaches a broker, and may have
- * `localhost:9092` in its source. Trials that serve this port must take turns, so Ordeal serves it
- * only after a run without it has failed.
+ * The step that retries with brokers on `localhost:9092` if a service on the host's network never
+ * reached a broker, since that address may be hard-coded. Only one trial at a time can listen on
+ * the port, so Ordeal listens there only after a run without the port has failed.
  */
 
 import { projectCache } from '../../base/project-cache.ts';
@@ -22,7 +22,7 @@ const standIn = {
   message: `The simulated brokers were served there after an attempt without it. To save that attempt, add addresses: { cluster: ['${usual}'] }.`,
 };
 
-/** By the services' settings, whether an earlier trial needed that address. */
+/** Whether an earlier trial needed `localhost:9092`, keyed by the services' settings. */
 const needed = projectCache<boolean>();
 
 const keyOf = ({ machines }: Scenario): string =>
@@ -40,7 +40,7 @@ function served(start: TrialStart): TrialStart {
   return { ...start, scenario, hasUsualAddress: true };
 }
 
-/** Serves the address from the first run on, if an earlier trial of this worker has needed it. */
+/** Serves `localhost:9092` from the first run, if an earlier trial of this worker needed it. */
 export const withKnownAddress = (start: TrialStart): TrialStart =>
   lacksIt(start.scenario) && needed.get(keyOf(start.scenario)) ? served(start) : start;
 
@@ -76,7 +76,7 @@ const clientsOf = ({ processes, messaging }: ServiceContext): string[] =>
 const usesTopics = ({ expect }: Scenario): boolean =>
   expect.some((one) => endsOfExpected(one).some(({ kind }) => kind === 'topic'));
 
-/** In a trial whose services did not work: a process of a real service that reached no broker. */
+/** Finds a real service's process that reached no broker, if the trial's services did not work. */
 function cutOff(first: FinishedTrial): ServiceProcess | undefined {
   const { experiment } = first;
   if (experiment.services === null) return undefined;

@@ -9,7 +9,7 @@ import { gapsOf } from './gaps.ts';
 import { explained, storiesOf } from './stories.ts';
 
 /**
- * It runs nothing. The stories come from the history of the run, and no control has tested them.
+ * Starts no further run. The stories come from the run's history, and no control has tested them.
  */
 export function verdict(done: FinishedTrial): TrialOutcome {
   const { trial, experiment, measured } = done;
@@ -30,7 +30,7 @@ export function verdict(done: FinishedTrial): TrialOutcome {
   };
 }
 
-/** By machine, what its server responded in lock-step. Undefined if no replay could use that. */
+/** The recorded responses of each real server, by machine. Undefined if no replay can use them. */
 export function responsesOf({ experiment }: FinishedTrial): TrialOutcome['responses'] {
   const { services, commands } = experiment;
   const all = [...(services?.context.dependencies ?? [])].flatMap(([name, { responses }]) =>

@@ -57,7 +57,7 @@ describe('the page of the catalogue', () => {
     expect(page).toContain('with Ordeal 1.2.3.');
   });
 
-  it('tells shares, medians, and how much longer plain generating takes', () => {
+  it('reports detection rates, medians, and how many more trials random seeds need', () => {
     expect(page).toContain('Random: 2 of 4 found (50 %), median at trial 8, after 16 s.');
     expect(page).toContain('Guided: 3 of 4 found (75 %), median at trial 3, after 5 s.');
     expect(page).toContain(

@@ -82,7 +82,7 @@ describe('where one rule makes up for another', () => {
   });
 });
 
-describe('an bug that no trial can see', () => {
+describe('a bug that no trial can see', () => {
   for (const { id, unseen } of historicalBugs) {
     if (unseen === undefined) continue;
     it(`${id} is shown by a test that runs its wrong rules`, () => {
@@ -95,7 +95,7 @@ describe('an bug that no trial can see', () => {
   }
 });
 
-describe('a test that takes an bug’s rules', () => {
+describe('a test that takes a bug’s rules', () => {
   it.fails('fails where it never asks them', () => {
     wrongRulesOf('KIP-853', 'raft');
   });

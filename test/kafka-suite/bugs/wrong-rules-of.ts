@@ -1,7 +1,7 @@
 /**
- * An bug's wrong rules, for the test of a room that shows what no trial can see. The test that
- * takes them fails at its end where one of them was never asked, or never decided otherwise than
- * the right rule would have: then it has shown nothing of the bug.
+ * Provides a bug's wrong rules to a module's test, for a bug that no trial can detect. The test
+ * fails at its end if one of the rules was never called, or never decided differently from the
+ * correct rule. In that case the test has not shown the bug.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect, onTestFinished } from 'vitest';

@@ -473,7 +473,7 @@ describe('what is shared out', () => {
     expect(scene.broken()).toEqual([]);
   });
 
-  it('cooperative-sticky is checked when it holds nothing back', () => {
+  it('cooperative-sticky must be balanced unless it withholds revoked partitions', () => {
     const had = { owned: parts(0, 1, 2, 3), ownedSince: 1 };
     expect(shared('cooperative-sticky', ['a', parts(0, 1), had], ['b', []])).toEqual([]);
     expect(shared('cooperative-sticky', ['a', parts(0, 1, 2)], ['b', []])).toEqual(['balanced']);

@@ -256,7 +256,7 @@ describe('what is heard of a process that another has replaced', () => {
     expect(checked([...lives, fetch(9, 500), fetch(5, 500, 77), fetch(5, 0)])).toEqual([]);
   });
 
-  it('stale-broker-epoch-accepted: it comes into an ISR for what it had', () => {
+  it('stale-broker-epoch-accepted: a broker joins an ISR with a stale or missing epoch', () => {
     const state = { leader: 1, leaderEpoch: 1 };
     const altered = (brokerEpoch: number): string[] =>
       checked([

@@ -142,7 +142,7 @@ describe('faults', () => {
     );
   });
 
-  it('a fault that needs a copy hits while others are down, not where only its machine has all', async () => {
+  it('a fault with `needs: copy` is injected only if another safe replica remains', async () => {
     const crash = (target: string): FaultInput => {
       return { kind: 'crash', atMs: 1_000, target, durationMs: 25_000 };
     };

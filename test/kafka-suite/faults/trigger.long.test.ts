@@ -86,7 +86,7 @@ const triggered = (...script: FaultInput[]) =>
   });
 
 describe('a fault with a trigger', () => {
-  it('hits so long after the sight', async () => {
+  it('is injected `afterMs` after the event, and skipped if the event never occurs', async () => {
     const { result } = await runTrial(
       triggered(
         { kind: 'restart', atMs: 1_000, target: 'leader of orders-0', durationMs: 1_000 },

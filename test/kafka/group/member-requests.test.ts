@@ -30,7 +30,7 @@ it('a sync says what protocol it takes the group’s to be (KIP-559)', async () 
   expect(await sync(5, 'consumer', 'range')).toBe('NONE');
 });
 
-it('a member lives on while its coordinator loads, and is checked when that has', async () => {
+it('a heartbeat succeeds while the coordinator loads, and is validated afterwards', async () => {
   const wait = { name: 'offsets-loaded', perMille: 1000, minUs: 5_000_000, maxUs: 5_000_000 };
   const cluster = await GroupCluster.started({ points: [wait] });
   const node = await cluster.coordinatorOf('g');

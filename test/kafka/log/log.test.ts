@@ -137,7 +137,7 @@ describe('a segment that is old enough', () => {
     },
   );
 
-  it('is closed at its full age where nobody generates', () => {
+  it('is rolled without jitter if the log has no random generator', () => {
     const log = openLog(new MemoryDisk(), { settings: { segmentMs: 1000, segmentJitterMs: 300 } });
     for (const ms of [0, 1001, 2001, 2002]) log.append(at(ms), 0);
     expect(log.segments.map(({ baseOffset }) => baseOffset)).toEqual([0, 1, 3]);

@@ -83,7 +83,7 @@ describe('a hunt', () => {
     expect(varied.some((own) => own.some(({ target }) => target === 'b2'))).toBe(true);
   });
 
-  it('hits trigger node only where a fault waits for somebody', () => {
+  it('uses the target `trigger node` only for a fault that has a trigger', () => {
     const seeded = generatePlan(swarm, '1', new SimRandom('1', 'plan/'));
     const crash = { kind: 'crash', atMs: 100, durationMs: 10 };
     const waits = { ...crash, target: 'trigger node', when: { event: 'registered' } };

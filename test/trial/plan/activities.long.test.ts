@@ -64,7 +64,7 @@ describe('activities generated from a seed', () => {
     }
   });
 
-  it('change no other generate', () => {
+  it('do not change the generated cluster, topics or workload', () => {
     const { activities, ...others } = swarm;
     expect(activities.random).toBeDefined();
     const calm = { ...others, activities: { script: [] } };

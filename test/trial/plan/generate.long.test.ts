@@ -133,7 +133,7 @@ describe('a plan generated from a seed', () => {
     expect(ofPartitions.filter(({ seen }) => ofNodes.test(seen))).toEqual([]);
   });
 
-  it('gives an echo the need of each machine that it may affect', () => {
+  it('requires a recovered cluster for a fault that stops `previous target`', () => {
     const echoes = manySeeds((seed) => generate(swarm, seed).faults)
       .flat()
       .filter(

@@ -53,7 +53,7 @@ describe('transactions that a swarm generates', () => {
     for (const one of withResults) expect(one.maxPollIntervalMs).toBeGreaterThanOrEqual(15_000);
   });
 
-  it('have faults affect their coordinators, and their leads handed over', () => {
+  it('get faults on their coordinators, and leader moves of the transaction log', () => {
     const targets = transacting.flatMap(({ faults }) => faults.map(({ target }) => target));
     expect(targets.some((target) => /^transaction coordinator of [pm]\d+$/.test(target))).toBe(
       true,

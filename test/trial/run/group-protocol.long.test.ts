@@ -98,7 +98,7 @@ it('stored-as-agreed: a generation is stored with another session timeout', asyn
   expect(await outcome()).toEqual(['stored-as-agreed']);
 });
 
-it('heartbeat-reconciles: a free partition is skipped', async () => {
+it('heartbeat-reconciles: the coordinator withholds a partition that no member holds', async () => {
   vi.spyOn(kafkaConsumerRules, 'isFree').mockReturnValue(false);
   expect(await outcome(consumer)).toContain('heartbeat-reconciles');
 });

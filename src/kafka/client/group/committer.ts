@@ -116,7 +116,7 @@ export class Committer {
     return this.#queue.length === 0;
   }
 
-  /** The member is no more trigger client: nothing of the queue is sent any more. */
+  /** Drops all queued commits, because the member that requested them was lost or closed. */
   abandon(why: string): void {
     const queue = this.#queue;
     if (queue.length > 0) mark('commit-abandoned');

@@ -1,4 +1,4 @@
-/** What one can do to a machine by a click; the names of faults are those of plans. */
+/** A fault that the user can inject with a click. `kind` is the fault's name in a plan. */
 export interface InjectableKind {
   readonly title: string;
   readonly kind: string;

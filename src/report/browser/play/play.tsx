@@ -1,4 +1,4 @@
-/** Somebody plays with a cluster: time goes on as they want, and they inject by a click. */
+/** The interactive cluster page. The user controls time, and injects faults with a click. */
 import { render } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { mostNodesInFull } from '../../format.ts';

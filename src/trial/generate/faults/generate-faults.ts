@@ -40,7 +40,7 @@ export function generateFaults(
   const generate = (stream: string): Generation =>
     new Generation(others, guarantees, random.stream(stream));
   const faults = [...generate('faults').all(), ...errors];
-  // Any other scenario sets the durations and targets of its faults itself.
+  // A scenario that is not a swarm sets the durations and targets of its faults itself.
   if (!scenario.swarm) return faults;
   const { chaosMs } = scenario.phases;
   const isOutage = (fault: Fault): boolean =>

@@ -1,4 +1,4 @@
-/** Changes of settings that are only to be looked at: good ones are taken, and no others. */
+/** Checks that `validateOnly` config changes are accepted if valid, and rejected otherwise. */
 import { configResource } from '../../../../kafka/metadata/config-def.ts';
 import { alterConfigsApi } from '../../../../kafka/protocol/apis/33-alter-configs.ts';
 import { incrementalAlterConfigsApi } from '../../../../kafka/protocol/apis/44-incremental-alter-configs.ts';
@@ -7,7 +7,7 @@ import { differences, ordinaryTopic, type Question } from './question.ts';
 
 const { none, invalidConfig, invalidRequest, unknownTopicOrPartition } = errorCode;
 
-/** By their numbers in IncrementalAlterConfigs (KIP-339); there is no last one. */
+/** The index is the operation's code in IncrementalAlterConfigs (KIP-339). `shuffle` is invalid. */
 const operations = ['set', 'delete', 'append', 'subtract', 'shuffle'] as const;
 
 type Change = readonly [operation: (typeof operations)[number], name: string, value: string | null];
@@ -33,7 +33,7 @@ const casesOf = (topic: string): Case[] => [
   [invalidRequest, 'broker', 'somebody', ofBroker],
 ];
 
-/** The controller checks them: each is handed on by one broker, in turn. */
+/** Sends the cases to the brokers in turn, which forward them to the controller for validation. */
 export const whichSettingsAreTaken: Question = async ({ ask, brokers }, { view }) => {
   const topic = ordinaryTopic(view);
   if (topic === null) return [];
@@ -48,7 +48,7 @@ export const whichSettingsAreTaken: Question = async ({ ask, brokers }, { view }
     const body = { resources, validateOnly: true };
     const what = `${changes.map((one) => one.join(' ').trim()).join(', ')} for ${of} '${resourceName}'`;
     const answers = new Map([[what, await ask(broker, incrementalAlterConfigsApi, body)]]);
-    // The older request knows only to set.
+    // The older AlterConfigs API can only set values.
     if (changes.every(([operation]) => operation === 'set'))
       answers.set(`${what}, in place of all`, await ask(broker, alterConfigsApi, body));
     const told = [...answers].map(
