@@ -1,4 +1,4 @@
-/** The causes that a story of a flow can name, and their words. */
+/** The causes that the story of a flow violation can name, and the message for each. */
 
 import type { Ending } from '../context/messaging.ts';
 
@@ -17,7 +17,7 @@ const released: Readonly<Record<Release | Ending, string>> = {
 
 const unexplained = 'is involved, but Ordeal failed to explain how';
 
-/** `%` stands for the release. */
+/** The messages of proven loss causes. `%` is replaced with a phrase from `released`. */
 const lostBecause = {
   'commit-before-output': 'commits an offset before it sends the output',
   'commit-before-ack': 'commits an offset without waiting for the output to be acknowledged',
@@ -86,7 +86,7 @@ export const isProvenLoss = (cause: string): boolean => Object.hasOwn(lostBecaus
 export const followsFailure = (cause: unknown): boolean =>
   cause === 'send-failed' || cause === 'call-failed';
 
-/** A custom end can give a cause of its own. */
+/** The message for a loss. `cause` is any string, because a custom end can define its own. */
 export function lossInWords(cause: string, release: Release | Ending = 'commit'): string {
   const words = new Map<string, string>(Object.entries({ ...lostBecause, ...lastSeen }));
   const text = words.get(cause)?.replace('%', released[release]);

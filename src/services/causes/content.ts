@@ -1,4 +1,4 @@
-/** The story of an output with the wrong value. Any line on its way may have changed it. */
+/** The story of an output with the wrong value. Any hop on its path may have changed the value. */
 
 import type { Item } from '../context/end.ts';
 import { StoryBuilder } from '../journey/builder.ts';

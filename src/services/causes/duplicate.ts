@@ -1,4 +1,4 @@
-/** The story of an input with two outputs. It follows both back to where their ways part. */
+/** The story of an input with two outputs. It traces both back to where their paths diverge. */
 
 import { mentions } from '../effects/table/words.ts';
 import { positionOf } from '../journey/arrivals.ts';
@@ -10,7 +10,7 @@ import { isRetry, outcomeOf } from '../journey/outcome.ts';
 import type { RepeatCause } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
 
-/** Two copies whose writers had received the same copy, or different inputs. */
+/** The first hops in which two paths differ. They stem from one copy, or from two inputs. */
 type Fork = readonly [Hop & { parent: Attempt }, Hop & { parent: Attempt }];
 
 /** The first rule that applies gives the cause. */
@@ -60,7 +60,10 @@ function forkOf(journey: Journey, first: Hop, second: Hop): Fork | undefined {
   return by === 'read' && twin?.parent && hop.parent ? forkOf(journey, hop, twin) : fork;
 }
 
-/** A match does not show that two copies are from one attempt, if the service had another. */
+/**
+ * Assigns the two copies to different attempts if the service made several, and a copy is linked to
+ * its attempt only by id. An id match does not prove that one attempt wrote both.
+ */
 function apart(fork: Fork | undefined): Fork | undefined {
   if (fork === undefined) return undefined;
   const [a, b] = fork;

@@ -11,7 +11,7 @@ export interface FlowStory<Cause extends string> {
   readonly cause: Cause;
 }
 
-/** The case with what instrumented code has recorded, if any has. */
+/** The case with `usesCode` set, if any instrumented process has recorded a handling. */
 export const withCode = oncePer(
   (given: FlowCase): FlowCase =>
     given.context.processes.all.some((one) => handlingsOf(one).length > 0)

@@ -136,12 +136,12 @@ export function lostIn(
     builder.attempt(one.attempt, one.outcome, one.attempt === marked ? fact : undefined);
     tellInterruption(context, story, one.attempt.origin, attempt.origin.atUs);
   }
-  // The caller of a request goes on with its response, and may have to retry.
+  // Show the caller's steps too: it continues after the response, and may have to retry.
   const caller = attempt.by === 'request' ? stop.parent : null;
   const rest = caller && outcomeOf(given, caller);
   if (rest) builder.attempt(caller, rest, rest.last && { ...rest.last, order: Infinity });
   builder.attempt(attempt, outcome, attempt === marked ? fact : undefined);
-  // In one instant, a response follows the work unless that is the bug.
+  // At equal timestamps, show the acknowledgement after the work, unless it is the blamed step.
   if (release !== undefined && proof?.mark !== release.step) story.moveToEnd(release.step);
   const topics = effectsIn(given).all.flatMap(({ message, place }) =>
     message && isOnward(place) ? message.record.topic : [],
@@ -172,7 +172,7 @@ export function lostIn(
       releasedBy: holder.incarnation,
       ...(isAfterRollback && { isAfterRollback }),
     });
-  // Only a control can tell whether the unsynced file or an early release lost the record.
+  // Only a control run can tell whether the unsynced file or an early acknowledgement lost it.
   if (proof !== undefined && !isUnsynced && !isInFile) {
     const { cause, endedBy, isUntested } = proof;
     story.blame(step);
@@ -194,7 +194,7 @@ export function lostIn(
   return { cause: 'dropped', ...released, ...state };
 }
 
-/** The last line of the handling, or the step that is on that line. */
+/** The step to mark if no cause is proven: the handler's last line, or the step on that line. */
 function endOf({ outcome: { facts, last }, release }: Loss): Mark | undefined {
   const isThere = ({ site }: Pick<Fact, 'site'> | StoryStep): boolean =>
     site?.line === last?.site?.line && site?.file === last?.site?.file;
@@ -205,7 +205,7 @@ function endOf({ outcome: { facts, last }, release }: Loss): Mark | undefined {
   return branch ?? { ...last, order: Infinity };
 }
 
-/** The end of the process, if it can have cut the work short. */
+/** Adds the end of the process to the story, if that end may have interrupted the work. */
 function tellEnd({ story }: StoryBuilder, loss: Loss, proof?: Proof): void {
   const { attempt, outcome, holder, release } = loss;
   const { context } = loss.given;
@@ -219,7 +219,7 @@ function tellEnd({ story }: StoryBuilder, loss: Loss, proof?: Proof): void {
   const wasOpen = outcome.open.length > 0 || proof?.cause === 'ended-before-output';
   if (proof?.cause === 'delivery-limit')
     tellInterruption(context, story, attempt.origin, release!.step.atUs);
-  // Without a recorded handling, only a later output shows that the process went on.
+  // Without a recorded handling, only a later output shows that the process kept working.
   if (wasOpen || (isUnknown && !isFinal && !hasGoneOn(loss))) {
     story.end(holder);
     const position = positionOf(attempt.hop.effect);

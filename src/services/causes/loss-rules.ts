@@ -1,7 +1,7 @@
 /**
- * What ended a record in the memory of a service. A rule names its cause only if the record's own
- * facts prove it, and no record that arrived had the same.
- * The first that applies wins, and gives the step to mark.
+ * The rules that explain how a service lost a record from its memory. A rule names its cause only
+ * if the record's own steps prove it, and no record that arrived had those steps. The first rule
+ * that applies gives the cause and the step to mark.
  */
 
 import { isSameCall } from '../../node-runtime/probe/call-chain.ts';
@@ -29,15 +29,15 @@ export interface Loss extends Handled {
   readonly builder: StoryBuilder;
   readonly holder: ServiceProcess;
   readonly earlier: readonly Handled[];
-  /** `isOwn`: this record's handling did it. Undefined if the service never gave the record up. */
+  /** The record's acknowledgement, if any. `isOwn`: the record's own handling sent it. */
   readonly release:
     | { readonly kind: Release; readonly step: StoryStep; readonly isOwn: boolean }
     | undefined;
-  /** Its last write on the way to the destination that was not kept. */
+  /** The attempt's last write towards the destination that failed or was lost. */
   readonly failed: Hop | undefined;
-  /** A request without any id that succeeded after the record's last request had failed. */
+  /** A successful request without a record id, sent after the record's last request failed. */
   readonly possibleRetry: Effect | undefined;
-  /** The code of the process handles that topic, and was never given this record. */
+  /** The process has a handler for the record's topic, but the handler never got this record. */
   readonly isUnhandled: boolean;
 }
 
@@ -65,7 +65,7 @@ export const tooEarly: Readonly<Record<Release, ProvenLoss>> = {
 const ownRelease = ({ release }: Loss): StoryStep | undefined =>
   release?.isOwn && release.step.site ? release.step : undefined;
 
-/** A promise that was dropped before `fact`, and that was unfinished or failed. */
+/** The last promise that was never awaited and is unfulfilled, or that preceded the error. */
 const detached = ({ facts, error }: Outcome): Fact | undefined =>
   facts.findLast(
     (one) =>
@@ -74,7 +74,7 @@ const detached = ({ facts, error }: Outcome): Fact | undefined =>
         (error !== undefined && one.order < error.order && one.batch === error.batch)),
   );
 
-/** The `await` of this call, or the promise that was returned for it, if it had no error. */
+/** The last successful `await` or returned promise of a call whose site matches `isIt`. */
 const succeeded = ({ facts }: Outcome, isIt: (call: string) => boolean): Fact | undefined =>
   facts.findLast(
     (one) =>
@@ -83,7 +83,7 @@ const succeeded = ({ facts }: Outcome, isIt: (call: string) => boolean): Fact | 
       (one.did === 'await' ? one.isOk : !one.isDropped && stateOf(one) === 'fulfilled'),
   );
 
-/** A failed call that was not a lookup of something absent, nor refused as a duplicate. */
+/** Whether a failed call is a real rejection: neither "not found" nor a duplicate key. */
 const isRefusal = ({ effect: { call } }: Hop): boolean =>
   call !== undefined && !/^(404|409|23505|23000)\b/.test(call.reply ?? '');
 
@@ -131,7 +131,7 @@ const rules = {
   neverHandled: ({ isUnhandled, release }) =>
     isUnhandled && release !== undefined && { cause: 'committed-unhandled', endedBy: 'commit' },
 
-  /** The last attempt stopped after it had read what an earlier, unfinished one had stored. */
+  /** The last attempt stopped after it read data that an earlier, unfinished attempt had stored. */
   skippedOnRedelivery({ earlier, attempt: last, outcome, release, given, builder }) {
     if (!release || !outcome.last || outcome.open.length > 0) return false;
     const skip = { cause: 'skipped-on-redelivery', endedBy: 'skip' } as const;
@@ -143,7 +143,7 @@ const rules = {
       const work = 'did' in read ? read.written?.work : seen && workOf(given, seen.origin);
       const { attempt } = unfinished.find((one) => one.attempt.works.has(work!)) ?? {};
       if (attempt === undefined) continue;
-      // The attempt skipped nothing if it went on as for other records, or had its own error.
+      // It is no skip if the attempt continued as for other records, or had an error of its own.
       const { atUs } = 'did' in read ? read : read.origin;
       const later = effects.filter((one) => one !== read && one.origin.atUs >= atUs);
       if (later.some((one) => one.isFailed || isHarmless(given, one))) return false;
@@ -151,7 +151,7 @@ const rules = {
       const write = attempt.effects.find(({ effect }) => effect === seen);
       return { ...skip, mark: write ?? builder.writerOf(last, read), attempt };
     }
-    // Reads of files are not recorded. A single write is all that a dead process has left.
+    // File reads are not recorded. So blame the dead process's write, if it made only one.
     const { attempt } = unfinished.find((one) => one.outcome.open.length > 0) ?? {};
     const [mark, another] = attempt?.effects.filter(({ effect }) => effect.isWrite) ?? [];
     return (
@@ -159,7 +159,7 @@ const rules = {
     );
   },
 
-  /** A line removed the record from a buffer, and nothing had used it there. */
+  /** A line removed the record from a buffer before any code had used the buffered record. */
   discarded: ({ outcome: { discard } }) =>
     discard && { cause: 'discarded', endedBy: 'discard', mark: discard },
 

@@ -26,7 +26,7 @@ const removals: Readonly<Record<string, LastState>> = {
 
 const dropped: LastState = { state: 'stored', endedBy: 'truncation' };
 
-/** What ended the wait of a message that was never delivered. */
+/** For each reason why a message was never delivered: its last state, and what ended that state. */
 const misses: Readonly<Record<Missed, LastState>> = {
   unread: {},
   retention: dropped,
@@ -41,7 +41,7 @@ const misses: Readonly<Record<Missed, LastState>> = {
   'delivery-limit': { state: 'stored', endedBy: 'archive' },
 };
 
-/** A custom end can give a cause of its own. */
+/** `cause` can be any string, because a custom end can define its own. */
 export type LossStory = FlowStory<LossCause | (string & {})> & {
   readonly release?: Release | Ending;
 } & LastState;
@@ -58,7 +58,7 @@ export function lossStory(given: FlowCase, input: Item, id: string, into?: Story
     return { story, service: serviceOf(context, item.origin), cause, ...removals[cause] };
   }
   const { stop, isOnRoute, ...last } = lastHopOf(journey, input);
-  // Another service in its group may have given the record up.
+  // Another service in the same consumer group may have committed the offset.
   const position = last.attempts[0] && positionOf(stop.effect);
   const commit = position && context.messaging.commitOf(position, last.service);
   const service = commit ? serviceOf(context, commit.origin) : last.service;
@@ -101,7 +101,7 @@ function notReceived(
     const fault = context
       .disturbances(insert.origin.atUs, context.now())
       .find(({ kind, machines }) => machines.includes(insert.server) && destroysStore.test(kind));
-    // A service that polled before the loss may have skipped the record. Only a control can tell.
+    // A poll before the store's loss may have skipped the record. Only a control run can tell.
     const hasPolled = poll !== undefined && poll.origin.atUs < (fault?.fromUs ?? Infinity);
     if (hasPolled) poll.tell(story, id);
     if (fault !== undefined) story.fault(fault, insert.server);
@@ -121,8 +121,8 @@ function notReceived(
 }
 
 /**
- * Of the losses that need the fewest faults, the first with the most common proven cause. A loss
- * without a fault occurs in every seed, so it yields to one that a fault is proven to have caused.
+ * Picks the loss to report: fewest faults first, then the most common proven cause. A loss without
+ * a fault occurs in every seed, so a loss whose proven cause occurs only with a fault replaces it.
  */
 export function bestLossStory(
   given: FlowCase,

@@ -13,7 +13,7 @@ import type { ReorderCause } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
 import { rejectionOf } from './process-rules.ts';
 
-/** Whether two copies in one place are known to be in this order. */
+/** Whether `one` is known to precede `other` in their common topic, store or service. */
 function isBefore(one: Effect, other: Effect): boolean {
   const [a, b] = [positionOf(one), positionOf(other)];
   if (a && b) return a.sequence === b.sequence && a.offset < b.offset;
@@ -35,7 +35,7 @@ export function orderStory(
   const [a, b] = [slow.journey.pathTo(late), fast.journey.pathTo(early)];
   for (const hop of a) slow.hop(hop);
   for (const hop of b) fast.hop(hop);
-  // The two records were in order, on one path, up to this hop.
+  // Find the first hop at which the two records swap order or take different paths.
   const at = a.findIndex(
     ({ effect }, index) =>
       index > 0 &&

@@ -1,7 +1,7 @@
 /**
- * What ended a record in the memory of a real process, whose code is not instrumented. It rests on
- * the table of effects alone. Whether the end of the process did is decided by a control, in
- * explain/fault-control.ts.
+ * The rules that explain how a real process lost a record from its memory. Its code is not
+ * instrumented, so they use only the table of effects. A control run decides whether the end of the
+ * process caused the loss: see explain/fault-control.ts.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -39,9 +39,9 @@ export const rejectionOf = ({ given, id }: Journey, attempt: Attempt): EffectRow
   );
 
 /**
- * The record's last request failed, and the same operation then succeeded without any record's id.
- * That may have been a retry that lost its body, so the service may not have ignored the failure.
- * If such requests outnumber the failures, they are routine, as heartbeats are.
+ * Finds a request without a record id that succeeded after the record's last request failed with
+ * the same operation. It may be a retry that lost its body, so the service may not have ignored the
+ * failure. If requests without an id outnumber the failures, they are routine, like heartbeats.
  */
 export function possibleRetryOf(
   given: FlowCase,
@@ -68,7 +68,7 @@ export function possibleRetryOf(
   );
 }
 
-/** A fault rejected a send of the record, no other arrived, and the record was given up. */
+/** A fault rejected a send, no retry succeeded, and the service acknowledged the record. */
 function rejectedSends({ given, builder, attempt, release }: Loss): Proof | undefined {
   const first = rejectionOf(builder.journey, attempt);
   const isRetry = ({ effect: { message, isFailed, origin } }: Hop): boolean =>
@@ -83,7 +83,7 @@ function rejectedSends({ given, builder, attempt, release }: Loss): Proof | unde
   return { cause, endedBy: 'send-failed', mark: release!.step };
 }
 
-/** An earlier attempt left a write. The last attempt only got an unusual reply from that store. */
+/** An earlier attempt wrote to a store. The last attempt's only call got an unusual reply there. */
 function skippedOnRedelivery({ given, attempt: last, earlier }: Loss): Proof | undefined {
   const asked = last.effects[0]?.effect.call;
   if (asked === undefined || asked.reply === null || last.effects.length > 1) return undefined;
@@ -91,7 +91,7 @@ function skippedOnRedelivery({ given, attempt: last, earlier }: Loss): Proof | u
     ({ call, isFailed }) =>
       !isFailed && call?.server === asked.server && call.operation === asked.operation,
   )?.call;
-  // A reply that holds the record's own data differs for every record.
+  // Mask ids and numbers, or a reply with the record's own data would differ for every record.
   const formOf = (reply: string | null): string | undefined =>
     reply?.split('\n')[0]?.replace(/\b(?![01]\b)\w*\d\w*/g, '#');
   if (usual === undefined || formOf(usual.reply) === formOf(asked.reply)) return undefined;
@@ -105,7 +105,7 @@ function skippedOnRedelivery({ given, attempt: last, earlier }: Loss): Proof | u
   return undefined;
 }
 
-/** The process ended before it passed on anything later, and no fault had reached it earlier. */
+/** The process ended before it passed on a later record, and no earlier fault had reached it. */
 function endedBeforeOutput(loss: Loss): Proof | undefined {
   const { given, holder, attempt, earlier, failed } = loss;
   const [{ context }, { step }, { end, sigtermUs, machine }] = [given, loss.release!, holder];
@@ -117,7 +117,7 @@ function endedBeforeOutput(loss: Loss): Proof | undefined {
   return { cause: 'ended-before-output', endedBy, isUntested: true, mark: step };
 }
 
-/** Whether a real process gave the record up. A read counts only if it removed the record. */
+/** Whether a real process acknowledged the record. A read counts only if it removed the record. */
 export const isReleasedByProcess = ({ holder, release }: Loss): boolean =>
   holder.log !== null && release !== undefined && (release.kind !== 'read' || release.isOwn);
 
@@ -126,7 +126,7 @@ export const proofForProcess = (loss: Loss): Proof | undefined =>
     ? (rejectedSends(loss) ?? skippedOnRedelivery(loss) ?? endedBeforeOutput(loss))
     : undefined;
 
-/** Adds the calls that name no record and may be for this one, and the last fault in that time. */
+/** Adds the calls without a record id that may be for this record, and the last related fault. */
 export function tellUnmatched({
   given,
   builder: { story },

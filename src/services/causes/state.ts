@@ -1,6 +1,6 @@
 /**
- * The states that a record passes through in a service, and the events that can end one. The story
- * of a loss names the last state of its record, and what ended it.
+ * The states that a record passes through in a service, and the events that can end a state. The
+ * story of a loss names the record's last state, and the event that ended it.
  */
 
 import type { ServiceContext } from '../context/context.ts';
@@ -45,13 +45,13 @@ export type LastState = {
   readonly state?: RecordState;
   /** Missing if nothing is known to have ended that state. */
   readonly endedBy?: StateEnd;
-  /** Only the order of events suggests that ending. No control has confirmed it. */
+  /** True if only the order of events suggests `endedBy`, and no control run has confirmed it. */
   readonly isUntested?: boolean;
 };
 
 /**
- * A sentence with the full stop before it; empty without a state. `hasCopy`: a table, key or file
- * still has the record, or at least its id.
+ * Describes the last state in a sentence that starts with ". ". Returns '' without a state.
+ * `hasCopy`: a table, key or file still has the record, or at least its id.
  */
 export function stateInWords({ state, endedBy, isUntested }: LastState, hasCopy: boolean): string {
   if (state === undefined) return '';
@@ -69,7 +69,7 @@ export function stateInWords({ state, endedBy, isUntested }: LastState, hasCopy:
 export const endsMemory = (end: StateEnd | undefined): boolean =>
   /^(crash|power-loss|kill|stop|exit|discard)$/.test(end ?? '');
 
-/** What ended the memory of a process; undefined if it still runs. */
+/** How a process ended, and so lost its memory; undefined if it still runs. */
 export function endOfProcess(
   { disturbances }: Pick<ServiceContext, 'disturbances'>,
   { machine, end, sigtermUs }: ServiceProcess,

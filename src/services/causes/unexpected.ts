@@ -7,7 +7,7 @@ import { Story } from '../story/story.ts';
 import type { UnexpectedCause } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
 
-/** `filtered` is the input that the filter excludes; `uncommitted` is the send of an aborted one. */
+/** `filtered`: the input that the filter excludes. `uncommitted`: an input's failed write. */
 export function unexpectedStory(
   { context, outputs }: FlowCase,
   id: string,

@@ -10,7 +10,7 @@ import { isSameProcess } from '../observed/effects.ts';
 import type { Loss, Proof } from './loss-rules.ts';
 import type { RecordState } from './state.ts';
 
-/** A server or a disk took the write to the destination, and did not keep it. */
+/** The cause and state if a server or disk accepted the record's write, but did not keep it. */
 export function writtenState({ failed: mark }: Loss): (Proof & { state: RecordState }) | undefined {
   const { failure, message } = mark?.effect ?? {};
   const { fate, hasFailed, isInStore } = failure ?? {};
@@ -25,9 +25,9 @@ export function writtenState({ failed: mark }: Loss): (Proof & { state: RecordSt
 }
 
 /**
- * The last write of the record in a database transaction, if none of those writes was committed.
- * Only a table or collection on the way to the destination counts. The one from which the service
- * took the record does not, and neither does one of processed ids, for example.
+ * The record's last write in a database transaction, if none of its writes was committed. Only
+ * tables and collections on the way to the destination count. That excludes the table from which
+ * the service read the record and, for example, a table of processed ids.
  */
 export function uncommittedWriteOf({ given, builder, attempt }: Loss): ServiceCall | undefined {
   const { idsOf } = effectsIn(given);
@@ -51,14 +51,14 @@ export function uncommittedWriteOf({ given, builder, attempt }: Loss): ServiceCa
   return last?.change?.outcome === 'undone' && !last.isFailed ? last : undefined;
 }
 
-/** The rows of a process's writes with this id that a crash or a power loss has destroyed. */
+/** The writes of `id` by the process of `writer` that a crash or a power loss has destroyed. */
 const lostWritesOf = ({ context }: FlowCase, writer: Effect['origin'], id: string): EffectRow[] =>
   tableOf(context).filter(
     (row) =>
       row.stored?.write.isLost && isSameProcess(row.origin, writer) && mentions(row.text, id),
   );
 
-/** Adds that a power loss dropped the record from a file. Returns whether one did. */
+/** Adds the power loss that dropped the record from a file. Returns whether there was one. */
 export function tellLostFileWrite({ given, builder, attempt, holder }: Loss): boolean {
   const [{ story, journey }, { context }] = [builder, given];
   const row = lostWritesOf(given, attempt.origin, journey.id).findLast(

@@ -29,6 +29,6 @@ export const noAbilities: Abilities = {
   takesSnapshots: false,
 };
 
-/** Takes an engine or a runner. A trial without real processes has neither, and can do all. */
+/** The abilities of an engine or a runner. A trial without real processes has all abilities. */
 export const abilitiesOf = (processes?: { readonly can: Abilities } | null): Abilities =>
   processes?.can ?? allAbilities;

@@ -7,24 +7,24 @@ import type { StackRequest } from './stacks.ts';
 
 export interface ProcessEngine {
   readonly can: Abilities;
-  /** Why it cannot replay a seed; null if it can. */
+  /** Why the engine cannot replay a seed exactly; null if it can. */
   readonly whyInexact: string | null;
-  /** Grows while a run waits for a port of the host, so that it does not seem to have stalled. */
+  /** A counter that grows while a run waits for a host port, so the run does not look stalled. */
   readonly waits: number;
   /** Starts to watch the scenario's own functions, which may use real drivers beside a process. */
   guard(): TrialGuard;
   /**
-   * Each run of a plan has a runner of its own, which starts nothing yet. Only an engine that
-   * replays reads `wantedStacks`. The run ends at that moment, because reading disturbs the
-   * process.
+   * Creates the runner for one run of a plan, and starts no process yet. `wantedStacks` asks for
+   * the stacks of a process at a given time, and needs an engine that replays. The run ends then,
+   * because reading the stacks disturbs the process.
    */
   createRunner(world: World, wantedStacks?: StackRequest): CommandRunner;
 }
 
 /** Watches, for the length of a trial, for calls that would keep a seed from replaying. */
 export interface TrialGuard {
-  /** Set after such a call. The trial's result is then void. */
+  /** Set once a call has broken the replay. The trial's result is then invalid. */
   readonly error?: Error | undefined;
-  /** Ends the watch. Throws if there was such a call. */
+  /** Stops watching. Throws if a call has broken the replay. */
   remove(): void;
 }

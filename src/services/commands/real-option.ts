@@ -1,4 +1,4 @@
-/** The option `real` of a built-in dependency, which runs the installed program in its place. */
+/** The `real` option of a built-in dependency. It runs the installed server, not the stand-in. */
 
 import * as z from 'zod';
 import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';

@@ -1,4 +1,4 @@
-/** What the checks of services are given. */
+/** The context that all checks of services receive. */
 
 import type { Facts } from '../../harness/run/process-history.ts';
 import type { TrialContext } from '../../harness/system.ts';
@@ -38,6 +38,6 @@ export interface ServiceContext extends Scene {
   readonly reports: ReportedFact[];
   /** The SQL queries of the flows. */
   readonly queries: WatchedQuery[];
-  /** Runs a part of a check. If it throws, its properties are inconclusive, and others go on. */
+  /** Runs part of a check. A throw makes its properties inconclusive, and other checks continue. */
   readonly isolated: TrialContext['isolated'];
 }

@@ -26,7 +26,7 @@ import type { Responses } from './recording.ts';
 export interface Dependency<Context extends ServiceContext = ServiceContext> {
   /** The name of the function that declares it, for messages. */
   readonly kind: string;
-  /** How it differs from the real system. Every result has this text. */
+  /** How the stand-in differs from the real system. Every trial result includes this text. */
   readonly standIn: string;
   /** The npm packages that it needs. A missing one is a usage error. */
   readonly packages: readonly string[];
@@ -42,29 +42,29 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   readonly delays?: readonly MixedFault[];
   /** Splits one connection into requests, which become fault points. Default: HTTP. */
   protocol?(): Protocol;
-  /** Set by Ordeal's own dependencies, for a service that starts from a snapshot. */
+  /** Masks per-connection values for starts from a snapshot. Only built-in dependencies set it. */
   responseMask?(): ResponseMask;
   /**
-   * It calls `trial.wrote`, so a flow can end in it. Without this and without `protocol`, its
-   * writes are the HTTP requests that it accepts.
+   * True if the dependency calls `trial.wrote`, so that a flow can end in it. Without this field
+   * and without `protocol`, the HTTP requests that it accepts count as its writes.
    */
   readonly reportsWrites?: boolean;
   /** The kind of flow end that it serves through `trial.queries`. */
   readonly watches?: 'sql' | 'collection';
-  /** The server that it runs in lock-step. A missing one is a usage error. */
+  /** The real server that runs in lock-step with the trial. A missing program is a usage error. */
   readonly server?: ServerProgram;
   /** The operations of a service that never succeeded. Called once per kind. */
   failingOperations?(context: ServiceContext, service: string): FailingOperation[];
   /**
-   * The variables that services get. `host` is the machine's name. `login` is that of a real
-   * server, if it has a password.
+   * The environment variables that services get. `host` is the machine's name. `login` is the
+   * account of a real server, and is set only if it has a password.
    */
   env(host: string, login?: ServerLogin): Readonly<Record<string, string>>;
   /** More variables for real processes, such as Spring's. */
   commandEnv?(host: string, login?: ServerLogin): Readonly<Record<string, string>>;
   /** Set by Ordeal for a `command` with `server`. */
   readonly isCommand?: boolean;
-  /** Called in place of `create` if it is the `protocol` of a real server. */
+  /** Called instead of `create` if this dependency is the `protocol` of a real server. */
   attach?(trial: DependencyTrial<Context>, access: ServerAccess): Promise<ServerReader>;
   /** Lets the load insert rows into a database that `watches`. Called outside simulated time. */
   rowClient?(): Promise<RowClient>;
@@ -100,17 +100,17 @@ export interface DependencyTrial<Context extends ServiceContext = ServiceContext
   readonly queries: readonly WatchedQuery[];
   /** The process and source line that last wrote to an accepted connection. */
   originOf(peer: string): EventOrigin;
-  /** Records a write when it has taken effect. `peer` is that of the accepted connection. */
+  /** Records a write when it has taken effect. `peer` is the `peer` of the accepted connection. */
   wrote(peer: string, write: DependencyWrite): void;
   /** The wall time at which the trial starts, in milliseconds since 1970. */
   readonly startMs?: number;
-  /** The machine's wall time in milliseconds, as a database is to store it now. */
+  /** Converts the machine's wall time to the time that a database should store, in milliseconds. */
   storedMs?(wallMs: number): number;
   /** Whether a fault drops the response to this commit of `client`. */
   losesCommitResponse(client: string): boolean;
   /** How long a fault delays this commit of `client`. */
   commitDelayMs?(client: string, random: RandomStream): number;
-  /** Whether chaos is over. */
+  /** Whether the chaos phase, in which faults are injected, is over. */
   haveFaultsEnded?(): boolean;
   /** Ends the trial as inconclusive, before a limit of the stand-in causes a false alarm. */
   giveUp(reason: string): void;
@@ -126,19 +126,19 @@ export interface RunningDependency {
   whyNotReady?(): string;
   /** Serves a `{ dependency }` end of a flow. Called once for each, before `program` runs. */
   end?(declared: DeclaredEnd): EndSource;
-  /** For `init`: the flow end that suits its writes to this key, if `{ dependency }` does not. */
+  /** The flow end that `ordeal init` suggests for writes to `key`, if not `{ dependency }`. */
   endFor?(key: string): FlowEnd | undefined;
-  /** Set by a server that gives each name a database of its own: the names that were used. */
+  /** The database names that clients have used. Set only if each name gets its own database. */
   readonly databasesInUse?: Iterable<string>;
-  /** A service has derived a key from a password, as a SCRAM client does. */
+  /** Called when a service has derived a key from a password, as a SCRAM client does. */
   onKeyDerived?(salt: Uint8Array, key: Uint8Array): void;
-  /** What its lock-step server has responded. Null if that was too much to keep. */
+  /** The recorded responses of its lock-step server. Null if they were too large to keep. */
   readonly responses?: Responses | null;
   /** Begins a `warm-restart`, which its `faults` must list. Returns the function that ends it. */
   warmRestart?(): () => void;
-  /** Frees what it holds. Called when the trial has its result. */
+  /** Frees the dependency's resources. Called when the trial has its result. */
   dispose?(): void;
-  /** Runs its final checks. Called when the services have stopped and it is ready. */
+  /** Runs its final checks. Called when the services have stopped and the dependency is ready. */
   finish?(done: () => void): void;
   /** Set by a dependency that knows the schemas of records. */
   readonly codec?: RecordCodec;

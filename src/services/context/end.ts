@@ -8,7 +8,7 @@ import type { Entry } from '../observed/entry.ts';
 import type { StoryStep } from '../story/steps.ts';
 import type { Story } from '../story/story.ts';
 
-/** An entry with its defaults and ids. */
+/** An `Entry` with its defaults filled in, and with the ids that the flow's `id` returns for it. */
 export interface Item extends Entry {
   readonly ids: readonly string[];
   readonly record: FlowRecord;
@@ -48,16 +48,16 @@ export interface EndSource {
   unchangedSinceUs?(output: Item): Micros | undefined;
   /** Adds the steps that wrote an item, and returns the last. */
   tell?(story: Story, item: Item, id: string): StoryStep | undefined;
-  /** Where the load has inserted an input. Undefined for an input from anyone else. */
+  /** The table into which the load inserted an input. Undefined if the load did not write it. */
   insertedAt?(item: Item): { readonly server: string; readonly table: string } | undefined;
   /** The last delivery of an input to the service before `event`. */
   deliveryBefore?(item: Item, service: string, event: EventOrigin): Tellable | undefined;
   /** The writes of an id that are not committed. */
   failedWrites?(id: string): FailedWrite[];
   isUnacknowledged?(item: Item): boolean;
-  /** Adds the fault that kept the writer of an input from its response, if there is one. */
+  /** Adds the fault, if any, that lost the response to an input's write. Returns whether it did. */
   tellLostResponse?(story: Story, item: Item): boolean;
-  /** Adds how an output with this id was stored and then removed, if one was. */
+  /** If an output with this id was stored and later removed, adds those steps to the story. */
   tellRemoval?(story: Story, id: string): { item: Item; cause: string } | undefined;
   /** Set if the writer of an input must also write its output. A loss then gets this cause. */
   readonly causeOfLoss?: string;
@@ -77,7 +77,7 @@ export interface Matching {
   readonly outputs: ById;
 }
 
-/** Calls `make` once for each object. */
+/** Memoizes `make` by the identity of its argument. */
 export function oncePer<Key extends object, T>(make: (key: Key) => T): (key: Key) => T {
   const made = new WeakMap<Key, T>();
   return (key) => made.get(key) ?? made.set(key, make(key)).get(key)!;

@@ -16,7 +16,7 @@ import { type Dependency, type DependencyMachine, dependencySchema } from './dep
 /** A program written against the host interface, called once per process. */
 export type OwnProgram = (host: Host, trial: ProcessTrial) => RunningProgram;
 
-/** A `URL`. Under that name, users of the package's types would need Node's types too. */
+/** A `URL`. Using `URL` directly would make users of the package's types need Node's types. */
 export interface FileAddress extends URL {
   href: string;
 }
@@ -79,7 +79,7 @@ export const machineSchema = z.strictObject({
   realTime: z.boolean().optional(),
   /** If true, the `command` sees all of HOME, and its writes change the host's files. */
   hostFiles: z.boolean().optional(),
-  /** By path, the file or folder that a `command` finds there. Both can be relative to `cwd`. */
+  /** Maps a path in the `command` to a host file or folder. Both can be relative to `cwd`. */
   mounts: z.record(z.string().min(1), fileSchema).optional(),
   /**
    * Under root, the `command` runs as this user, such as `nobody`, who then owns `{{scratch}}`.
@@ -103,7 +103,7 @@ export const machineSchema = z.strictObject({
   env: z.record(z.string(), z.string()).default({}),
   /** The variables that are [guesses](services.md#guessed-values), or `true` for all settings. */
   guessed: z.union([z.literal(true), z.array(z.string()).max(1_000)]).optional(),
-  /** Files of variables, such as `.env`. A later file overrides an earlier one, and `env` all. */
+  /** Files of variables, such as `.env`. Later files override earlier ones. `env` overrides all. */
   envFiles: z.array(fileSchema).max(20).optional(),
   /** Replaces a package with another package, or with the file at a URL. */
   modules: z.record(z.string().min(1), fileSchema).optional(),
@@ -202,11 +202,11 @@ function dependencyOf(given: z.output<typeof serverSchema>): Dependency {
   };
 }
 
-/** The instances of each service, in the order in which they were written. */
+/** The instance names of each service, in the order of declaration. */
 export const ownMachinesOf = (given: HasMachines): ReadonlyMap<string, readonly string[]> =>
   instancesOf({ machines: servicesIn(given) });
 
-/** The same for services and dependencies. */
+/** The instance names of each entry of `machines`, for both services and dependencies. */
 export function instancesOf({ machines }: HasMachines): ReadonlyMap<string, readonly string[]> {
   return new Map(
     Object.entries(machines).map(([name, { count }]) => [
@@ -216,7 +216,7 @@ export function instancesOf({ machines }: HasMachines): ReadonlyMap<string, read
   );
 }
 
-/** Names of the trial's own machines and of roles. */
+/** Reserved names: the machines that Ordeal adds to a trial, and the names of roles. */
 const taken = /^([abckmp]\d+|admin|auditor|controller|final|inspector)$/;
 
 export const isReservedName = (machine: string): boolean => taken.test(machine);
@@ -271,7 +271,7 @@ const fieldsOfServers = [
   'dependsOn',
 ];
 
-/** The fields of a service have no effect on a dependency. */
+/** Returns an error for each field that is set on a dependency but only applies to services. */
 function unusedFields({ machines }: HasMachines, name: string): string[] {
   const defaults: Record<string, unknown> = machineSchema.parse({});
   const { dependency, ...fields } = machines[name]!;

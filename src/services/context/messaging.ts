@@ -1,4 +1,4 @@
-/** What the checks and stories of services ask the system that carries their messages. */
+/** The queries that the checks and stories of services make about the messaging system (Kafka). */
 
 import type { Micros } from '../../base/ids.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
@@ -11,15 +11,15 @@ import type { FailedWrite, Tellable } from './end.ts';
 
 export interface Messaging {
   isServer(machine: string): boolean;
-  /** Processes that have one of these ids in common depend on each other. */
+  /** Ids that link processes: two processes with an id in common depend on each other. */
   sharedIds(of: ServiceProcess): string[];
   /** A likely mistake of the scenario that keeps the service from working. */
   hint(service: string): string | undefined;
-  /** How long after a fault the process can still feel it, by the servers' and its own settings. */
+  /** How long a fault can still affect the process, given the servers' and its own settings. */
   waitsOf(of: ServiceProcess): Waits;
-  /** The last error of a server after which the process cannot go on. */
+  /** The last error from a server that is fatal for the process. */
   rejectionOf(of: ServiceProcess): Rejection | undefined;
-  /** How a fault has spoiled the record or its source, and what it contained before. */
+  /** How a fault corrupted the record or the record it was copied from, and the original. */
   spoiled(record: FlowRecord, atUs: Micros): { content: string; original: object } | undefined;
   /** Adds the oldest input that a process has not finished. Returns the time of its delivery. */
   tellUnfinished(story: Story, of: ServiceProcess): Micros | undefined;
@@ -38,30 +38,30 @@ export interface Messaging {
   hasDeleted(): boolean;
   /** What removed the message before the service had finished it, if anything did. */
   removalOf(message: Position, service: string): Removal | undefined;
-  /** Adds how a service came to read on without the message, and returns why. */
+  /** Adds the steps by which the service missed the message, and returns the cause. */
   tellMissed(story: Story, message: Position, service: string): Missed;
   /** Whether, after the message was written, the service read its partition at or before it. */
   wasReadFor(message: Position, service: string): boolean;
-  /** Adds where the next process of the service began, after the message. */
+  /** Adds the offset, past the message, at which the service resumed reading. */
   tellResumed(story: Story, message: Position, service: string): void;
   /** Adds the settings of a service that can lose what it writes to these topics. */
   tellSettings(story: Story, service: string, topics: readonly string[]): void;
   /** Whether commits since `atUs` cover all that the process had been delivered by then. */
   hasCommittedSince(of: ServiceProcess, atUs: Micros): boolean;
-  /** Adds that the process of this write has produced only without idempotence, if it has. */
+  /** Adds the setting `idempotence=false`, if the process of `write` never used idempotence. */
   tellIdempotence(story: Story, write: EventOrigin): void;
 }
 
 export interface Waits {
   /** The time that the other servers need to take over from a failed server. */
   readonly recoveryUs: Micros;
-  /** Until the process has noticed a dead connection, and has given up retrying. */
+  /** The time that the process needs to notice a dead connection and to give up retrying. */
   readonly noticeUs: Micros;
 }
 
 export interface Rejection {
   readonly error: string;
-  /** An ended process of the same service whose session had not expired, and caused the error. */
+  /** The ended process of the same service whose unexpired session caused the error. */
   readonly holder: ServiceProcess | undefined;
 }
 
@@ -102,7 +102,7 @@ export interface Receipt extends Tellable {
 
 export type Removal = 'deleted-by-trial' | 'deleted-by-service' | 'retention' | 'compaction';
 
-/** `skipped`: the service read on after the message, for an unknown reason. */
+/** Why a message was missed. `skipped`: the service read past it, for an unknown reason. */
 export type Missed =
   | Removal
   | 'unread'

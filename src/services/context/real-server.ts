@@ -2,7 +2,7 @@
 
 import type { Responses } from './recording.ts';
 
-/** `{{dir}}` in a word is the server's scratch directory. It listens only on `{{dir}}/socket`. */
+/** In arguments, `{{dir}}` is a scratch directory. The server listens only on `{{dir}}/socket`. */
 export interface ServerLaunch {
   /** A command that runs to its end before the server starts. */
   readonly prepare?: readonly string[];
@@ -35,20 +35,20 @@ export interface RealServer {
   /** Sends `bytes`, and returns what has arrived as soon as anything has, or after `waitMs`. */
   exchange(socket: number, bytes: Uint8Array | null, waitMs: number): Uint8Array;
   close(socket: number): void;
-  /** Keeps the server from later trials, because this trial has changed what no reset undoes. */
+  /** Prevents reuse by later trials. Call it after a change that a reset cannot undo. */
   discard?(): void;
   /** Closes the sockets to the server. The next trial reuses the server unless it has failed. */
   release(): void;
 }
 
 export interface ServerRunner {
-  /** Call it outside any event, before `acquire`. */
+  /** Call it before `acquire`, and outside any simulation event. */
   prepare(): void;
   /** Starts the server if none is free. Throws InvalidInputError if its program is missing. */
   acquire(program: ServerProgram): RealServer;
-  /** By machine, responses of an earlier run. They are used while the requests are the same. */
+  /** An earlier run's responses, by machine. They are replayed as long as the requests match. */
   readonly recorded?: Readonly<Record<string, Responses>> | undefined;
-  /** The server runs although its responses are recorded, and a difference is reported. */
+  /** If true, the server runs despite `recorded`, and a differing response is reported. */
   readonly compares?: boolean;
 }
 

@@ -1,7 +1,7 @@
 /**
- * The only way from a trial to its real server. Each step is recorded, so that a replay needs no
- * server. If a replay makes another request than the recorded run, as after a fix, the server is
- * started, catches up on the earlier steps and takes over.
+ * All access of a trial to its real server. Each step is recorded, so that a replay needs no
+ * server. A replay's request can differ from the recorded one, for example after a fix. The server
+ * is then started, executes the earlier steps and handles the rest.
  */
 
 import { fnv1a } from '../../base/fnv.ts';
@@ -23,7 +23,7 @@ export class Recording<Driver> {
   readonly #driverOf: (server: RealServer) => Driver;
   #steps: Responses[number][] | null = [];
   #characters = 0;
-  /** What is left of the earlier run, in reverse order. */
+  /** The steps of the earlier run that have not been replayed yet, in reverse order. */
   #recorded: Responses[number][];
   /** The hashes of all requests of the earlier run. */
   readonly #known: ReadonlySet<number>;
@@ -56,12 +56,12 @@ export class Recording<Driver> {
     return this.#live === null && this.#recorded.length === 0;
   }
 
-  /** Whether the earlier run has a next step, with another request. */
+  /** Whether the earlier run has a next step, and its request differs from this request. */
   expectsOther(label: string, request: string): boolean {
     return this.#recorded.length > 0 && this.#recorded.at(-1)![0] !== hashOf(label, request);
   }
 
-  /** Whether the earlier run has this step next. */
+  /** Whether this request is the next step of the earlier run. */
   expects(label: string, request: string): boolean {
     return this.#recorded.at(-1)?.[0] === hashOf(label, request);
   }
@@ -71,14 +71,17 @@ export class Recording<Driver> {
     return this.#live === null && this.#known.size > 0 && !this.#known.has(hashOf(label, request));
   }
 
-  /** If the next recorded steps are `former`, they become one step, with the result of the last. */
+  /**
+   * Upgrades an old recording: replaces the next steps, if they are `former`, with one step for
+   * `request`. That step has the result of the last replaced step.
+   */
   merge(label: string, former: readonly string[], request: string): void {
     if (!former.every((one, at) => this.#recorded.at(-1 - at)?.[0] === hashOf(label, one))) return;
     const [last] = this.#recorded.splice(this.#recorded.length - former.length);
     if (last !== undefined) this.#recorded.push([hashOf(label, request), last[1]]);
   }
 
-  /** A step that no service asks for. A replay skips it if the earlier run did not have it. */
+  /** Runs one of Ordeal's own steps. A replay skips it if the earlier run did not have it. */
   ownStep<T>(label: string, request: string, run: (driver: Driver) => T): T | undefined {
     return this.replaysWithout(label, request) ? undefined : this.step(label, request, run);
   }

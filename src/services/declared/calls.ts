@@ -42,13 +42,13 @@ export function addressOfUrl(url: string): Address {
 export const wildcards = (pattern: string): string =>
   pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*');
 
-/** Each escape becomes its byte, except for `%`, `*` and `/`, which would gain a meaning. */
+/** Decodes percent escapes, except those of `%`, `*` and `/`, which are special in a pattern. */
 const unescaped = (path: string): string =>
   path.replace(/%([\da-f]{2})/gi, (all, hex: string) =>
     /2[5af]/i.test(hex) ? all.toUpperCase() : String.fromCharCode(Number.parseInt(hex, 16)),
   );
 
-/** Whether a path is that of the URL, or lies below it, however either is percent-encoded. */
+/** Returns a test of whether a path equals or is below the URL's path, ignoring escaping. */
 export function pathMatcher(url: string): (path: string) => boolean {
   const pattern = unescaped(new URL(url).pathname.replace(/\/$/, ''));
   const start = new RegExp(`^${wildcards(pattern)}(/|$)`, 's');

@@ -12,8 +12,8 @@ export interface RealMachine {
   /** The value of `{{scratch}}`. */
   readonly scratch: string;
   /**
-   * Where the host finds the file or folder that the process has at `path`, which may be relative to
-   * its working directory. Call it again in each `read`.
+   * The host path of the file or folder that the process sees at `path`. `path` may be relative to
+   * the working directory of the process. Call `pathOf` again in each `read`.
    */
   pathOf(path: string): string;
 }
@@ -53,15 +53,15 @@ export const serverFields = z.strictObject({
   ready: z
     .custom<ReadyCheck>((given) => typeof given === 'function', 'expected a function')
     .optional(),
-  /** What it has acknowledged survives SIGKILL, so the default faults also crash and restart it. */
+  /** If true, acknowledged writes survive SIGKILL, so the default faults crash and restart it. */
   isDurable: z.boolean().optional(),
-  /** It also syncs before it acknowledges, so the default faults cut its power too. */
+  /** If true, the server syncs before it acknowledges, so the default faults cut its power too. */
   survivesPowerLoss: z.boolean().optional(),
-  /** With `protocol`, Ordeal's account and its default database. */
+  /** The account and default database with which Ordeal logs in. Used with `protocol`. */
   login: z
     .strictObject({
       user: z.string().min(1).max(63).optional(),
-      /** Services get it too, with the user and the database, in variables such as DATABASE_URL. */
+      /** Services also get the password, user and database, in variables such as DATABASE_URL. */
       password: z.string().min(1).max(1_000).optional(),
       database: z.string().min(1).max(63).optional(),
       /** The MongoDB database that has the user. Default: `admin`. */
@@ -72,7 +72,7 @@ export const serverFields = z.strictObject({
 
 export const placeholder = /\{\{([a-z][\w:-]*)\}\}/g;
 
-/** A process gets the result as the given text. */
+/** Escapes each `{{name}}`, so that a process gets `text` literally. */
 export const withoutPlaceholders = (text: string): string =>
   text.replace(placeholder, '{{braces}}$1}}');
 

@@ -16,7 +16,7 @@ export interface DeclaredEnd {
   readonly type?: string | undefined;
   readonly method?: string | undefined;
   readonly respond?: Respond | undefined;
-  /** A deleted key is a record without a value, as a tombstone is. */
+  /** If true, a deleted key counts as a record without a value, like a tombstone. */
   readonly hasDeletions?: boolean;
   /** Set for a `dependency` end that the scenario reads itself. */
   readonly read?: ReadRecords;
@@ -25,7 +25,7 @@ export interface DeclaredEnd {
 export interface Ends<One = DeclaredEnd> {
   readonly name: string;
   readonly from: readonly One[];
-  /** Each destination lists its alternatives. */
+  /** The destinations. Each is a list of alternative ends, as declared with `anyOf`. */
   readonly to: readonly (readonly One[])[];
   readonly deadLetter: readonly One[];
 }

@@ -11,14 +11,14 @@ export interface FlowRecord {
   readonly topic: string;
   /** 0 for a fact or an HTTP request. */
   readonly partition: number;
-  /** For a fact or an HTTP request, its number among the others. */
+  /** For a fact or an HTTP request, its sequence number. */
   readonly offset: number;
   /** For a write to a dependency, its key. For a file, its path. */
   readonly key: string | null;
   /**
-   * UTF-8 text: the record's value, the facts or the row as JSON, or the request's body. A tombstone has null
-   * here at run time, and in `valueBytes`. With `schemaRegistry()`, a key or value in the Confluent
-   * wire format is decoded to JSON text.
+   * UTF-8 text: the record's value, the facts or the row as JSON, or the request's body. For a
+   * tombstone, this field and `valueBytes` are null at run time. With `schemaRegistry()`, a key or
+   * value in the Confluent wire format is decoded to JSON text.
    */
   readonly value: string;
   readonly headers: Readonly<Record<string, string | null>>;
@@ -35,7 +35,7 @@ export interface FlowRecord {
 /** Returns the id of a record, several ids, or null for a record that is not part of the flow. */
 export type IdOf = (record: FlowRecord) => string | number | null | readonly (string | number)[];
 
-/** Returns all records that real processes have stored. One that is no string becomes JSON. */
+/** Returns all records that real processes have stored. Non-strings are converted to JSON. */
 export type ReadRecords = (
   machines: Readonly<Record<string, RealMachine>>,
 ) => readonly unknown[] | Promise<readonly unknown[]>;
@@ -46,11 +46,11 @@ interface OwnId {
 }
 
 /**
- * A topic, the facts of one kind from `report()`, the requests of a load or to a recording
- * endpoint or a service, the rows of a query, the documents of a collection, the writes to Redis or
- * another dependency, the lines of files, or what `read` returns.
- * In the name of a key, a file or a URL's path, `*` stands for
- * any text. `database` names the machine if there are several databases.
+ * Where a flow finds its inputs or outputs: a topic, `report()` facts of one kind, HTTP requests
+ * (of the load, or to a recording endpoint or a service), the rows of a query, the documents of a
+ * collection, the writes to Redis or another dependency, the lines of files, or what `read`
+ * returns. In the name of a key, a file or a URL's path, `*` stands for any text. `database` names
+ * the machine if there are several databases.
  */
 export type FlowEnd =
   | string
@@ -84,7 +84,7 @@ export interface Flow {
   readonly deadLetter?: FlowEnd;
   /** `one-record`, the default: inputs with one id are copies. `separate`: each needs an output. */
   readonly repeatedIds?: 'one-record' | 'separate';
-  /** Other inputs also lead to `to`, so an output without an input is counted and does not fail. */
+  /** Set it if other inputs also lead to `to`. An output without an input is then only counted. */
   readonly sharedOutput?: boolean;
   /** The value that each output of an input must have. Without it, only ids are compared. */
   readonly value?: (input: FlowRecord, id: string) => unknown;

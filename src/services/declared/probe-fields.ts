@@ -15,7 +15,7 @@ export const livenessProbeSchema = z
       .optional(),
     /** The headers of the request. */
     headers: z.record(z.string().regex(/^[\w.-]+$/), z.string().regex(/^.*$/)).optional(),
-    /** No probe comes earlier after the start of a process. Default: 0. */
+    /** The delay between the start of a process and its first probe. Default: 0. */
     initialDelayMs: milliseconds(0),
     /** The time between probes. Default: 10000. */
     periodMs: milliseconds(100),
@@ -23,7 +23,7 @@ export const livenessProbeSchema = z
     timeoutMs: milliseconds(1),
     /** The number of consecutive failures that restart the process. Default: 3. */
     failureThreshold: z.int().min(1).optional(),
-    /** Failures do not count until the process has passed once, or is this old. Default: 0. */
+    /** Failures are ignored until the process has passed once or has run this long. Default: 0. */
     startUpWithinMs: milliseconds(0),
   })
   .refine(({ path, headers }) => path !== undefined || !headers, 'headers need a path');

@@ -3,7 +3,7 @@
 import { type EffectKind, effects, fallible, requests, writes } from '../observed/effect-kinds.ts';
 import type { PartName } from './parts.ts';
 
-/** A write that an action keeps open, while it injects a second fault. */
+/** How an action keeps a write from completing, and which second fault it injects meanwhile. */
 export interface Hold {
   readonly by: 'delay' | 'errors';
   readonly second: 'crash' | 'sigterm' | 'rebalance';
@@ -14,17 +14,17 @@ export interface Hold {
 export interface ActionInfo {
   readonly description: string;
   readonly on: readonly EffectKind[];
-  /** The default of `forMs`. The session timeout is that of the process's consumer group. */
+  /** The default duration of the action. `sessionMs` is the session timeout of the process. */
   forMs(sessionMs: number, effect?: EffectKind): number;
   /** The parts of the service mix that it belongs to. `without` can name any of them. */
   readonly parts?: readonly PartName[];
-  /** Replaces `forMs` in `at-each-effect`, where a fault that is over must not hold up the next. */
+  /** The duration in `at-each-effect`, where a finished fault must not delay the next fault. */
   readonly turnMs?: number;
-  /** The mix spares reads. They have no outcome, and a stop there precedes the next write. */
+  /** The mix skips reads: they change nothing, and a stop there is a stop before the next write. */
   readonly skipsReads?: true;
-  /** The effect does not happen, and fails with such an error or with a reset of its connection. */
+  /** The effect does not happen. It fails with this kind of error, or with a connection reset. */
   readonly rejects?: 'retriable' | 'fatal' | 'reset';
-  /** The action acts again at each visit until it ends. */
+  /** Until the action ends, it is injected again each time the effect occurs. */
   readonly repeats?: true;
   /** The action does not heal. It lasts until the process gives up on the connection. */
   readonly isHang?: true;
@@ -120,7 +120,7 @@ export type Action = keyof typeof actions;
 
 export const actionNames = Object.keys(actions) as [Action, ...Action[]];
 
-/** The default of `holdMs` is longer than the usual interval of automatic commits. */
+/** Defines a two-fault action. The default `holdMs` exceeds the usual auto-commit interval. */
 const pair = (
   description: string,
   holds: Hold,
@@ -201,7 +201,7 @@ export const effectActions = {
   ),
   'sigterm-during-delay': pair(
     'The process gets SIGTERM while the write is held.',
-    // A service usually waits for 10 s for its work.
+    // After SIGTERM, a service usually waits up to 10 s for its work to finish.
     { by: 'delay', second: 'sigterm', afterMs: 12_000 },
     ['deploys', 'delays'],
   ),
@@ -253,7 +253,7 @@ export const infoOf = (action: EffectAction): ActionInfo => effectActions[action
 export const appliesTo = (action: EffectAction, effect: EffectKind): boolean =>
   infoOf(action).on.includes(effect);
 
-/** `name` may also be the kind of a fault that is no action. */
+/** Looks up an action. Undefined if `name` is another kind of fault. */
 const infoIfAction = (name: string): ActionInfo | undefined =>
   (effectActions as Partial<Record<string, ActionInfo>>)[name];
 

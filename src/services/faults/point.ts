@@ -1,4 +1,4 @@
-/** A fault point is a line of a service together with one effect that it has on the outside. */
+/** A fault point is a source line of a service, together with one external effect of that line. */
 
 import * as z from 'zod';
 import { effects } from '../observed/effect-kinds.ts';
@@ -12,7 +12,7 @@ export const pointSchema = z.strictObject({
   file: z.string().max(1_000).default(''),
   /** The text of the line, trimmed. */
   code: z.string().max(200).default(''),
-  /** Which of the file's lines with that text, from 1. */
+  /** Which occurrence of that text in the file, counting from 1. */
   occurrence: z.int().min(1).default(1),
 });
 
@@ -39,7 +39,7 @@ export interface ReachedPoint {
 export const pointFaultFields = {
   point: pointSchema,
   action: z.enum(actionNames),
-  /** It acts at this visit of the point, counted over all target machines. */
+  /** The fault acts the nth time that the point is reached, counted over all target machines. */
   hit: z.int().min(1).max(1_000_000).default(1),
   /** Visits count only once the previous `at-point` fault has acted. */
   follows: z.enum(['anywhere', 'on-its-machine']).optional(),

@@ -1,4 +1,4 @@
-/** The excuses of every service. A result counts their cases in `warnings`. */
+/** The excuses that apply to every service. A result counts each use in `warnings`. */
 
 import type { Excuse } from '../../harness/check/excuse.ts';
 

@@ -1,4 +1,4 @@
-/** What the checks of services have found: violations, warnings, and reasons against a pass. */
+/** The findings of the service checks: violations, warnings, and why a trial is inconclusive. */
 
 import type { Micros } from '../../base/ids.ts';
 import type { BaseFinding, BaseReport } from '../../harness/check/check.ts';
@@ -35,7 +35,7 @@ export interface Narrated {
   readonly story: Story;
 }
 
-/** Builds a story now, before its process is stopped. The returned function throws its error. */
+/** Runs `tell` now, before the process stops. The result returns that story or throws its error. */
 export function captured<Case>(tell: Tell<Case>): Tell<Case> {
   try {
     const told = tell();
@@ -51,7 +51,7 @@ export class Findings {
   readonly warnings = new Warnings();
   /** Why the trial checked too little to pass. */
   readonly inconclusive: string[] = [];
-  /** By service, what a dependency could not do for it. That matters only if the service fails. */
+  /** By service, what its environment did not provide. It matters only if the service fails. */
   readonly lacks = new Map<string, string>();
   readonly standIns: StandIn[] = [];
   /** What the history alone shows about each violation of a flow, by `keyOfFlow`. */
@@ -93,7 +93,7 @@ export class Findings {
 
   /**
    * Reports a violation, or a warning if the service's own `mayBreak` lists the property. Returns
-   * whether it fails the trial; only then may a check leave out its consequences.
+   * whether the violation fails the trial. Only then may a check omit follow-on violations.
    */
   violation<Case extends About & { service: string }>(
     property: BaseProperty<Case>,

@@ -1,6 +1,6 @@
 /**
- * The outcome of each built-in rule. A rule names what a check saw, and its outcome decides what
- * that means for the verdict and where it is printed.
+ * The built-in warning rules, grouped by outcome. A rule names what a check observed. The outcome
+ * decides how the warning affects the verdict, and where it is printed.
  */
 
 export interface GapRule {
@@ -8,7 +8,7 @@ export interface GapRule {
   remedy(subject: string): string;
   /** The field of the warning that has the subject. Null if the gap concerns the whole trial. */
   readonly by: 'subject' | 'detail' | null;
-  /** The name that the printed line accepts, if other seeds give other rules for one cause. */
+  /** The name to suggest for `acceptGaps`, if one cause triggers different rules in other seeds. */
   readonly acceptedAs?: string;
 }
 
@@ -120,7 +120,7 @@ export const allowedRules = {
     'table-update-race',
     'partitions-interleaved',
   ],
-  /** The cases that lose a required input are violations. These are the others. */
+  /** Cases in which no required input is lost. Losing a required input is a violation. */
   'no-required-input': [
     'lost-by-setting',
     'delivery-limit-reached',
@@ -146,7 +146,7 @@ export const allowedRules = {
   ],
 } as const;
 
-/** By outcome, the rules that say nothing against the verdict. */
+/** By outcome, the rules that do not affect the verdict. */
 export const adviceRules = {
   inexact: ['host-counter', 'responses-not-used', 'server-not-deterministic'],
   advice: [

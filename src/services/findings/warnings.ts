@@ -1,4 +1,4 @@
-/** What the checks of services saw beside violations. The result counts the cases of each rule. */
+/** Findings of the service checks that are not violations. The result counts them by rule. */
 
 import type { Excuse } from '../../harness/check/excuse.ts';
 import { builtInWarnings, type WarningRule } from './warning-rules.ts';
@@ -7,7 +7,7 @@ export interface Warning {
   readonly rule: string;
   /** `allowed` by a setting or a declaration, `excused` by an earlier event, or neither. */
   readonly kind: 'allowed' | 'excused' | 'warning';
-  /** `not-checked` is a gap. Missing in earlier releases. */
+  /** `not-checked` marks a gap in the trial's checks. Missing in results of earlier releases. */
   readonly class?: 'allowed' | 'advice' | 'not-checked';
   /** What its rule means, such as `set-aside`. Missing for a user's own rule. */
   readonly outcome?: string;
@@ -20,7 +20,7 @@ export interface Warning {
   readonly message: string;
 }
 
-/** A user's own excuse allows its anomaly. A user's own rule is advice. */
+/** Classifies a warning. A user-defined excuse is `allowed`; a user-defined rule is `advice`. */
 function definitionOf(why: WarningRule | Excuse): Pick<Warning, 'kind' | 'class' | 'outcome'> {
   const isExcuse = typeof why !== 'string';
   const known = builtInWarnings.get(isExcuse ? why.name : why);

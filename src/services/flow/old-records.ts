@@ -1,7 +1,7 @@
 /**
- * Decides whether a `read` or `file` end has records from before the trial. Such a record looks like an
- * output, and so could hide a loss. Nothing shows where it came from, so controls with other inputs
- * tell: an old record is there without its input.
+ * Decides whether a `read` or `file` end has records from before the trial. An old record looks
+ * like an output, so it could hide a loss. Its origin is not recorded, so Ordeal makes control runs
+ * with other inputs. A record is old if it is present in a run that lacks its input.
  */
 
 import { acceptLine } from '../../harness/run/accepted-gaps.ts';
@@ -16,7 +16,7 @@ export interface ReadIds {
   readonly outputs: ReadonlySet<string>;
 }
 
-/** A service may load an old file and write it again, so the time of a line shows little. */
+/** Whether an end needs control runs. Write times prove little: a service may rewrite old files. */
 export const needsControl = ({ read, kind }: End): boolean => read !== undefined || kind === 'file';
 
 /** A `read` or `file` end of a flow, an aggregate or a join. */
@@ -28,10 +28,10 @@ export interface CheckedRead {
   ids(): ReadIds;
 }
 
-/** A string is the error of a control that failed. */
+/** The ids that a control run found, or its error message if it failed. */
 export type ControlIds = ReadIds | string;
 
-/** An id that the end had in a control without such an input. */
+/** The first id that was among a control run's outputs but not among its inputs. */
 export const oldId = (
   ids: readonly string[],
   controls: readonly ControlIds[],
@@ -40,18 +40,18 @@ export const oldId = (
     controls.some((one) => typeof one !== 'string' && one.outputs.has(id) && !one.inputs.has(id)),
   );
 
-/** A control that returned nothing for its own input may not show old records either. */
+/** Whether a control run found an output of its own input. If not, it may miss old records too. */
 const hasStored = (one: ControlIds): one is ReadIds =>
   typeof one !== 'string' && !one.inputs.isDisjointFrom(one.outputs);
 
-/** An id that no control has shown to be absent. */
+/** The first id that no control run has shown to be absent. */
 export const undecidedId = (
   ids: readonly string[],
   controls: readonly ControlIds[],
 ): string | undefined =>
   ids.find((id) => controls.filter(hasStored).every(({ outputs }) => outputs.has(id)));
 
-/** Why the `ids` of a trial's outputs prove nothing; null if each is new. */
+/** Why the outputs with these `ids` may be old records; null if all are proven to be new. */
 export function doubtAbout(ids: readonly string[], controls: readonly ControlIds[]): string | null {
   const old = oldId(ids, controls);
   if (old !== undefined)
@@ -75,6 +75,6 @@ export const hasHostFiles = ({ machines }: HasMachines): boolean =>
 export const acceptsOldRecords = (subject: string, accepted: readonly string[]): boolean =>
   accepted.includes(oldRecords) || accepted.includes(`${oldRecords}:${subject}`);
 
-/** `doubt` ends with the condition under which the user may accept `subject`. */
+/** Builds the message. `doubt` must end with an "If …" clause that says when to accept the gap. */
 export const whyMayBeOld = (doubt: string, subject: string, accepted: readonly string[]): string =>
   `may have records from before the trial, which could hide a loss. ${doubt}, give the scenario ${acceptLine([...accepted, `${oldRecords}:${subject}`])}`;

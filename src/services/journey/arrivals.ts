@@ -1,4 +1,4 @@
-/** Who received a copy of a record: by its offset, its request, or its row. */
+/** Finds the processes that received a copy of a record, as a message, a request or a row. */
 
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import { textsIn } from '../../node-runtime/probe/values.ts';
@@ -63,8 +63,8 @@ function recorded(given: FlowCase, origin: EventOrigin): readonly Handling[] {
 }
 
 /**
- * Whether the probe sees the code of that process handle the partition's messages. It does not if
- * the process has passed on a message for which no handling is recorded.
+ * Whether instrumentation records that process's handling of the partition's messages. False if the
+ * process has passed on a message for which no handling is recorded.
  */
 export function seesMessages(
   given: FlowCase,
@@ -121,7 +121,7 @@ function requests(given: FlowCase, { server, origin, peer = '', reply }: Service
   return [{ origin: { machine, incarnation, atUs }, by: 'request', handling }];
 }
 
-/** The id, or else the value of the row that the fewest other rows have. */
+/** The text that identifies an inserted row: the record's id, or else a value unique to the row. */
 function keyOf({ context }: FlowCase, insert: ServiceCall, id: string): string | undefined {
   if (mentions(insert.request, id)) return id;
   const inserts = (word: string): number =>
@@ -148,7 +148,7 @@ function reads(given: FlowCase, insert: ServiceCall, id: string): Arrival[] {
   const again = calls.find(
     (one) => one.addsTo === insert.addsTo && one.origin.atUs > insert.origin.atUs,
   );
-  // A reader that asks for the key already had the record.
+  // A read whose request names the key is no delivery: that reader already had the record.
   const found = calls
     .filter((one) => isReadOf(insert, one) && !mentions(one.request, key))
     .filter(({ doneUs }) => doneUs >= insert.origin.atUs)

@@ -1,4 +1,4 @@
-/** Lists the steps of records that arrived. Such a step cannot be why another record was lost. */
+/** Collects the steps of records that reached their output. These steps cannot explain a loss. */
 import { isSameCall } from '../../node-runtime/probe/call-chain.ts';
 import type { Handling, WorkStep } from '../../node-runtime/probe/work.ts';
 import { oncePer } from '../context/end.ts';
@@ -13,7 +13,7 @@ function keyOf(step: WorkStep | Effect): string {
   return `${keyOfSite(step.origin.site)} ${form}`;
 }
 
-/** The id of the flow's input that a handling is for. */
+/** Returns a function that maps a handling to the id of its flow input. */
 export const idsOfHandlings = oncePer((given: FlowCase) => {
   const ids = new Map<unknown, string>();
   for (const [id, items] of given.inputs)

@@ -19,10 +19,10 @@ import { nameOfWork, writersOf } from './sources.ts';
 const mostEffects = 8;
 const mostAside = 2;
 const mostRejected = 6;
-/** When a real process made a request is not recorded, only when its server got it. */
+/** A request's assumed transit time. For a real process, only the arrival time is recorded. */
 const arrivesWithinUs = 20_000;
 
-/** Of retries, the first and the last. */
+/** Keeps only the first and the last element of each kind, to shorten a series of retries. */
 function endsOf<T>(all: readonly T[], kindOf: (one: T) => string): T[] {
   const ends = [...Map.groupBy(all, kindOf).values()].flatMap((same) => [same[0], same.at(-1)]);
   return all.filter((one) => ends.includes(one));
@@ -85,7 +85,7 @@ export class StoryBuilder {
     }
   }
 
-  /** Adds the attempts of all services but this one. */
+  /** Adds the first attempt of each service other than `service`. */
   aside({ attempts }: Hop, service: string): void {
     const others = attempts.filter((one) => one.service !== service);
     for (const [attempt] of Map.groupBy(others, (one) => one.service).values()) {
@@ -127,7 +127,7 @@ export class StoryBuilder {
     for (const { effect } of effects) this.writerOf(attempt, effect);
   }
 
-  /** Adds who wrote what a step has read. Returns the write that it saw. */
+  /** Adds the writes behind the value that `read` got. Returns the step of the write it saw. */
   writerOf(attempt: Attempt, read: Fact | Effect): StoryStep | undefined {
     const [{ story }, { given }] = [this, this.journey];
     const add = (work: Work | undefined, tell: () => StoryStep | undefined) =>
@@ -154,7 +154,7 @@ export class StoryBuilder {
       error !== undefined && error.batch > 1
         ? facts.filter(({ atUs }) => atUs === error.atUs)
         : own;
-    // A commit is a step already.
+    // Omit the wait for the commit, which the story already shows as a step.
     const waits = open.filter(
       ({ did, call }) => (did === 'await' || did === 'promise') && !(call && call === release),
     );
@@ -173,7 +173,7 @@ export class StoryBuilder {
     return facts.filter((one) => shown.has(one));
   }
 
-  /** The sends are numbered, because a long series shows only its start and its last send. */
+  /** Adds the rejected sends. They are numbered, because a long series omits its middle. */
   #rejectedSends({ origin }: Attempt): void {
     const [{ story }, { given, id }] = [this, this.journey];
     const own = tableOf(given.context).filter(
@@ -219,7 +219,7 @@ export class StoryBuilder {
     }
   }
 
-  /** A server loses a stored write in the first fault that it has from then on. */
+  /** Adds the server's first fault after `storedUs`, which is taken to have lost the write. */
   #truncation(storedUs: Micros, server: string): void {
     const { disturbances, now } = this.journey.given.context;
     const fault = disturbances(storedUs, now()).find(({ machines }) => machines.includes(server));

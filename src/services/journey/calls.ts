@@ -1,4 +1,4 @@
-/** What stories ask about the calls to databases, caches and HTTP servers. */
+/** Queries for stories about the calls of services to databases, caches and HTTP servers. */
 
 import type { Micros } from '../../base/ids.ts';
 import type { ServiceContext } from '../context/context.ts';
@@ -11,11 +11,11 @@ import type { ServiceProcess } from '../observed/processes.ts';
 
 const leastRepeats = 8;
 
-/** In order of time. Empty if some are missing, because an absence would then prove nothing. */
+/** The calls in `rows`. Empty if the recording is incomplete: an absence would prove nothing. */
 const callsAmong = (context: ServiceContext, rows: readonly EffectRow[]): ServiceCall[] =>
   hasAllCalls(context) ? rows.flatMap(({ call }) => call ?? []) : [];
 
-/** It keeps its result, so call it only when the trial has ended. */
+/** All recorded calls. The result is cached, so call this only after the trial has ended. */
 export const callsIn = oncePer((context: ServiceContext) => {
   const all = callsAmong(context, tableOf(context));
   return { all, mentioning: byMention(all, ({ request, reply }) => `${request}\n${reply ?? ''}`) };
@@ -28,8 +28,8 @@ export const isReadOf = (insert: ServiceCall, call: ServiceCall): boolean =>
   hasWord(call.request, insert.addsTo!);
 
 /**
- * For a process that is stuck since `sinceUs`. `repeated`: the first and last of a call that keeps
- * getting one reply. `failed`: a call that failed since then, or was its last.
+ * The calls that may explain why a process is stuck since `sinceUs`. `repeated`: the first and last
+ * of a series of identical calls. `failed`: a call that failed since then, or a failed final call.
  */
 export function callsOfStuck(
   context: ServiceContext,
@@ -42,13 +42,13 @@ export function callsOfStuck(
   const recent = own.filter(({ origin, reply }) => origin.atUs >= sinceUs && reply !== null);
   const last = recent.at(-1);
   const same = recent.filter((one) => one.request === last!.request && one.reply === last!.reply);
-  // A lookup for each record, or a poll in the background, has always had that reply.
+  // The operation must once have had another reply: a routine lookup or poll never changes.
   const isRepeated =
     same.length > leastRepeats &&
     own.some(
       (one) => one.operation === last!.operation && !one.isFailed && one.reply !== last!.reply,
     );
-  // A counter's reply changes, so this also needs that the process has done nothing else.
+  // Polling a counter gets changing replies, so it counts only if the process did nothing else.
   const run = recent.slice(recent.findLastIndex((one) => one.request !== last!.request) + 1);
   const sentUs =
     context.effects.of('produce').findLast((one) => context.processes.of(one) === stuck)?.atUs ?? 0;

@@ -1,4 +1,4 @@
-/** The rows of the table of effects, and the items of a flow, as stations of a record's journey. */
+/** Converts rows of the table of effects, and items of a flow, to hops of a record's journey. */
 
 import { appendTo } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
@@ -19,7 +19,7 @@ import type { Story } from '../story/story.ts';
 
 export interface FlowCase extends Matching {
   readonly context: ServiceContext;
-  /** False to ignore what instrumented code has recorded, as a verdict must. */
+  /** Whether to use what instrumented code has recorded. It must be false for a verdict. */
   readonly usesCode: boolean;
 }
 
@@ -57,7 +57,7 @@ export const serviceOf = ({ processes }: ServiceContext, origin: EventOrigin): s
 export const workOf = ({ usesCode }: FlowCase, origin: EventOrigin): Work | undefined =>
   usesCode ? origin[doneFor] : undefined;
 
-/** Without the caller. */
+/** A key for the line, column and file of a site. It ignores the site's caller. */
 export const keyOfSite = (site: SourceSite | null | undefined): string =>
   site ? `${site.line}:${site.column}:${site.file}` : '';
 
@@ -70,7 +70,7 @@ export const failedWrites = (ends: Matching['destination'], id: string): FailedW
     .flatMap(({ source }) => source.failedWrites?.(id) ?? [])
     .sort((a, b) => a.origin.atUs - b.origin.atUs);
 
-/** The table of effects has only the calls of services, and none of the load. */
+/** Builds the INSERT call for a row of the load. The table of effects has only services' calls. */
 function insertOf(item: Item): ServiceCall | undefined {
   const { origin, end, record } = item;
   const place = end.isInput ? end.source.insertedAt?.(item) : undefined;
@@ -144,7 +144,7 @@ export function effectOfRow(
   return { ...write, ...failed, place: row.to, doneUs: untilUs, server, message };
 }
 
-/** It keeps its result, so call it only when the trial has ended. */
+/** The indexed effects of a flow. The result is cached, so call this only after the trial ends. */
 export const effectsIn = oncePer((given: FlowCase) => {
   const { context, inputs, ends } = given;
   const idsIn = idFinder([...inputs.keys()]);

@@ -1,4 +1,4 @@
-/** Tells the faults and the exit that hit a process while it worked for a record. */
+/** Adds to a story the faults and the exit that hit a process while it handled a record. */
 
 import type { Micros } from '../../base/ids.ts';
 import type { ServiceContext } from '../context/context.ts';
@@ -8,7 +8,7 @@ import type { Story } from '../story/story.ts';
 
 export const endsProcess = /crash|restart|power-loss|sigterm/;
 
-/** Adds the last fault on one of `machines` in this span, except one that ends the caller. */
+/** Adds the last fault up to `toUs` that hit the caller without ending it, or else a server. */
 export function tellFault(
   context: ServiceContext,
   story: Story,
@@ -29,7 +29,7 @@ export function tellFault(
   return other && story.fault(other, other.machines.find(isServer));
 }
 
-/** Adds the end of the process of `event` until `toUs`, or else its eviction or SIGTERM. */
+/** Adds the end of `event`'s process if it ended by `toUs`, or else its eviction or SIGTERM. */
 export function tellInterruption(
   context: ServiceContext,
   story: Story,

@@ -1,6 +1,7 @@
 /**
- * All that happened to one id: its copies, who received each, and what they then did. An effect
- * belongs to the handling that is recorded for it. Without one, the id in its text is a match.
+ * The journey of one id: its copies, the processes that received each copy, and their effects. An
+ * effect belongs to the handling that was recorded for it. If none was, the id in its text links
+ * it.
  */
 
 import type { Handling, Work } from '../../node-runtime/probe/work.ts';
@@ -22,9 +23,9 @@ import {
 /** An effect as a part of the journey. */
 export interface Hop {
   readonly effect: Effect;
-  /** Null for an input, and for a copy whose writer got the record in an unseen way. */
+  /** The attempt that caused the effect. Null for an input, and if no delivery was observed. */
   readonly parent: Attempt | null;
-  /** Only the record's id connects this hop to its parent, and no recorded run of a handler. */
+  /** True if only the record's id links this hop to its parent, not a recorded handler run. */
   readonly isMatch: boolean;
   /** The number of records in the batch that caused this effect. */
   readonly batch: number;
@@ -34,17 +35,17 @@ export interface Hop {
 export interface Attempt extends Arrival {
   readonly hop: Hop;
   readonly service: string;
-  /** The works of its handling, each with the number of records that share it. */
+  /** Its handling's units of work (its own, and batches), each with its number of records. */
   readonly works: ReadonlyMap<Work, number>;
   /** In order of time. */
   readonly effects: Hop[];
-  /** The batches that the attempt wrote, in which this record cannot be told from the others. */
+  /** The attempt's batch effects that name no id, so they may or may not include this record. */
   readonly unclear: Effect[];
 }
 
 const mostHops = 400;
 
-/** Rows that were read for a handling, as in a lookup, are part of it. */
+/** The units of work of a handling, including those for rows that it read, as in a lookup. */
 function worksOf(handling: Handling | undefined): Map<Work, number> {
   const works = new Map(handling?.works.map((work) => [work, work.handlings.length]));
   for (const [{ reads }, batch] of works)
@@ -89,7 +90,7 @@ export class Journey {
   }
 
   #queue(effect: Effect): void {
-    // A message that is an input or an output is queued as such.
+    // Deduplicate by offset: a message that is an input or an output is already queued as an item.
     const position = effect.isFailed ? undefined : positionOf(effect);
     const key = position ? `${position.sequence} ${position.offset}` : effect;
     if (this.#seen.has(key)) return;
@@ -106,7 +107,7 @@ export class Journey {
     const before = earlier.filter((one) => one.origin.atUs <= origin.atUs);
     const service = serviceOf(given.context, origin);
     const own = before.filter((one) => isSameProcess(one.origin, origin));
-    // Two copies with one id can arrive together. Each then gets one of the matches.
+    // Two copies with one id can arrive together. Each copy then gets one of the matching effects.
     const latest = [...new Map(own.map((one) => [one.hop, one])).values()].filter(
       ({ hop }) => hop.effect.place === own.at(-1)!.hop.effect.place,
     );
@@ -144,7 +145,7 @@ export class Journey {
         else attempt.unclear.push(effect);
       }
     }
-    // The writer of an input may have stored it before the input counted, as in a transaction.
+    // A row is an input only from its commit on, so adopt the earlier effects of its writer.
     if (arrival.by !== 'row') return;
     for (const one of this.hops)
       if (one !== hop && one.parent === null && isSameProcess(one.effect.origin, arrival.origin))

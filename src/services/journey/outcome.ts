@@ -1,4 +1,4 @@
-/** What became of the work for one attempt, by the steps that its code has recorded. */
+/** The outcome of one attempt at a record, derived from the steps of its instrumented code. */
 
 import { isSameCall } from '../../node-runtime/probe/call-chain.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
@@ -21,7 +21,7 @@ export interface Fact extends WorkStep {
 export interface Outcome {
   /** The steps of the attempt, in order of time. */
   readonly facts: readonly Fact[];
-  /** Timers and buffers that have led to a write for some record. */
+  /** Its timer and buffer steps, on lines that have led to a write for some record. */
   readonly deferred: readonly Fact[];
   /** What had not finished when the process ended. */
   readonly open: readonly Fact[];
@@ -34,7 +34,10 @@ export interface Outcome {
   readonly last: Fact | undefined;
 }
 
-/** A timeout and a set of seen ids also outlive a handling, but no write ever follows from them. */
+/**
+ * The lines that defer a write with a timer or a buffer. A timeout or a set of seen ids also
+ * outlives a handling, but never leads to a write, so its line is excluded.
+ */
 const deferringSites = oncePer((given: FlowCase): Set<string> => {
   const { byWork, outputs } = effectsIn(given);
   const writtenUs = new Map<object, number>();
@@ -60,7 +63,7 @@ const deferringSites = oncePer((given: FlowCase): Set<string> => {
   return sites;
 });
 
-/** `release` is the line that gave the record up, as by a commit. */
+/** `release` is the line that acknowledged the record, for example by a commit. */
 export function outcomeOf(given: FlowCase, attempt: Attempt, release?: SourceSite): Outcome {
   const byOrder = (a: Fact, b: Fact): number => a.order - b.order;
   const works = [...attempt.works];
@@ -89,7 +92,7 @@ export function outcomeOf(given: FlowCase, attempt: Attempt, release?: SourceSit
     one.isGone =
       discard !== undefined ||
       (one.held !== undefined && !elementsOf(one.held[0]).includes(one.held[1]));
-  /** What a batch awaits after its turn, such as the next poll, is not for this record. */
+  /** Whether a wait is for this record. A batch's later waits, such as the next poll, are not. */
   const isForIt = ({ batch, isForOther, call }: Fact): boolean =>
     batch === 1 ||
     !isReached ||
@@ -128,13 +131,13 @@ function errorOf(given: FlowCase, { effects }: Attempt, facts: readonly Fact[]):
   if (error === undefined) return undefined;
   const isChoice = ({ did, batch, isInHelper }: Fact): boolean =>
     did === 'branch' && batch === 1 && !isInHelper;
-  // An error of the batch does not concern a record that has left it.
+  // A batch's error does not apply to a record whose handling had already branched off.
   if (error.batch > 1 && facts.some((one) => isChoice(one) && one.order < error.order))
     return undefined;
   const later = facts.filter(({ order }) => order > error.order);
   const failed = facts.findLast(({ did, isOk }) => did === 'await' && isOk === false);
   if (later.some(({ site, isOk }) => isOk && site === failed?.site)) return undefined;
-  // After a fallback, such as a query in place of a cache, the code has decided on its own.
+  // If the code branched after a fallback (a query in place of a cache), it handled the error.
   const fallback = effects.find(
     ({ effect }) => !effect.isFailed && effect.origin.atUs >= error.atUs,
   );

@@ -1,4 +1,4 @@
-/** Tells what happened to the record that a property names. */
+/** Adds to a story what happened to the record that a property names. */
 
 import type { ServiceContext } from '../context/context.ts';
 import { oncePer } from '../context/end.ts';
@@ -13,7 +13,7 @@ import { tellInterruption } from './interruption.ts';
 import { Journey } from './journey.ts';
 import { outcomeOf } from './outcome.ts';
 
-/** A message that a service got, or an event, which stands for the input that it was done for. */
+/** The record to follow: a message that a service received, or the input that caused an event. */
 export type Subject = (Position & { readonly service: string }) | EventOrigin;
 
 const withoutFlow = oncePer((context: ServiceContext): FlowCase => {
@@ -52,7 +52,7 @@ function inputOf(context: ServiceContext, subject: Subject): Effect | undefined 
   };
 }
 
-/** Call it when the trial has ended. Returns the error of the last attempt, if that had one. */
+/** Adds the record's steps, after the trial has ended. Returns the last attempt's error, if any. */
 export function addRecord(
   context: ServiceContext,
   story: Story,

@@ -1,6 +1,6 @@
 /**
- * Which places lead to the destination of a flow, and through which service. An audit log does
- * not, so a copy there is not where a record stopped.
+ * Finds the topics, stores and HTTP services that lead to a flow's destination, and through which
+ * service. An audit log does not lead there, so a copy in it is not where a record stopped.
  */
 
 import { appendTo } from '../../base/collections.ts';

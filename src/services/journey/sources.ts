@@ -4,7 +4,7 @@ import { idsOfHandlings, isHarmless } from './arrived.ts';
 import { type Effect, effectsIn, type FlowCase, workOf } from './effects.ts';
 import type { Attempt } from './journey.ts';
 
-/** The history does not have the rows of a write, so this goes by table and values. */
+/** Whether a write may affect a read, by table and values. The history lacks the written rows. */
 function overlaps({ call: read }: Effect, { call: write }: Effect): boolean {
   const { place, values } = read!.access!;
   if (!write?.isWrite || write.access?.place !== place || write.server !== read!.server)
@@ -13,13 +13,16 @@ function overlaps({ call: read }: Effect, { call: write }: Effect): boolean {
   return keys.length === 0 || write.access.values.some((one) => keys.includes(one));
 }
 
-/** The last write that a call saw, and the first that it missed before its handling wrote there. */
+/**
+ * Finds writes by other handlings. `seen` is the last that `read` could see. `missed` is the first
+ * that became visible after `read`, and before this attempt's own write to the same data.
+ */
 export function writersOf(
   given: FlowCase,
   { effects, works }: Attempt,
   read: Effect,
 ): Record<'seen' | 'missed', Effect | undefined> | null {
-  // A write reads too if its reply is unusual, as that of a `SET NX` that fails.
+  // A write also counts as a read if its reply is unusual, as when a `SET NX` fails.
   const isRead = !read.isWrite || (given.outputs.size > 0 && !isHarmless(given, read));
   const isRejected = read.isFailed && !/duplicate/i.test(read.call?.reply ?? '');
   if (!read.call?.access || isRejected || !isRead || works.size === 0) return null;

@@ -1,7 +1,7 @@
 /**
- * Where a record of a flow has been, by the observed history alone. A verdict needs these facts: a
- * slow host can delay only a record that was not given up, and a missing dependency excuses only
- * the service that had the record.
+ * Where a record of a flow has been, from the observed history alone. The verdict needs these
+ * facts. A slow host can delay only a record that was not yet acknowledged. A missing dependency
+ * excuses only the service that had the record.
  */
 
 import type { Item } from '../context/end.ts';
@@ -91,10 +91,10 @@ export function wasDeleted(given: FlowCase, id: string, input: Item): boolean {
 
 interface LastHop {
   readonly stop: Hop;
-  /** The service that should have passed that copy on, and each time that it received it. */
+  /** The service that should have passed on the copy at `stop`. `attempts` are its deliveries. */
   readonly service: string;
   readonly attempts: readonly Attempt[];
-  /** Records are known to get from that copy to the destination. */
+  /** Whether other records have reached the destination from the place of that copy. */
   readonly isOnRoute: boolean;
 }
 
@@ -110,7 +110,7 @@ function leadsOn(given: FlowCase, { effect: { place, isFailed } }: Hop): boolean
   return !isFailed && place !== null && place !== destination && routesOf(given).has(place);
 }
 
-/** The last copy on a way to the destination that has not become the output for another id. */
+/** The record's last copy on a route to the destination, unless it became another id's output. */
 function stopOf(journey: Journey, input: Item): Hop {
   const { given, id, hops, attempts } = journey;
   const { outputWorks, idsOf } = effectsIn(given);

@@ -46,7 +46,7 @@ export function pointsOf(
   });
 }
 
-/** Chaos does not last for the rest of the time for which a fault could have waited. */
+/** Returns a test of whether all faults are over, so chaos can end before their waits run out. */
 export function chaosEndOf(trial: ServiceTrial): ((plannedUs?: Micros) => boolean) | undefined {
   const { plan, faultContext, times } = trial;
   const { length } = plan.faults.filter(waitsForEffect);

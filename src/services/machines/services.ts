@@ -28,7 +28,7 @@ export interface ProcessWatcher extends Pick<CodeObservers, 'onStart' | 'onListe
 }
 
 export class Services<Context extends ServiceContext = ServiceContext> {
-  /** How much later the services were ready, because they started from snapshots. */
+  /** The extra time that the services took to become ready because they started from snapshots. */
   snapshotDelayUs = 0;
   readonly context: Context;
   readonly runs: RunsCheck;
@@ -89,7 +89,7 @@ export class Services<Context extends ServiceContext = ServiceContext> {
     );
   }
 
-  /** Whether a service has exited repeatedly and recently. Only time without faults tells why. */
+  /** Whether a service has exited repeatedly and recently. Only a fault-free period shows why. */
   get keepsExiting(): boolean {
     const { processes, now } = this.context;
     const failed = processes.all.filter(({ hasFailed }) => hasFailed);
@@ -111,7 +111,7 @@ export class Services<Context extends ServiceContext = ServiceContext> {
       this.isHopeless = true;
   }
 
-  /** `isFinal`: it is the SIGTERM at the end of the trial. */
+  /** Reports a process that outlived its grace period. `isFinal`: at the end of the trial. */
   notStopped(hung: ServiceProcess, isFinal: boolean): void {
     atRisk(serviceStops);
     if (!this.stuck.has(hung.service))

@@ -26,7 +26,7 @@ export interface Wait {
 
 /** Shorter waits explain nothing and are not kept. */
 export const longWaitUs = secondsToMicros(1);
-/** Of exceptions and of long waits. */
+/** The limit on recorded exceptions, and on recorded long waits. */
 const mostKept = 10_000;
 
 export class CodeLog {
@@ -81,7 +81,7 @@ export class CodeLog {
     };
   }
 
-  /** Long or unfinished waits that began in this span, by their start: the innermost comes last. */
+  /** The long or unfinished waits that began in this span, sorted by start, innermost last. */
   waitsBegun(fromUs: Micros, toUs: Micros): Wait[] {
     // An inner await is evaluated before the outer one that waits for it.
     return [...this.#longWaits, ...this.#waiting]

@@ -13,7 +13,7 @@ export interface Disturbance {
   readonly site?: SourceSite | null;
 }
 
-/** A fault as a scenario writes it. The system validates it. */
+/** A fault as declared in a scenario. It is validated elsewhere. */
 export interface MixedFault {
   readonly kind: string;
   readonly durationMs: number;
@@ -28,7 +28,7 @@ export interface CommitDelay {
   held: number;
 }
 
-/** The times of a planned fault are rounded down to milliseconds, so they can be early by this. */
+/** How early a planned fault's time can be, because it is rounded down to milliseconds. */
 export const roundingUs = 999;
 
 export const beginsAt = ({ fromUs }: Disturbance, atUs: Micros): boolean =>

@@ -1,4 +1,4 @@
-/** The kinds of effects that a process has on the outside. A fault can act at each. */
+/** The kinds of external effects of a process. A fault can be injected at each kind. */
 
 export const requests = [
   'produce',
@@ -15,7 +15,7 @@ export const writes = ['produce', 'sql', 'sql-commit', 'redis', 'http', 'request
 export const fallible = [...requests, 'file-write', 'file-sync'] as const;
 export const effects = [...fallible, 'http-response'] as const;
 
-/** No line of a service causes a fetch, so it is no fault point. It can only be slow. */
+/** A fetch is not a fault point, because no line of a service causes it. It can only be delayed. */
 export type EffectKind = (typeof effects)[number] | 'fetch';
 
 export interface Effect {

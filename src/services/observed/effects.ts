@@ -34,7 +34,7 @@ export interface ObservedEffect extends EventOrigin {
   readonly is: string;
 }
 
-/** Only for `machines`. `killed`: by a fault, or after the grace period that follows SIGTERM. */
+/** Only for a scenario's `machines`. `killed`: by a fault, or at the end of the grace period. */
 export interface ProcessEvent extends EventOrigin {
   readonly is: 'process';
   readonly step: 'start' | 'sigterm' | 'exit' | 'killed';
@@ -42,10 +42,10 @@ export interface ProcessEvent extends EventOrigin {
   readonly code?: number;
 }
 
-/** One write to a server, and what arrived before the next. Each character is one byte. */
+/** One write to a server, and the bytes received before the next write. One character per byte. */
 export interface Exchange {
   readonly origin: EventOrigin;
-  /** How the server knows the connection. */
+  /** The client's `machine:port`, by which the server identifies the connection. */
   readonly peer?: string;
   readonly sent: string;
   received: string;

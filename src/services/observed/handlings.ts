@@ -1,4 +1,4 @@
-/** Finds the handlings that the instrumented code of a process has recorded. */
+/** Finds the handlings (one handler run for one input) that instrumented code has recorded. */
 
 import type { Micros } from '../../base/ids.ts';
 import type { Handling, WorkStep } from '../../node-runtime/probe/work.ts';
@@ -10,7 +10,7 @@ export function handlingsOf({ code }: ServiceProcess): readonly Handling[] {
   return handlings?.isComplete ? handlings.all : [];
 }
 
-/** The first request on the connection of `peer` since `sentUs`. */
+/** The handling of the first request on the connection of `peer` since `sentUs`. */
 export function handlingOfRequest(
   server: ServiceProcess,
   peer: string,
@@ -31,7 +31,7 @@ export function isOfMessage({ input }: Handling, partition: string, offset: numb
   return `${input.topic}-${input.partition}` === partition.replace(/#\d+$/, '');
 }
 
-/** The lines whose errors a handling has caught before it went on to other work. */
+/** The lines that threw an error from which the handler recovered: it caught it and continued. */
 export function handledErrors(of: ServiceProcess): Set<WorkStep['site']> {
   const handled = handlingsOf(of).flatMap(({ works }) => {
     const { steps } = works[0]!;

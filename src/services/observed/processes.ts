@@ -55,13 +55,13 @@ export abstract class ServiceProcess {
   rejections?: RejectedSend[];
   /** The time until each of its long timers fires. Only the simulated runtime knows them. */
   timersUs?: () => Micros[];
-  /** An output was missing at the end, and this long was left of a timer that was not awaited. */
+  /** The time left on a timer too long for the trial to await. Set only if an output is missing. */
   pendingTimerUs?: Micros;
   sigtermUs: Micros | null = null;
   /** Set if its liveness probe caused the SIGTERM: how the probe failed. */
   probeFailure?: string;
   hasPassedProbe?: boolean;
-  /** The last refused call of the service's own code, and whether the process had worked before it. */
+  /** The last call of its own code that Ordeal refused, and whether it had done work before. */
   ownRefusal?: { readonly call: string; readonly hadWorked: boolean };
   end: ProcessEnding | null = null;
   crash: Crash | null = null;
@@ -72,7 +72,7 @@ export abstract class ServiceProcess {
   log: ServiceProcess['output'] | null = null;
   /** When it last produced, reported, administered or served something; -1 if it never did. */
   workedUs: Micros = -1;
-  /** It has produced, reported, or been sent something on a port of its own. */
+  /** Whether the process has produced, reported a fact, or received data on a listening port. */
   hasEffect = false;
   /** When it was last delivered a record; -1 if it never was. */
   deliveredUs: Micros = -1;
@@ -89,7 +89,7 @@ export abstract class ServiceProcess {
   abstract readonly subscriptions: readonly string[];
   /** Whether the process has left all of its consumer groups. */
   abstract readonly hasLeft: boolean;
-  /** How long it may be silent before its input goes to another process; null if it never does. */
+  /** The session timeout, after which another process gets its input; null if it has no session. */
   abstract readonly sessionMs: number | null;
   /** Called with the bytes that the process sends to the brokers, in a run with call sites. */
   abstract wrote(
@@ -100,7 +100,8 @@ export abstract class ServiceProcess {
   ): void;
 
   /**
-   * After a kill at a fault point, its code runs to the end of the event, and must have no effect.
+   * Whether the process was killed. After a kill at a fault point, its code still runs to the end
+   * of the current event, and must have no effect.
    */
   get wasKilled(): boolean {
     return this.end?.code === null;
@@ -167,7 +168,7 @@ export class ServiceProcesses<Process extends ServiceProcess = ServiceProcess> {
     this.#byMachine.set(started.machine, known.set(started.incarnation, started));
   }
 
-  /** Undefined for a machine that is no service. */
+  /** The process of an origin. Undefined if the machine is not a service. */
   of(origin: { machine: string; incarnation: number }): Process | undefined {
     return this.#byMachine.get(origin.machine)?.get(origin.incarnation);
   }

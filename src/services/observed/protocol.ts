@@ -12,18 +12,18 @@ export interface Frame {
   readonly length: number;
   /** Equal for a request and its response. Null if there is no counterpart. */
   readonly id: number | null;
-  /** A response to the request of a `Failure` that the client must not get. */
+  /** True for a response that the client must not get, because a `Failure` sent the request. */
   readonly isHidden?: boolean;
 }
 
 /**
- * How a request fails. A harmless request takes its place, so that the responses of the connection
- * stay in order.
+ * How to make a request fail. A harmless request is sent in its place, so that the responses on the
+ * connection stay in order.
  */
 export interface Failure {
-  /** Null: the server gets nothing more on this connection. */
+  /** The request to send instead. If null, the server gets nothing more on this connection. */
   readonly request: Uint8Array | null;
-  /** Null: the server's own response is the error. */
+  /** The error response for the client. If null, the server's own response is the error. */
   readonly response: Uint8Array | null;
   /** The name of the error, for stories. */
   readonly error?: string;
@@ -32,13 +32,13 @@ export interface Failure {
 export interface RequestFrame extends Frame {
   readonly effect?: Effect | undefined;
   readonly isHeartbeat?: boolean;
-  /** `variant`, from 0, may select among retriable errors. `lasts`: retries fail too. */
+  /** Builds a failure. `variant` (from 0) may pick a retriable error. `lasts`: retries fail too. */
   fail?(isRetriable: boolean, variant?: number, lasts?: boolean): Failure;
   /** An error in place of the `response` to a handled request. Null resets the connection. */
   failAfter?(response: NodeBuffer): Uint8Array | null;
   /** Equal for a request and its retries by the client library. The default is its operation. */
   retryKey?(): string;
-  /** The text of the records that it sends. If a fault rejects it, no broker sees them. */
+  /** The text of the request's records. If a fault rejects the request, no broker sees them. */
   records?(): string;
 }
 
@@ -52,12 +52,12 @@ export interface Protocol {
 export const opaque = ({ length }: NodeBuffer): Frame => ({ length, id: null });
 
 /**
- * Replaces a value that a server generates for each connection, such as a key, so that one stored
- * start-up fits every start. It serves one process, and sees all connections that it opens.
+ * Masks a value that a server generates for each connection, such as a key, so that one snapshot
+ * fits every start. One mask serves one process, and sees all connections of that process.
  */
 export interface ResponseMask {
-  /** Only during the start-up. Returns what the program gets. */
+  /** Called only during start-up, with bytes from the server. Returns the bytes for the program. */
   received(connection: number, bytes: Uint8Array): Uint8Array;
-  /** Returns what the server gets. */
+  /** Called with bytes from the program. Returns the bytes for the server. */
   sent(connection: number, bytes: Uint8Array): Uint8Array;
 }

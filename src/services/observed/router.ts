@@ -1,6 +1,6 @@
 /**
- * Leads the hosts and ports that a service's code uses to the machines of a trial. An address with
- * several machines acts as a load balancer: connections go in turn to those that listen.
+ * Routes the hosts and ports that a service's code uses to the machines of a trial. An address with
+ * several machines acts as a round-robin load balancer over the machines that listen.
  */
 import * as z from 'zod';
 import type { Host } from '../../host/host.ts';
@@ -28,7 +28,7 @@ export function addressName({ host, port }: Address, self = 'localhost'): string
 export type Fallback = (host: Host, address: Address, handler: ConnectionHandler) => Connection;
 
 export class Router {
-  /** Only `init` sets it, to learn where such addresses should lead. */
+  /** Only `init` sets it, to learn where addresses without a route should lead. */
   fallback: Fallback | null = null;
   readonly #routes = new Map<string, readonly Address[]>();
   readonly #turns = new Map<string, number>();
@@ -49,7 +49,7 @@ export class Router {
     this.#routes.set(addressName(address), machines);
   }
 
-  /** Where an address can lead from the machine `self`. A port of its own takes precedence. */
+  /** The targets of `address` as seen from `self`. A listener at the address overrides routes. */
   targetsOf(address: Address, self: string): readonly Address[] {
     if (this.#isListening(address)) return [address];
     return this.#routes.get(addressName(address, self)) ?? this.#instancesAt(address);

@@ -5,11 +5,11 @@ import type { EventOrigin } from './effects.ts';
 
 /** Rows are JSON text. An updated row is both removed and added. */
 export interface RowChange {
-  /** The commit, or the start of the database. */
+  /** The event that caused the change: a commit, or the start of the database. */
   readonly origin: EventOrigin;
   readonly added: readonly string[];
   readonly removed: readonly string[];
-  /** The database has just started, so it lost the removed rows. */
+  /** True if the change was found at a database start. The removed rows were then lost. */
   readonly isRecovery: boolean;
 }
 
@@ -68,10 +68,10 @@ export class WatchedQuery {
   }
 }
 
-/** A substring keeps the whole result alive, which would take quadratic memory. */
+/** Copies a row. A substring would keep the whole result alive, which takes quadratic memory. */
 const detached = (row: string): string => Buffer.from(row).toString();
 
-/** One for each distinct query of these ends. */
+/** Creates one `WatchedQuery` for each distinct query of these ends. */
 export function queriesOf(ends: readonly DeclaredEnd[]): WatchedQuery[] {
   const queries = ends.filter(({ kind }) => kind === 'sql' || kind === 'collection');
   const distinct = new Map(queries.map((end) => [`${end.kind} ${end.at} ${end.name}`, end]));

@@ -19,13 +19,13 @@ export interface Write extends Entry {
   isLost?: boolean;
 }
 
-/** A removed key or an empty file. It is no output of a flow. */
+/** Whether a write removed a key or left an empty file. Neither is an output of a flow. */
 export const lacksValue = ({ type }: Write): boolean => type === 'deleted' || type === 'empty';
 
 export const isRead = ({ record, type }: Write): boolean =>
   record.topic !== undefined && ['GET', 'HEAD', 'OPTIONS'].includes(type!);
 
-/** `stub` and `service` are named by their origin, such as `http://bank`. */
+/** A `stub` or `service` store is named by its URL origin, such as `http://bank`. */
 export type StoreKind = 'dependency' | 'stub' | 'service' | 'files';
 
 const mostMebibytes = 64;
@@ -68,7 +68,7 @@ export class Store {
 
 export class WriteLog {
   readonly stores = new Map<string, Store>();
-  /** By machine and path, the writes that a file holds now. A rename takes them along. */
+  /** By machine and path, the writes that a file holds now. A rename moves them to the new path. */
   readonly inFiles = new Map<string, Map<string, Write[]>>();
   /** Appends a write to the table of effects. Set it before the first store is used. */
   onWrite?: OnWrite;

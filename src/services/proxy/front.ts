@@ -1,7 +1,7 @@
 /**
- * Stands before one process of a real server whose protocol is known. After a commit, all traffic
- * of services waits until the server has been read. So a row is seen before anyone can act on it,
- * and before its commit is acknowledged.
+ * A proxy in front of one process of a real server whose protocol is known. After a commit, it
+ * holds all traffic of services until Ordeal has read the server's data. So Ordeal sees a row
+ * before any service can act on it, and before its commit is acknowledged.
  */
 
 import { joinBytes } from '../../base/bytes.ts';
@@ -29,11 +29,11 @@ export interface FrontParts {
 }
 
 const probesEveryUs = 100_000;
-/** Requests that are under way get this long, so that their commits are known before a read. */
+/** The wait for requests in flight before a read, so their commits are known, and its poll step. */
 const [settlesWithinUs, stepUs] = [5_000, 250];
-/** A read may wait for a lock that a waiting client holds. */
+/** The longest hold of traffic. A read may be waiting for a lock that a held client owns. */
 const holdsForUs = 1_000_000;
-/** For changes that no request shows, such as those of a function or of replication. */
+/** Periodic reads find changes that no request shows, such as by a function or by replication. */
 const readsEveryUs = 2_000_000;
 
 export class Front {
@@ -44,7 +44,7 @@ export class Front {
   readonly #lines = new Map<string, LocalLine>();
   readonly #sessions = new Set<WireSession>();
   #accept: ((connection: Connection) => ConnectionHandler) | undefined;
-  /** Null while traffic flows. */
+  /** The traffic that is held during a read. Null while traffic flows. */
   #held: (() => void)[] | null = null;
   #reading = Promise.resolve();
   #isStopping = false;
@@ -76,13 +76,13 @@ export class Front {
     return line;
   };
 
-  /** A server may wait for its connections before it exits. */
+  /** Closes Ordeal's own connections, because a server may wait for them before it exits. */
   stop(): void {
     this.#isStopping = true;
     for (const line of this.#lines.values()) line.close();
   }
 
-  /** Reads run one after another. */
+  /** Reads the server's changes. Calls are queued, and run one at a time. */
   read(isRecovery = false): Promise<void> {
     const { reader, commits } = this.#parts;
     const done = this.#reading.then(async () => {
@@ -189,7 +189,7 @@ export class Front {
       },
     });
     this.#sessions.add(session);
-    // The server's last response shows whether a client that is gone has committed.
+    // Delay the close until the server responds: that shows whether the departed client committed.
     const end = (act: () => void, leftUs = holdsForUs): void => {
       if (session.isBusy && leftUs > 0)
         timers.after(settlesWithinUs, () => end(act, leftUs - settlesWithinUs));

@@ -1,11 +1,11 @@
-/** A real server with `server.protocol`, through all of its processes. */
+/** Observes a real server that has `server.protocol`, across its restarts. */
 
 import type { DependencyTrial, RunningDependency } from '../context/dependency.ts';
 import type { OwnMachine } from '../context/machines.ts';
 import { LoginError } from '../servers/login.ts';
 import { Front, type FrontParts } from './front.ts';
 
-/** A rejected login is slow. It is repeated, because a script may still create the account. */
+/** The pause after a rejected login, which is slow. A script may still create the account. */
 const retryUs = 3_000_000;
 
 export async function observed(

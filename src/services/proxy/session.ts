@@ -6,10 +6,10 @@ import { type Read, Reading } from '../effects/decoding/reading.ts';
 import { noteUnread } from '../effects/decoding/unread.ts';
 import type { ServerClient, WireSession } from '../servers/reader.ts';
 
-/** What a proxy does with the frames of one connection. It frames and pairs nothing itself. */
+/** A proxy's handlers for one connection. The decoder splits the frames and pairs them. */
 export interface ServerProxy<Request extends DecodedRequest, Response extends DecodedFrame> {
   readonly decoder: Decoder<Request, Response>;
-  /** The directions that wait for whole frames. The others pass at once, and unchanged. */
+  /** The directions that are buffered into whole frames. Other bytes pass at once, unchanged. */
   readonly rewrites: 'nothing' | 'requests' | 'both';
   /** A request that may write has no response yet. */
   readonly isBusy: boolean;

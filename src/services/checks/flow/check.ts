@@ -1,7 +1,7 @@
 /**
  * Verifies one flow: each input has the outputs that `delivery` requires, in the declared order,
- * and no output lacks an input. Only committed records count. What an output says beyond its id is
- * verified only with `value`.
+ * and no output lacks an input. Only committed records count. The content of an output, apart from
+ * its id, is verified only if the flow declares `value`.
  */
 
 import type { Micros } from '../../../base/ids.ts';
@@ -76,7 +76,7 @@ export class FlowCheck {
     this.#filter.earlyUntilUs = Math.max(this.#filter.earlyUntilUs, untilUs);
   }
 
-  /** Requires outputs for the inputs that exist now. Returns how many those are. */
+  /** Requires outputs for the inputs that exist now. Returns the number of required inputs. */
   requireInputs(): number {
     if (this.#required.length === 0) this.#items.afterLoad();
     this.#unlessBroken(() => {
@@ -108,7 +108,7 @@ export class FlowCheck {
 
   /**
    * `isBlocked`: another violation already explains why this service has no output for a record.
-   * Before `loadUs`, the load had sent nothing.
+   * `loadUs` is a time before which the load had sent nothing.
    */
   conclude(isBlocked: (service: string, cause: string) => boolean, loadUs: Micros): void {
     this.#problem ??= this.#unreadable;

@@ -1,4 +1,4 @@
-/** The lanes of one flow: each sequence of its inputs, to each destination. */
+/** The lanes of a flow. A lane pairs one input sequence (a partition, say) with one destination. */
 
 import type { End } from '../../context/end.ts';
 import { type Ends, nameOfEnds } from '../../declared/ends.ts';
@@ -8,7 +8,10 @@ import type { Items } from '../../flow/items.ts';
 import { tellItem } from '../../journey/effects.ts';
 import type { Lane } from '../../recovery/lane.ts';
 
-/** A dead letter does not show that the service works. A `read` end is known only at the end. */
+/**
+ * A dead letter does not count as served, because it does not show that the service works. A `read`
+ * destination gets no lane, because its records are known only when the trial ends.
+ */
 export function lanesOfFlow(
   flow: Flow,
   { from, to, deadLetter }: Ends<End>,

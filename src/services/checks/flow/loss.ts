@@ -63,7 +63,7 @@ export function checkMissing(
       return { id, item, ...whereaboutsOf(given, id, item) };
     })
     .filter((one) => !isBlocked(one.service, one.cause) && !mayBeRetried(given, one.id, one));
-  // What can excuse one loss does not excuse the others.
+  // Report the losses that are hardest to excuse: an excuse for one does not cover the others.
   const lacks = lacksOfServices(check.context);
   const rank = (one: Whereabouts): number => (lacks.has(one.service) ? 0 : 2) + Number(one.isFinal);
   const firmest = losses.filter((one) => losses.every((other) => rank(other) <= rank(one)));
@@ -76,7 +76,7 @@ export function checkMissing(
   });
 }
 
-/** Reports a gap for inputs that would be lost without old records, and returns its message. */
+/** Reports a gap for inputs whose only outputs may be old records. Returns the gap's message. */
 export function checkAges(check: Checking, ages: Ages, outcomes: ById): string | undefined {
   if (check.flow.delivery === 'at-most-once') return undefined;
   const required = byId(check.required.filter((one) => ages.isNewInput(one)));

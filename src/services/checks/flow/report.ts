@@ -22,7 +22,7 @@ export interface Checking {
   noteProblem(reason: string): void;
 }
 
-/** `item` is the input or output of `facts.id`, and `ids` are all that fail in this way. */
+/** Reports a violation. `item`: the input or output of `facts.id`. `ids`: all affected ids. */
 export function report<Case extends About & { service: string; cause: string; id: string }>(
   check: Checking,
   property: BaseProperty<Case>,
@@ -43,7 +43,7 @@ export function report<Case extends About & { service: string; cause: string; id
   findings.violation(property, about, told, null, service, excusable);
 }
 
-/** If true, the flow is inconclusive: a missing record may have been on an unread connection. */
+/** Whether an end had traffic that Ordeal could not decode. If so, marks the flow inconclusive. */
 export function mayLackEntries(check: Checking, ends: readonly End[]): boolean {
   const end = ends.find(({ source }) => source.unread);
   if (end !== undefined)

@@ -19,7 +19,7 @@ export class ArmedFault {
   /** The machine on which it has acted. */
   actedOn: string | null = null;
   actedUs: Micros = -1;
-  /** Differs from `actedUs` once the second fault of a pair has killed or stopped the process. */
+  /** When the fault first acted. `actedUs` moves on when a pair kills or stops the process. */
   beganUs?: Micros;
   isOver = false;
 
@@ -29,7 +29,7 @@ export class ArmedFault {
     this.forMs = forMs;
   }
 
-  /** Whether it acts at every visit until its end. */
+  /** Whether the fault is injected again each time its effect occurs, until the fault ends. */
   get repeats(): boolean {
     return infoOf(this.action).repeats === true;
   }

@@ -1,4 +1,4 @@
-/** The effects that services have without faults, each with the places that cause it. */
+/** The effects that services have in a run without faults, and the code paths (places) of each. */
 
 import * as z from 'zod';
 import { getOrCreate } from '../../../base/collections.ts';
@@ -8,19 +8,19 @@ import { type Effect, effects } from '../../observed/effect-kinds.ts';
 import { withoutChain } from './locate.ts';
 
 export const mostKnownEffects = 100;
-/** The most places that one operation keeps. Its rarer places count as its usual place. */
+/** The limit of places per operation. Rarer places are counted as the most frequent place. */
 const mostPlaces = 6;
 
 export const knownEffectSchema = z.strictObject({
   effect: z.enum([...effects, 'fetch']),
   operation: z.string().max(300),
-  /** The source line, or else the write before the effect. Missing for the most frequent place. */
+  /** The source line or, without one, the previous write. Unset for the most frequent place. */
   place: z.string().max(500).optional(),
   /** The longest wait for this effect under the full load; 0 if the load does not cause it. */
   withinMs: z.int().min(0).max(86_400_000).default(0),
   /** The effect occurred only once, so a fault does not wait for a second time. */
   isSingle: z.boolean().optional(),
-  /** One instance repeated the effect under load, so it is no part of the start-up. */
+  /** True if one instance repeated the effect under load, so it is not part of start-up. */
   isWork: z.boolean().optional(),
 });
 
@@ -35,7 +35,10 @@ interface Visits extends Effect {
   lastUs: Micros;
 }
 
-/** The most frequent first. The chains of one line must not take the place of another line. */
+/**
+ * Sorts by frequency, but lists each line's most frequent call chain before all other chains.
+ * Otherwise the chains of one line could push another line past `mostPlaces`.
+ */
 function ranked(all: readonly Visits[]): Visits[] {
   const sorted = all.toSorted((a, b) => b.count - a.count);
   const lines = Map.groupBy(sorted, ({ place }) => withoutChain(place));
@@ -50,7 +53,7 @@ const nameOf = (place: string, all: readonly Visits[]): string =>
 export class Baseline {
   readonly #visits = new Map<string, Visits>();
 
-  /** `workUs` is the time under load; null before that, and at shutdown. */
+  /** Records one effect. `workUs`: the time since chaos began; null before that and at shutdown. */
   add(
     service: string,
     effect: Effect,

@@ -1,7 +1,7 @@
 /**
- * An `at-each-effect` fault. It carries out each of its actions at each effect of one service, one
- * after another, in the order in which the effects come. It ends when none is left. With
- * `afterRecovery`, the services must work again between two turns.
+ * An `at-each-effect` fault. It injects each of its actions at each effect of one service, one at a
+ * time, in the order in which the effects occur. Each injection is a "turn". The fault ends when no
+ * turn is left. With `afterRecovery`, the services must work again between two turns.
  */
 
 import * as z from 'zod';
@@ -23,15 +23,15 @@ import {
 import type { FaultPoints } from './fault-points.ts';
 
 export const eachEffectFields = {
-  /** An action that is listed again injects the next of its errors. */
+  /** The actions to inject. Each repetition of an action in the list selects its next error. */
   actions: effectFaultFields.actions,
-  /** Only this effect, as reports name it. */
+  /** Limits the fault to one effect, named as in reports. */
   operation: effectFaultFields.operation,
-  /** Selects the errors and the moments. */
+  /** Selects the errors to inject, and the pause between two injections. */
   choice: effectFaultFields.choice,
   /** Whether it restarts the service to reach the effects that a process has only once. */
   once: z.boolean().default(false),
-  /** Whether each action meets only one of the reads that the service makes only at start-up. */
+  /** If true, each action is injected at only one of the reads that occur only at start-up. */
   samplesStartUp: z.boolean().optional(),
   /** The effects that the service has without faults. It waits for each of them. */
   effects: z.array(knownEffectSchema).max(mostKnownEffects).optional(),
@@ -50,14 +50,14 @@ interface Try {
   readonly isAtStartUp?: boolean;
 }
 
-/** Longer than the usual interval of automatic commits. */
+/** How long to wait for an effect or a response. It exceeds the usual auto-commit interval. */
 const patienceUs = secondsToMicros(6);
 /** A service that has no effect for this long is stuck, or out of input. */
 const silenceUs = secondsToMicros(90);
-/** A longer time between two effects is not work. */
+/** A gap between two effects counts as working time only up to this length. */
 const longestGapUs = secondsToMicros(1.5);
 const nearUs = secondsToMicros(1);
-/** A session timeout of 45 s, and the start of the next process. */
+/** The time allowed for a restart: a session timeout of 45 s, plus the next process's start-up. */
 const returnsWithinUs = secondsToMicros(75);
 const mostRestarts = 12;
 const mostMisses = 3;
@@ -67,14 +67,14 @@ export class EachEffect {
   readonly fault: EachEffectFault;
   readonly tries: Try[] = [];
   isOver = false;
-  /** After the fault had ended, a ready service repeated an effect at which no action had acted. */
+  /** After the fault ended, a ready service repeated an effect that still lacked a turn. */
   hasMissedWork = false;
   /** The services have not been seen to work since this fault last acted. */
   awaitsRecovery = false;
   /** Hangs come after all other turns, because a restart would end them. */
   #isAtHangs = false;
   readonly #known = new Map<Seen, KnownEffect>();
-  /** Since when all instances have been ready, with no turn under way. */
+  /** The time since which all instances have been ready and no turn has been under way. */
   #readyUs: Micros | null = null;
   readonly #points: FaultPoints;
   readonly #machines = new Map<string, { machine: Machine; announce: Announce }>();
@@ -132,7 +132,7 @@ export class EachEffect {
     );
   }
 
-  /** When a turn last began, or else the fault. */
+  /** When the last turn began. Before the first turn, when the fault began. */
   get turnUs(): Micros {
     return this.tries.at(-1)?.sinceUs ?? this.#startUs;
   }
@@ -174,11 +174,11 @@ export class EachEffect {
         armed.actedOn === null ? current.seen === seen : repeatsAt(armed, current.seen, seen);
       return isDue ? armed : undefined;
     }
-    // An effect of start-up or of error handling comes only while the service recovers.
+    // Only regular work waits for recovery: start-up and error-path effects occur only during it.
     const isWork = !isStarting && (fault.effects ? seen.isKnownWork : seen.isSteady || !fault.once);
     if (isWork && this.#points.effects.awaitsRecovery) return undefined;
     const nth = this.#nextAt(seen);
-    // The retry of a request that has just failed is not the place for the next fault.
+    // Pause between turns, so that the next fault does not hit the retry of a failed request.
     const isSoon = seen.isSteady && this.#calmUs < msToMicros(200 + (fault.choice % 300));
     if (nth < 0 || isBlocked || isSoon || !((seen.isRepeated && !isStarting) || fault.once))
       return undefined;
@@ -194,7 +194,7 @@ export class EachEffect {
     return armed;
   }
 
-  /** Ends or advances the fault by time. `turnUs` is when an action last began on any service. */
+  /** Handles the fault's timeouts. `turnUs` is when a turn last began on any service. */
   poll(turnUs: Micros, isBlocked: boolean): void {
     const [nowUs, { current, fault, tries }] = [this.#now(), this];
     // A request whose connection has closed gets no response to act on.
@@ -214,7 +214,7 @@ export class EachEffect {
     }
     this.#readyUs = isBusy || isRestarting ? null : (this.#readyUs ?? nowUs);
     if (isBusy || this.#awaitsKnown) return;
-    // The other instances go on working, which says nothing about the start-up of this one.
+    // Wait for a restarting instance. The work of the others does not show that it has started.
     if (fault.once && isRestarting && nowUs - this.turnUs < returnsWithinUs) return;
     const isLong = fault.afterRecovery || fault.actions.includes('final-error');
     const silentFromUs = Math.max(turnUs, isLong ? this.#busyUs : 0);
@@ -243,7 +243,7 @@ export class EachEffect {
     return true;
   }
 
-  /** Goes on to the hangs, or ends if none is left. */
+  /** Moves on to the hang actions, or ends the fault if no hang is left. */
   #finish(): void {
     const wasAtHangs = this.#isAtHangs;
     this.#isAtHangs = true;
@@ -252,13 +252,13 @@ export class EachEffect {
     if (wasAtHangs || this.#pending().length === 0) this.#end();
   }
 
-  /** A write stays open for longer than the service's interval of commits. */
+  /** How long to hold a write: longer than the service's commit interval, up to `mostHoldMs`. */
   #holdMs(action: EffectAction): number {
     const commit = this.fault.effects?.find(({ effect }) => effect === 'offset-commit');
     return Math.min(mostHoldMs, Math.max(infoOf(action).forMs(0), (commit?.withinMs ?? 0) + 1_000));
   }
 
-  /** Whether an effect of the baseline still lacks an action, and can be expected to come. */
+  /** Whether a baseline effect still needs a turn, and is still expected to occur. */
   get #awaitsKnown(): boolean {
     if (this.#readyUs === null) return false;
     const waitedUs = this.#now() - this.#readyUs;
@@ -291,7 +291,7 @@ export class EachEffect {
     this.#calmUs = 0;
   }
 
-  /** The index of the first action that this effect has not met; -1 if there is none. */
+  /** The index of the first action still to be injected at this effect; -1 if there is none. */
   #nextAt(seen: Seen): number {
     const { actions, operation = seen.operation } = this.fault;
     if (operation !== seen.operation) return -1;

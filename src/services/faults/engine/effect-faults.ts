@@ -1,7 +1,7 @@
 /**
- * The `at-effect` faults of one trial. Each chooses among the effects that its service has been
- * seen to repeat, so a plan needs to know nothing of the code. Source lines count only where a
- * plan lists them, and such a trial is always instrumented.
+ * The `at-effect` faults of one trial. Each fault chooses among the effects that its service has
+ * repeated so far, so a plan needs to know nothing of the code. Effects are distinguished by source
+ * line only if the plan lists their lines. A trial with that kind of plan is always instrumented.
  */
 
 import * as z from 'zod';
@@ -34,30 +34,28 @@ export const effectFaultFields = {
 
 export type EffectFault = z.output<z.ZodObject<typeof effectFaultFields>>;
 
-/** An effect of a service, and the faults that it met in one trial. */
+/** An effect of a service, and the faults that were injected at it in one trial. */
 export interface EffectCoverage {
   readonly service: string;
   readonly operation: string;
-  /** Set if the operation has several places, for all but the most frequent one. */
+  /** The code path, if the operation has several. Unset for the most frequent path. */
   readonly place?: string;
   readonly faults: readonly string[];
-  /** The faults that the first ten seeds give it. Missing in the results of earlier releases. */
+  /** The faults that the first ten seeds inject here. Missing in results of earlier releases. */
   readonly applicable?: readonly string[];
-  /**
-   * The effect is a read at start-up. The first ten seeds give faults to a sample of such reads.
-   */
+  /** True for a start-up read. The first ten seeds inject faults at a sample of start-up reads. */
   readonly isSampled?: boolean;
 }
 
 interface Actor {
   readonly service: string;
   readonly machine: string;
-  /** The retries of such a process depend on the host, and must not change a seed's choices. */
+  /** Still starting, in real time. Its retries depend on the host and must not affect the seed. */
   readonly isStartingInRealTime?: boolean;
   readonly isReady?: boolean;
   /** The session timeout of the process; null if it is in no consumer group. */
   readonly sessionMs?: number | null;
-  /** Turns wait meanwhile: no service can complete a record whose every delivery meets a crash. */
+  /** Turns wait while true: no service can complete a record if every delivery meets a crash. */
   readonly isNearDeliveryLimit?: boolean;
   readonly sigtermUs?: Micros | null;
   readonly end?: object | null;
@@ -66,7 +64,7 @@ interface Actor {
 export interface Seen extends Effect {
   readonly service: string;
   readonly place?: string | undefined;
-  /** How often each process has had the effect. An effect that it has once belongs to start-up. */
+  /** How often each process has had the effect. A single occurrence counts as start-up. */
   readonly by: Map<Actor, number>;
   isRepeated: boolean;
   /** A process has repeated the effect often enough to show that the service is at work. */
@@ -77,13 +75,16 @@ export interface Seen extends Effect {
   isAfterStartUp?: boolean;
 }
 
-/** A framework makes dozens of reads at start-up, and a fault at each would cost another start. */
+/**
+ * Whether this read occurs only at start-up. These reads are sampled, because a framework makes
+ * dozens, and a fault at each would cost another restart.
+ */
 export const isStartUpRead = (seen: Seen): boolean =>
   onlyReads(seen) &&
   seen.by.size > 0 &&
   !(seen.isAfterStartUp || seen.isRepeated || seen.isKnownWork);
 
-/** Whether the first ten seeds give this action to this effect. */
+/** Whether the first ten seeds inject this action at this effect. */
 export const isDueAt = (action: EffectAction, seen: Seen): boolean =>
   isInTable(action, seen) &&
   (!needsWork(action) || (seen.isKnownWork ?? seen.isRepeated)) &&
@@ -92,8 +93,8 @@ export const isDueAt = (action: EffectAction, seen: Seen): boolean =>
     seen.by.size === 0);
 
 /**
- * Whether a fault that has acted at `first` acts again. `crash-twice` matches by operation, because
- * the restarted process may write from another line.
+ * Whether a fault that was injected at the effect `first` is injected again at `seen`.
+ * `crash-twice` matches by operation, because the restarted process may write from another line.
  */
 export const repeatsAt = (armed: ArmedFault, first: Seen | null, seen: Seen): boolean =>
   armed.action === 'crash-twice'
@@ -105,7 +106,10 @@ interface ArmedAtEffect extends ArmedFault {
   chosen?: { readonly seen: Seen; readonly atUs: Micros };
 }
 
-/** Longer than the usual interval of automatic commits. Then a fault takes the next effect. */
+/**
+ * How long a fault waits for its chosen effect before it takes the next effect to occur. This
+ * exceeds the usual auto-commit interval.
+ */
 const patienceUs = secondsToMicros(6);
 
 const keyOf = (service: string, { effect, operation }: Effect, place = ''): string =>
@@ -116,7 +120,7 @@ export class EffectFaults {
   readonly each: EachEffect[] = [];
   readonly #seen = new Map<string, Seen>();
   readonly #latest = new Map<string, Actor>();
-  /** The services of which a process has been ready. A producer on a timer never is. */
+  /** The services that have had a ready process. A timer-driven producer is never ready. */
   readonly #ready = new Set<string>();
   readonly #mostEffects: number;
 
@@ -174,7 +178,7 @@ export class EffectFaults {
     );
   }
 
-  /** For a trial in which no fault has acted. */
+  /** Why the trial is inconclusive if no fault has acted: the named operation was never hit. */
   get whyUnchecked(): string | null {
     const named = this.armed.find(({ fault }) => fault.operation !== undefined)?.fault;
     if (named === undefined) return null;
@@ -216,7 +220,7 @@ export class EffectFaults {
     });
   }
 
-  /** Services take turns, so that a failure has one fault. */
+  /** Whether another service has a turn. Turns never overlap, so a failure has only one fault. */
   isBlocked(fault: EachEffect): boolean {
     return this.each.some((one) => one !== fault && one.current !== undefined);
   }
@@ -244,7 +248,7 @@ export class EffectFaults {
     return seen;
   }
 
-  /** All that the service has done so far was its start-up, however often it did it. */
+  /** Resets the counts: all effects before the service was ready are start-up, even if repeated. */
   #becameReady(service: string): void {
     this.#ready.add(service);
     for (const seen of this.#seen.values()) {
@@ -263,7 +267,7 @@ export class EffectFaults {
       this.#seenAs(service, effect);
     if (actor.isReady) seen.isAfterStartUp = true;
     if (actor.isStartingInRealTime) return seen;
-    // An idle consumer fetches too.
+    // A fetch does not count as work, because an idle consumer fetches too.
     const isWork = !this.#isStarting(actor) && effect.effect !== 'fetch';
     const times = isWork ? (seen.by.get(actor) ?? 0) + 1 : 1;
     seen.by.set(actor, times);

@@ -1,7 +1,7 @@
 /**
- * A write under a `final-error` fault. It gets errors that its library retries, because a service
- * need not survive any other. They last until the library has given up: the handling that sent it
- * gets an error, the process ends, or no retry comes and the handling no longer waits for one.
+ * A write under a `final-error` fault. It gets retriable errors, because a service is not required
+ * to survive other errors. The errors last until the client library gives up: the handler that sent
+ * the write gets an error, the process ends, or the retries stop and the handler is not waiting.
  */
 
 import type { Micros } from '../../../base/ids.ts';
@@ -13,10 +13,10 @@ import type { ArmedFault } from './armed.ts';
 import type { Exchange } from './tapped-connection.ts';
 
 const leastSilenceUs = secondsToMicros(5);
-/** A backoff doubles, and has jitter. */
+/** The factor by which the gap between retries can grow: a backoff doubles, and has jitter. */
 const mostGrowth = 4;
 
-/** Equal for a request and its retries. Empty if the protocol cannot tell them from others. */
+/** A key that a request shares with its retries. Empty if the protocol cannot identify retries. */
 export const contentOf = (request: RequestFrame): string =>
   request.records?.() ?? request.retryKey?.() ?? '';
 
@@ -43,7 +43,7 @@ export class FailingWrite {
     this.#firstUs = this.#lastUs = nowUs;
   }
 
-  /** Other requests of its operation fail too, as in an outage, so that none overtakes it. */
+  /** Whether `request` must fail. The whole operation fails, so no request overtakes the write. */
   rejects(request: RequestFrame, nowUs: Micros): boolean {
     const { armed } = this;
     if (armed.isOver || this.isGivenUp(nowUs) || request.effect?.operation !== armed.operation)

@@ -1,4 +1,4 @@
-/** The fault points of one trial: which were reached, and which `at-point` fault acts at a visit. */
+/** The fault points of one trial: which were reached, and which `at-point` fault is due. */
 
 import type { Micros } from '../../../base/ids.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
@@ -21,7 +21,7 @@ export type Visit = Pick<ReachedPoint, 'service' | 'point' | 'source'> & {
 
 type ArmedAtPoint = ArmedFault & { readonly fault: PointFault; readonly key: string };
 
-/** The moments from which a control differs from its trial. */
+/** The settings that make a control run differ from its trial, from a given time on. */
 export interface ControlTimes {
   readonly noFaultFromUs?: Micros;
   readonly endsFaultsEarly?: boolean;
@@ -52,7 +52,7 @@ export class FaultPoints {
     this.#times = times;
   }
 
-  /** In a control, no fault may begin any more. One that has begun runs its course. */
+  /** Whether a control run is past `noFaultFromUs`. No new fault starts; active faults continue. */
   get isCutOff(): boolean {
     return this.#world.now >= (this.control?.noFaultFromUs ?? Infinity);
   }
@@ -98,7 +98,7 @@ export class FaultPoints {
     return effects.each.at(-1)!.on(machine, announce);
   }
 
-  /** Whether the load may run slowly, because all that matters happens around a fault's turns. */
+  /** Whether the load may slow down. It needs its full rate only around the turns of a fault. */
   get isQuiet(): boolean {
     const { each } = this.effects;
     return each.some(({ isOver }) => !isOver) && !each.some(({ isNear }) => isNear);
@@ -109,7 +109,7 @@ export class FaultPoints {
     return this.effects.armed.some(({ actedOn, isOver }) => actedOn !== null && !isOver);
   }
 
-  /** Minutes of retries must not leave a larger backlog than the other errors do. */
+  /** Whether to pause the load, so a long `final-error` leaves no larger backlog than others. */
   get holdsLoad(): boolean {
     const beforeUs = this.#world.now - msToMicros(effectActions['repeated-error'].turnMs);
     return this.effects.each.some(
@@ -178,7 +178,7 @@ export class FaultPoints {
     this.#world.schedule(msToMicros(ms), 'end of fault at point', act);
   }
 
-  /** For a disturbance that outlasts its fault. `toUs` returns the present time until it ends. */
+  /** Lets a disturbance outlast its fault. `toUs` must return the current time until it ends. */
   prolong(disturbance: Disturbance, toUs: () => Micros): void {
     this.disturbances[this.disturbances.indexOf(disturbance)] = {
       ...disturbance,

@@ -1,7 +1,7 @@
 /**
- * A write that the first fault of a pair holds open, by a delay or by errors. A record is at risk
- * from the moment at which its service promises it until the write is stored. The second fault
- * comes at that promise, or else when the timers of the service have had their turn.
+ * A write that the first fault of a pair keeps from completing, by a delay or by errors. A record
+ * is at risk from when its service acknowledges it until the write is stored. The second fault is
+ * injected at that acknowledgement, or else once the service's timers have had time to fire.
  */
 
 import type { Micros } from '../../../base/ids.ts';
@@ -14,7 +14,7 @@ import { type Hold, infoOf } from '../actions.ts';
 import type { ArmedFault } from './armed.ts';
 import { contentOf } from './failing-write.ts';
 
-/** A process that retries in a blocking loop lets no event run, so no timer can end its errors. */
+/** Caps the errors in one instant. A blocking retry loop lets no timer run to end the fault. */
 const mostErrorsAtOnce = 100;
 
 export class HeldWrite {
@@ -37,14 +37,17 @@ export class HeldWrite {
     this.#content = request ? contentOf(request) : '';
   }
 
-  /** A full disk fails the writes to every file. */
+  /** Whether this file operation must fail. As on a full disk, it fails for every file. */
   failsFile({ operation }: Effect, nowUs: Micros): boolean {
     if (this.armed.isOver || operation !== this.armed.operation) return false;
     if (this.#errors.atUs !== nowUs) this.#errors = { atUs: nowUs, count: 0 };
     return ++this.#errors.count <= mostErrorsAtOnce;
   }
 
-  /** Errors hit the whole operation. A delay hits only the retries, so later records overtake. */
+  /**
+   * Whether to hold `request`. Errors hit every request of the operation. A delay hits only the
+   * retries of the held write, so later records overtake it.
+   */
   holds(request: RequestFrame, nowUs: Micros): boolean {
     if (this.armed.isOver || request.effect?.operation !== this.armed.operation) return false;
     if (!this.isDelayed || (this.#content !== '' && contentOf(request).includes(this.#content)))
@@ -63,7 +66,7 @@ interface LoadRequest extends ObservedEffect {
 /** Responses within this time may belong to requests that did not wait for the held write. */
 const othersRespondUs = 250_000;
 
-/** Whether the process has since committed or accepted the input that it had at `sinceUs`. */
+/** Whether the process has acknowledged, by a commit or a 2xx, the input it had at `sinceUs`. */
 export function hasPromised(
   { effects, messaging, processes }: ServiceContext,
   writer: ServiceProcess,

@@ -1,4 +1,4 @@
-/** Names a line of a service in a way that does not depend on its number or the project's place. */
+/** Identifies a source line independently of its line number and of the project's directory. */
 
 import { fnv1a } from '../../../base/fnv.ts';
 import { chainOf } from '../../../node-runtime/probe/call-chain.ts';
@@ -31,7 +31,7 @@ export function lineOf(
 const via = ', via ';
 const mostPlaceLength = 500;
 
-/** The line of an effect, the line in another file that called it, and the start of its chain. */
+/** Names a code path: the effect's line, its caller in another file, and the outermost caller. */
 export function placeOf(site: SourceSite, entry: string): string {
   const named = (one: SourceSite): string => {
     const { file, code, occurrence } = lineOf(one, entry);
@@ -43,10 +43,10 @@ export function placeOf(site: SourceSite, entry: string): string {
     .filter((one) => one !== site.caller);
   if (others.length === 0) return line;
   const names = others.map(named);
-  // The calls in between would fill a screen.
+  // The calls in between would fill a screen, so only their hash is included.
   const between = names.length > 1 ? ` [${fnv1a(names.join()).toString(36)}]` : '';
   return (line + via + names.at(-1)).slice(0, mostPlaceLength - between.length) + between;
 }
 
-/** The name of a place whose line has only one chain. Plans of 0.8.0 have no other names. */
+/** Strips the call chain, as for a line with one chain. Plans of 0.8.0 have only this form. */
 export const withoutChain = (place: string): string => place.split(via, 1)[0]!;

@@ -6,8 +6,8 @@ import { type Due, kill, type ProcessParts } from './process-parts.ts';
 
 const downMs = 500;
 /**
- * A later record can move the next commit past the held one, so the hold starts over when a write
- * overtakes it. The hold grows by at most this time.
+ * The most that a hold is extended. The hold restarts whenever another write overtakes the held
+ * write, because a later record can move the next commit past the held record.
  */
 const overtakesWithinMs = 15_000;
 

@@ -25,12 +25,12 @@ export interface ProcessParts {
   readonly warnings: Warnings;
   /** Whether the process has committed or accepted the input that it had at `sinceUs`. */
   hasPromised(sinceUs: Micros): boolean;
-  /** Records a send that a fault has kept from its broker. */
+  /** Records a send that a fault rejected before it reached the broker. */
   onRejected(send: RejectedSend): void;
   now(): Micros;
 }
 
-/** A fault that is due at this visit. */
+/** A fault that must be injected at the current effect. */
 export interface Due {
   readonly armed: ArmedFault;
   readonly action: EffectAction;

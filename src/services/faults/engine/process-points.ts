@@ -19,14 +19,14 @@ import { beginPair, crashTwice } from './pairs.ts';
 import { type Due, kill, type ProcessParts } from './process-parts.ts';
 import type { Exchange } from './tapped-connection.ts';
 
-/** Without a failure, the connection is reset. */
+/** Fails the current request with `failure` or, if that is missing, resets the connection. */
 type Reject = (armed: ArmedFault, failure?: Failure) => void;
 
-/** For a process without a session. */
+/** The session timeout to assume for a process that is in no consumer group. */
 const defaultSessionMs = 10_000;
 
 const mostRejectedSends = 10_000;
-/** In real time, a user would wait for every second of a `final-error`. */
+/** Limits a `final-error` in real time, where the user waits for every second of it. */
 const mostInRealTimeUs = 25_000_000;
 
 /** About the default of `max.poll.interval.ms`. */
@@ -121,7 +121,7 @@ export class ProcessPoints {
     return result;
   }
 
-  /** The first half of `onFile`. Call its result when the call has taken effect. */
+  /** The first half of `onFile`. Call the returned function after the file operation succeeds. */
   beforeFile(effect: Effect, path: string): (() => void) | undefined {
     if (this.#heldWrite?.failsFile(effect, this.#parts.now()))
       throw new DiskError('ENOSPC', path, effect.operation);
@@ -269,7 +269,8 @@ export class ProcessPoints {
       action,
       forMs = infoOf(action).forMs(watched.sessionMs ?? defaultSessionMs, effect.effect),
     } = armed;
-    // A lasting fault acts at one place only. A real process has no source line, so name the place.
+    // A repeating fault hits only one code path. A real process has no source line, so name the
+    // path.
     const isNarrow = watched.log !== null && armed === atEffect && armed.repeats && place !== '';
     const operation = isNarrow ? `${effect.operation} ${place}` : effect.operation;
     const begin: Due['begin'] = (kind = action, { name } = machine, lengthMs = forMs) => {
@@ -284,12 +285,12 @@ export class ProcessPoints {
     return { armed, action, forMs, begin };
   }
 
-  /** A process without source lines shows its branch only by what it wrote before. */
+  /** Identifies an effect's code path: its source line or, without lines, the previous write. */
   #placeOf(effect: Effect, site: SourceSite | null): string {
     const { entry } = this.#parts;
     if (entry !== '')
       return site ? getOrCreate(this.#places, site, () => placeOf(site, entry)) : '';
-    // A line in a log file says nothing about the branch.
+    // Ignore file effects: a write to a log file does not identify a code path.
     if (effect.effect.startsWith('file-')) return '';
     const before = this.#lastWrite;
     if (!onlyReads(effect)) this.#lastWrite = `after ${effect.operation}`;

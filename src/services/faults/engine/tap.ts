@@ -8,7 +8,7 @@ import type { Effect } from '../../observed/effect-kinds.ts';
 import type { ProcessPoints } from './process-points.ts';
 import { TappedConnection } from './tapped-connection.ts';
 
-/** Unless the plan `injects` faults at points, the bytes pass exactly as without a tap. */
+/** Taps a connection. If `injects` is false, the tap only observes, and passes bytes unchanged. */
 export const tapOf =
   (host: Host, points: ProcessPoints, injects: boolean): Tap =>
   (read, next, connection) => {

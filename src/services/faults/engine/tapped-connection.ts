@@ -17,22 +17,22 @@ export interface Exchange {
   /** Calls `act` when the response has arrived, before the process gets it. */
   beforeResponse(act: () => void): void;
   fail(failure: Failure): void;
-  /** Replaces the response that has just arrived with an error. False if there is none for it. */
+  /** Replaces the response that has just arrived with an error. False if no error fits it. */
   failResponse(): boolean;
   reset(): void;
-  /** Each holds all later traffic in its direction, until the returned function is called. */
+  /** Both methods hold all later traffic in their direction until the returned function runs. */
   holdRequests(): () => void;
   holdResponses(): () => void;
-  /** Like `holdRequests`, but the held requests are dropped if the process closes the connection. */
+  /** Like `holdRequests`, but drops the held requests if the process closes the connection. */
   stall(): () => void;
-  /** Nothing passes any more, not even the server's close. `onGivenUp`: the process has closed. */
+  /** Drops all traffic, even the server's close. Calls `onGivenUp` when the process closes. */
   silence(onGivenUp: () => void): void;
 }
 
 /** A request without a response, as with `acks=0`, reaches its server within this time. */
 const arrivalUs = 5_000;
 
-/** Runs steps in order, and keeps them while it is held. */
+/** Runs steps in order, and queues them while the lane is held. */
 class Lane {
   #holds = 0;
   readonly #kept: (() => void)[] = [];
@@ -64,7 +64,7 @@ export class TappedConnection implements Partial<Link> {
   readonly #onRequest: (exchange: Exchange) => void;
   readonly #out = new Lane();
   readonly #in = new Lane();
-  /** By the id of a response: its request, and what happens to it. `act` may return other bytes. */
+  /** The requests whose responses are intercepted, by id. `act` may return replacement bytes. */
   readonly #awaited = new Map<
     number | null,
     { readonly request: DecodedRequest; act(response: Buffer): Uint8Array | null }
@@ -90,7 +90,7 @@ export class TappedConnection implements Partial<Link> {
     this.#onRequest = onRequest;
   }
 
-  /** A stage that shows each request, and cannot change it. */
+  /** A read-only stage: it reports each request, and cannot change it. */
   listening(): Partial<Link> {
     return listening(this.#read, this.#next, (request) => void this.#visit(request));
   }

@@ -1,4 +1,4 @@
-/** Says where the files of a real process make a trial test less than it seems to. */
+/** Warns if a power loss on a real process tested less than it seems to. */
 
 import type { Services } from '../services.ts';
 import type { ServiceTrial } from '../trial.ts';

@@ -1,10 +1,10 @@
-/** The files of a real service as effects. */
+/** Treats the file operations of a real service as effects, which are recorded and can fail. */
 
 import type { FileWatcher } from '../../commands/runner.ts';
 import type { FileRecorder } from '../../effects/file-writes.ts';
 import type { ProcessPoints } from '../../faults/engine/process-points.ts';
 
-/** Runtimes unpack libraries and keep caches there. */
+/** Temporary paths. They are ignored, because runtimes unpack libraries and keep caches there. */
 const temporary = /^\/(tmp|run|var\/tmp|ordeal\/tmp)(\/|$)|\/(\.cache|__pycache__)(\/|$)/;
 
 export class ServiceFiles implements FileWatcher {

@@ -1,6 +1,6 @@
 /**
- * The end of a flow whose records a function of the scenario reads. Nothing shows when they were
- * written, so a story uses the requests to real servers that contain their ids.
+ * A flow end whose records come from the scenario's `read` function. Their write times are unknown,
+ * so a story uses the requests to real servers that contain the records' ids.
  */
 
 import { secondsToMicros } from '../../../base/time.ts';
@@ -86,7 +86,7 @@ export class ReadEnd implements EndSource {
     this.#checkFiles(trial.scenario);
   }
 
-  /** Files of the host outlive the trial, so their records need not be its outputs. */
+  /** Reports a gap if `read` may see host files. They outlive a trial, so records may be old. */
   #checkFiles(scenario: ServiceTrial['scenario']): void {
     const { hasRead, hasMissed } = this.#files;
     const seesTrial = hasRead || this.#hasUsedMachine || (hasMissed && this.#entries.length === 0);
@@ -102,13 +102,13 @@ export class ReadEnd implements EndSource {
       this.problem ??= `it ${whyMayBeOld(doubt, subject, accepted)}`;
   }
 
-  /** A problem ends the wait for outputs, so it stands even if a later read succeeds. */
+  /** Stores a read's result. A `problem` is never cleared, because it ends the wait for outputs. */
   #take(result: Entry[] | string, isFinal = false): void {
     if (typeof result !== 'string') [this.#entries, this.#failures] = [result, 0];
     else if (isFinal || ++this.#failures >= mostFailures) this.problem ??= result;
   }
 
-  /** Without a server, the function reads files. */
+  /** The lost file writes of `id`. Without a real server, `read` must be reading files. */
   failedWrites(id: string): FailedWrite[] {
     const { effects, declared } = this.#context;
     if ([...declared.values()].some(({ isCommand }) => isCommand)) return [];
@@ -146,7 +146,10 @@ export class ReadEnd implements EndSource {
     });
   }
 
-  /** A record was not written before its first request. Copies need exactly one request each. */
+  /**
+   * Sets each record's origin to the first request that mentions its id, the earliest that can have
+   * written it. Copies of an id get origins only if there is exactly one request for each copy.
+   */
   #located(itemOf: (entry: Entry) => Item): Entry[] {
     const { effects, declared } = this.#context;
     const requests = effects.traffic.connections

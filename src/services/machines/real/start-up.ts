@@ -12,11 +12,11 @@ import type { ServiceTrial } from '../trial.ts';
 
 /** A JVM on a busy host takes minutes. */
 export const startsWithinUs = secondsToMicros(130);
-/** A client may log its defaults before it applies its settings. */
+/** A client may log the default broker address before it applies its settings, so allow time. */
 const connectsWithinUs = secondsToMicros(10);
 const usualBroker = /(localhost|127\.0\.0\.1|\[::1\]):9092\b/;
 
-/** A producer is never ready, and has started when it has an effect. */
+/** Whether a process is still starting. A producer is never ready, so its first effect counts. */
 export const isAnyStarting = ({ processes, machines }: ServiceContext): boolean =>
   processes.all.some(
     ({ end, isReady, hasEffect, service }) =>
@@ -32,7 +32,7 @@ export async function awaitSnapshotTime(trial: ServiceTrial): Promise<Micros> {
   return waitUs;
 }
 
-/** Waits for the first start-ups with snapshots, which take longer. Returns for how long. */
+/** Waits for the first start-ups with snapshots, which take longer. Returns the time waited. */
 export async function awaitFirstSnapshots(trial: ServiceTrial): Promise<Micros> {
   const { commands, world } = trial;
   const fromUs = world.now;
@@ -42,7 +42,7 @@ export async function awaitFirstSnapshots(trial: ServiceTrial): Promise<Micros> 
   return world.now - fromUs;
 }
 
-/** Call it before the load, and after the last fault. Throws Inconclusive. */
+/** Waits for real processes to connect, before the load and after faults. Throws Inconclusive. */
 export async function awaitCommands(trial: ServiceTrial, context: ServiceContext): Promise<void> {
   if (trial.commands === null) return;
   const { processes, machines, now } = context;

@@ -1,10 +1,10 @@
-/** The time limit of a scenario's `read` or `ready`. What Ordeal adds to a round trip does not count. */
+/** The time limit of a scenario's `read` or `ready`. It excludes Ordeal's round-trip overhead. */
 
 import type { Micros } from '../../../base/ids.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import type { ServiceTrial } from '../trial.ts';
 
-/** The overhead of 30,000 round trips. A function that sends requests for ever must end too. */
+/** Caps the excluded overhead at 30,000 round trips, so an endless function still times out. */
 const mostOverheadUs = secondsToMicros(300);
 
 /** Starts the limit, and returns a function that says whether time is left. */

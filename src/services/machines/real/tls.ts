@@ -10,7 +10,10 @@ export const isReal = ({ processes, declared }: ServiceContext, machine: string)
 const isHandshake = (bytes: Uint8Array): boolean =>
   bytes[0] === 0x16 && bytes[1] === 3 && bytes[5] === 1;
 
-/** Ends the trial as inconclusive, before the service is blamed for doing nothing. */
+/**
+ * Makes a TLS handshake with a simulated machine end the trial as inconclusive. Otherwise the
+ * service would be blamed for doing nothing.
+ */
 export const refusingTls = (services: Services, client: string): HostSubscriber => ({
   connect: (address) => (next) => {
     const [{ context }, { host }] = [services, address];
