@@ -76,6 +76,25 @@ describe('a consumer', () => {
     expect((await run(service, { ...given, machine })).found).toEqual(found);
   });
 
+  it('with a selective filter is waited for once, and not after every fault', async () => {
+    const isDue = ({ value }) => /o[01]\b/.test(value);
+    const service = program((api) =>
+      api.consume({}, async (record, commit) => {
+        if (isDue(record)) await api.send('payments', record);
+        return commit();
+      }),
+    );
+    const pauses = [4_000, 8_000, 12_000, 16_000].map((atMs) => ({
+      ...pause,
+      atMs,
+      afterRecovery: true,
+    }));
+    const given = { ...small, ...script(...pauses), expect: paid({ filter: isDue }) };
+    const { verdict, result } = await run(service, given);
+    expect(verdict).toBe('pass');
+    expect(result.faults[3].at - result.faults[1].at).toBeLessThan(30_000);
+  });
+
   it('may recover by exiting', async () => {
     const service = afterPause((api) => api.host.exit(1, 'gave up'));
     const faults = script(pause, { ...restart, atMs: 10_000, afterRecovery: true });

@@ -73,6 +73,7 @@ export class Recovery {
   #wait: Wait | null = null;
   /** The end of the last fault from which the services have recovered. */
   #recoveredUs: Micros = -1;
+  #hasAskedFilters = false;
   /** The instances at the last look. */
   #instances: readonly InstanceState[] = [];
 
@@ -230,8 +231,10 @@ export class Recovery {
     const nowUs = context.now();
     const filtered = wait.work.filter(({ lane }) => lane?.hasFilter);
     if (filtered.length < wait.work.length) wait.busyUs = nowUs;
-    const isTime = isScripted || hasRunOut || nowUs - wait.busyUs > timeoutUs;
-    if (filtered.length === 0 || !isTime) return false;
+    // A selective filter would cost this time after every fault, so a trial spends it only once.
+    const hasWaited = this.#hasAskedFilters ? wait.busyUs < nowUs : nowUs - wait.busyUs > timeoutUs;
+    if (filtered.length === 0 || !(isScripted || hasRunOut || hasWaited)) return false;
+    this.#hasAskedFilters = true;
     const untilUs = hasRunOut ? nowUs : Math.max(wait.cutoffUs!, nowUs - timeoutUs);
     for (const one of flows) if (one instanceof FlowCheck) one.askFilterUntil(untilUs);
     return true;

@@ -55,7 +55,7 @@ export function isCatchingUp(lane: Lane, sinceUs: Micros): boolean {
 
 /**
  * The most inputs that arrived between two outputs. Without `countsQuick`, it leaves out those of
- * the first moment, which may be a backlog, as at a start-up.
+ * the first 10 s, which may be the backlog of a start-up.
  */
 export function largestBatchIn({ inputs }: Lane, countsQuick: boolean): number {
   const outputsUs = inputs.flatMap(({ served }) => served?.atUs ?? []).sort((a, b) => a - b);
@@ -64,7 +64,9 @@ export function largestBatchIn({ inputs }: Lane, countsQuick: boolean): number {
     let to = from;
     while (to < inputs.length && inputs[to]!.atUs <= outputUs) to++;
     const arrived = inputs.slice(from, to);
-    const counted = arrived.filter(({ atUs }) => countsQuick || atUs > arrived[0]!.atUs + momentUs);
+    const counted = arrived.filter(
+      ({ atUs }) => countsQuick || atUs > arrived[0]!.atUs + 2 * momentUs,
+    );
     most = Math.max(most, counted.length);
     from = to;
   }
