@@ -18,17 +18,20 @@ export const isWithin = (directory: string, path: string): boolean =>
 
 /**
  * The Git repository around `folder`. Without one, it is the outermost folder with a package, a
- * workspace or a Compose file, or else `folder`. A stray file of that kind in HOME or above does not
- * count. No folder above `folder` counts that `mayBeRoot` rejects.
+ * workspace or a Compose file, or else `folder`. HOME has secrets, and may have a repository of
+ * dotfiles or a stray package. So it, or a folder above it, counts only if it has both. No folder
+ * counts that `mayBeRoot` rejects.
  */
 export function projectRoot(folder: string, mayBeRoot = (_: string): boolean => true): string {
-  const folders = upFrom(folder).filter(mayBeRoot);
-  const isProject = (one: string): boolean =>
-    projectFiles.some((name) => isFile(join(one, name))) && !isWithin(one, homeFolder());
-  return folders.find(hasGit) ?? folders.findLast(isProject) ?? portablePath(folder);
+  const hasProjectFile = (one: string): boolean =>
+    projectFiles.some((name) => isFile(join(one, name)));
+  const folders = upFrom(folder)
+    .filter(mayBeRoot)
+    .filter((one) => !isWithin(one, homeFolder()) || (hasGit(one) && hasProjectFile(one)));
+  return folders.find(hasGit) ?? folders.findLast(hasProjectFile) ?? portablePath(folder);
 }
 
-/** The first case of `projectRoot`, for the files that only Git and GitHub read. */
+/** The nearest Git repository, for the files that only Git and GitHub read. */
 export const gitRoot = (folder: string): string | undefined => upFrom(folder).find(hasGit);
 
 /** In a worktree or a submodule, `.git` is a file. */
