@@ -22,9 +22,7 @@ export function upgradedNote(note: Json, version = 0): unknown {
   if (version === noteVersion || note.is !== 'seen') return note;
   // Before version 4, most losses of a real process had no other cause.
   const hasOldShape = version < (/^\S+: dropped$/.test(`${note.shape}`) ? 4 : 2);
-  return withNames(hasOldShape ? { ...note, hasOldShape } : note);
+  // The digest hashed the old names of faults, so every scenario would seem to have been edited.
+  const { faultsDigest: _, ...kept } = note;
+  return withNames(hasOldShape ? { ...kept, hasOldShape } : kept);
 }
-
-/** The text of a scenario's `faults` that `faultsDigest` hashes. It has not changed with the names. */
-export const hashedFaults = (json: string): string =>
-  json.replace('"points":"random"', '"points":"drawn"').replaceAll('{"event":', '{"seen":');

@@ -245,6 +245,9 @@ describe('a cluster for a test', () => {
     await expect(refused({ kind: 'crash', target: 'leader of nothing-0' })).rejects.toThrow(
       'matches nothing in this cluster',
     );
+    await expect(refused({ kind: 'cut', target: 'client shop' })).rejects.toThrow(
+      'write "disconnect" in place of "cut"',
+    );
     await expect(refused({ kind: 'crash', target: 'client shop' })).rejects.toThrow(
       'applies only to brokers',
     );

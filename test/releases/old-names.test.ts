@@ -7,7 +7,6 @@ import { upgradedPlan } from '../../src/stored/plan.ts';
 import { upgradedSweep } from '../../src/stored/result.ts';
 import { upgradedNote } from '../../src/stored/store.ts';
 import { upgradedTraceLine } from '../../src/stored/trace.ts';
-import { describeScenario } from '../../src/sweep/workers/described.ts';
 import { filesIn, read } from '../docs/pages.ts';
 
 const given = { name: 'old', description: 'It has an old name.' };
@@ -81,9 +80,8 @@ describe('a stored', () => {
     });
   });
 
-  it("note's digest of the faults is still that of its scenario", async () => {
-    // As release 0.10.0 wrote it.
-    expect((await describeScenario('external-effect-repeats')).faults).toBe('e99a2a6f1a00');
+  it('note has no digest of faults, which hashed their old names', () => {
+    expect(upgradedNote({ is: 'seen', faultsDigest: 'e99a2a6f1a00' }, 5)).toEqual({ is: 'seen' });
   });
 
   it('trace has the new steps of faults', () => {

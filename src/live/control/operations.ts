@@ -5,7 +5,7 @@
  */
 
 import * as z from 'zod';
-import { issueInWords } from '../../harness/scenario/input-error.ts';
+import { explain } from '../../harness/scenario/input-error.ts';
 import { planVersion, upgradedPlan } from '../../stored/plan.ts';
 import { brokerName, conditionSchema } from '../condition.ts';
 import { liveFaultSchema, simulationOnly } from '../faults/registry.ts';
@@ -158,5 +158,5 @@ function explained(error: z.ZodError, given: unknown): string {
     const refusal = simulationOnly((fault as { kind?: unknown } | null)?.kind);
     if (refusal !== null) return refusal;
   }
-  return error.issues.map(issueInWords).join('; ');
+  return explain(error, given);
 }

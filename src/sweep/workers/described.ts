@@ -5,7 +5,6 @@ import { isFaultKind } from '../../harness/faults/kind.ts';
 import { recordsOfFile } from '../../kafka-services/load/file.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { hasImages, instancesOf, servicesIn } from '../../services/context/machines.ts';
-import { hashedFaults } from '../../stored/store.ts';
 import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { inFile, loadScenario, summaryOf } from '../scenarios.ts';
@@ -74,7 +73,7 @@ export async function describeScenario(
     isKafka: isKafka(scenario) && hasCluster(scenario),
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
     ...(isKafka(scenario) && scenario.swarm && { swarm: true }),
-    faults: digestOf(scenario.faults, hashedFaults),
+    faults: digestOf(scenario.faults),
     load: loadOf(scenario),
     hasServices: isKafka(scenario) && Object.keys(servicesIn(scenario)).length > 0,
     ...(isKafka(scenario) && hasImages(scenario) && { hasImages: true }),
@@ -104,9 +103,9 @@ function loadOf(scenario: AnyScenario): string {
 }
 
 /** A custom fault kind counts by its name. */
-function digestOf(value: unknown, spell = (json: string): string => json): string {
+function digestOf(value: unknown): string {
   const text = JSON.stringify(value, (_, one) => (isFaultKind(one) ? one.name : one));
-  return createHash('sha256').update(spell(text)).digest('hex').slice(0, 12);
+  return createHash('sha256').update(text).digest('hex').slice(0, 12);
 }
 
 function bringsCode(scenario: AnyScenario): boolean {
