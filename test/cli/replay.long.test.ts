@@ -55,7 +55,7 @@ describe('ordeal replay', () => {
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line));
-    expect(header).toEqual({ is: 'trace', version: 1, scenario: 'calm', seed: '2' });
+    expect(header).toEqual({ is: 'trace', version: 2, scenario: 'calm', seed: '2' });
     for (const line of lines) traceRecordSchema.parse(line);
     const { events } = JSON.parse(folder.read('reports/calm/2/replay/result.json'));
     const numbers = new Set(lines.filter(({ is }) => is === 'event').map(({ event }) => event));

@@ -59,9 +59,7 @@ describe.each([
   it('can be filtered by kind', async () => {
     const { stdout } = await captured('trace', files.trace, '--only', 'fault');
     expect(stdout.trimEnd().split('\n')).toEqual([
-      expect.stringMatching(
-        /fault injections: isolate on leader of orders-0 \(b\d\) for 14000 ms$/,
-      ),
+      expect.stringMatching(/fault begins: isolate on leader of orders-0 \(b\d\) for 14000 ms$/),
       expect.stringMatching(/fault ends: isolate on leader of orders-0/),
     ]);
   });

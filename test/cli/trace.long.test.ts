@@ -41,7 +41,7 @@ describe('ordeal trace', () => {
 
   it('narrows to sorts, a machine and a time', async () => {
     expect(await lines('--only', 'process,fault', '--machine', 'b1', '--from', '1')).toEqual([
-      expect.stringMatching(/\t1\.\d{6}\t\tfault injections: crash on b1 \(b1\) for 300 ms$/),
+      expect.stringMatching(/\t1\.\d{6}\t\tfault begins: crash on b1 \(b1\) for 300 ms$/),
       expect.stringMatching(/\t1\.\d{6}\tb1\tcrash$/),
       expect.stringMatching(/\t1\.\d{6}\t\tfault ends: crash on b1 \(b1\)$/),
       expect.stringMatching(/\t1\.\d{6}\tb1\tstart$/),

@@ -29,13 +29,15 @@ describe.each(releases)('the project of %s', (commit) => {
   const swept = commit === '29b77c07' ? failing : ['simulated-loss'];
   const lacksServer = swept.includes('databases-loss') && [mongodb(), mysql()].some(lacks);
 
-  it.skipIf(lacksServer)('keeps the ids of its failures', () => {
+  it.skipIf(lacksServer)('keeps the ids of its failures, whose stored plans still fail', () => {
     const { output, failures } = upgraded(commit).run(swept);
     expect(failures, output).toHaveLength(swept.length);
+    for (const id of failures) expect(output).toContain(`still fails  ${id}`);
     expect(recorded.failures, output).toEqual(expect.arrayContaining(failures));
   });
 
-  it.each(failing)('replays the stored plan of %s without a database server', (name) => {
+  const real = failing.filter((name) => name !== 'simulated-loss');
+  it.each(real)('replays the stored plan of %s without a database server', (name) => {
     const [project, folder] = [upgraded(commit), `reports/${name}/1`];
     const words = [`scenarios/${name}.mjs`, '--seed', '1', '--plan', `${folder}/plan.json`];
     const { status, stdout, stderr } = project.ordeal(['replay', ...words], noServers);

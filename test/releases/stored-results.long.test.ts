@@ -66,8 +66,14 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca', '29b77c07', 'aa27
         for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
         expect(stdout).toContain(runs[2].violations[0].message);
         expect(stdout).toContain(runs[2].faults[0].effect);
+      } else if (commit === '6bb45ef1') {
+        // `report` writes the page only if this release gives the recorded digest.
+        for (const scenario of ['slow-heal', 'small-loss'])
+          expect(stdout).toMatch(
+            new RegExp(`reports/${scenario}/1/replay/report.html|report reports/${scenario}/1\n`),
+          );
       } else {
-        // No seed has the digest that it had then.
+        // Brokers list more APIs since then, so no seed has the same digest.
         const failures = runs.filter((one) => one.violations.length > 0);
         expect(failures).not.toEqual([]);
         for (const { digest, violations } of failures) {
@@ -144,7 +150,7 @@ describe('a failure of 0.10.0 whose property has been renamed', () => {
     const words = ['scenarios/renamed.ts', '--seed', '1', '--plan', 'reports/renamed/1/plan.json'];
     const { code, stdout, stderr } = await captured('replay', ...words);
     expect([code, stdout], stderr).toEqual([1, expect.stringContaining('low-latency-after')]);
-    expect(text('reports/renamed/1/replay/report.html')).toContain('the link from p1 to b2');
+    expect(text('reports/renamed/1/replay/report.html')).toContain('The link from p1 to b2');
   });
 });
 

@@ -117,7 +117,7 @@ export const kafkaFindings: readonly KafkaFinding[] = [
     id: 'deleted-share-gap',
     grade: 'serious',
     title: 'Deleted records stop a share group',
-    harm: 'The same, and the broker floods its log.',
+    harm: 'A partition is not consumed, and the broker floods its log.',
     needs: 'a broker crash, and the deletion of records that were locked',
     plan: 'generated',
     sentence: 'A share group keeps fetching a deleted offset that its stored state lacks.',

@@ -37,7 +37,7 @@ function warnedGaps({ measured, trial }: FinishedTrial): Gap[] {
  */
 const kindsLeftOut = ({ measured, experiment: { scenario } }: FinishedTrial): Gap[] =>
   (scenario.swarm ? [] : (scenario.faults.random?.kinds ?? []))
-    .map((kind) => kind)
+
     .filter((kind) => measured.apacheKafka?.notInjected.includes(kind))
     .map((kind) => ({
       name: faultWithoutEffect,

@@ -6,7 +6,7 @@ import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const played = scenario({
   name: 'played',
-  description: 'Somebody injections by hand.',
+  description: 'Somebody injects faults by hand.',
   workload: { producers: 1, consumers: 1, recordsPerSecond: 20 },
   phases: { warmUpMs: 1_000, chaosMs: 60_000, calmMs: 0 },
 });
