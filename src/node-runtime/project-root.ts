@@ -18,9 +18,9 @@ export const isWithin = (directory: string, path: string): boolean =>
 
 /**
  * The Git repository around `folder`. Without one, it is the outermost folder with a package, a
- * workspace or a Compose file, or else `folder`. HOME has secrets, and may have a repository of
- * dotfiles or a stray package. So it, or a folder above it, counts only if it has both. No folder
- * counts that `mayBeRoot` rejects.
+ * workspace or a Compose file, or else `folder`. HOME holds secrets, so it and the folders above it
+ * count only if they have both `.git` and such a file. Folders that `mayBeRoot` rejects are
+ * skipped.
  */
 export function projectRoot(folder: string, mayBeRoot = (_: string): boolean => true): string {
   const hasProjectFile = (one: string): boolean =>

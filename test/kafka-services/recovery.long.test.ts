@@ -57,9 +57,13 @@ describe('a consumer', () => {
   });
 
   it.each([
-    ['fails a stated limit, although its flow has a filter', 22_000, ['service-recovers too-slow']],
-    ['passes if only records that the filter rejects have no output', 0, []],
-  ])('that stops its outputs for 22 s %s', async (_, lateMs, found) => {
+    [
+      'fails a stated limit if required outputs stop for 22 s',
+      22_000,
+      ['service-recovers too-slow'],
+    ],
+    ['passes if only rejected records lack an output', 0, []],
+  ])('with a filter %s', async (_, lateMs, found) => {
     const isDue = ({ value }) => lateMs > 0 || !/o(?:[5-9]|[12]\d)\b/.test(value);
     const service = program((api) => {
       const wasPaused = watchPause(api);
@@ -76,7 +80,7 @@ describe('a consumer', () => {
     expect((await run(service, { ...given, machine })).found).toEqual(found);
   });
 
-  it('with a selective filter is waited for once, and not after every fault', async () => {
+  it('with a selective filter is waited for 30 s only after the first fault', async () => {
     const isDue = ({ value }) => /o[01]\b/.test(value);
     const service = program((api) =>
       api.consume({}, async (record, commit) => {
@@ -92,7 +96,7 @@ describe('a consumer', () => {
     const given = { ...small, ...script(...pauses), expect: paid({ filter: isDue }) };
     const { verdict, result } = await run(service, given);
     expect(verdict).toBe('pass');
-    expect(result.faults[3].at - result.faults[1].at).toBeLessThan(30_000);
+    expect(result.faults[3].at - result.faults[2].at).toBeLessThan(20_000);
   });
 
   it('may recover by exiting', async () => {

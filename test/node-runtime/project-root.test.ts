@@ -8,9 +8,9 @@ it.each([
   ['the outermost package', ['a/package.json', 'a/b/package.json'], 'a'],
   ['a folder with a Compose file', ['a/compose.yaml', 'a/b/c/package.json'], 'a'],
   ['the folder itself', [], 'a/b/c'],
-  ['no HOME with a repository of dotfiles', ['.git/HEAD', 'a/package.json'], 'a'],
+  ['not HOME, if that has only a repository of dotfiles', ['.git/HEAD', 'a/package.json'], 'a'],
   ['a HOME that is a repository with a package', ['.git/HEAD', 'package.json', 'a/nx.json'], ''],
-  ['no HOME with a stray package', ['package.json', 'a/b/nx.json'], 'a/b'],
+  ['not HOME, if that has only a stray package', ['package.json', 'a/b/nx.json'], 'a/b'],
 ])('the root of a project is %s', (_, files, expected) => {
   const home = writePackage(Object.fromEntries(files.map((name) => [name, ''])));
   vi.stubEnv('HOME', home);

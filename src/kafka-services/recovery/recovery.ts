@@ -231,11 +231,12 @@ export class Recovery {
     const nowUs = context.now();
     const filtered = wait.work.filter(({ lane }) => lane?.hasFilter);
     if (filtered.length < wait.work.length) wait.busyUs = nowUs;
-    // A selective filter would cost this time after every fault, so a trial spends it only once.
-    const hasWaited = this.#hasAskedFilters ? wait.busyUs < nowUs : nowUs - wait.busyUs > timeoutUs;
-    if (filtered.length === 0 || !(isScripted || hasRunOut || hasWaited)) return false;
+    // A selective filter would add 30 s to every fault, so only its first call waits that long.
+    const handlingUs = this.#hasAskedFilters ? momentUs : timeoutUs;
+    const isTime = isScripted || hasRunOut || nowUs - wait.busyUs > handlingUs;
+    if (filtered.length === 0 || !isTime) return false;
     this.#hasAskedFilters = true;
-    const untilUs = hasRunOut ? nowUs : Math.max(wait.cutoffUs!, nowUs - timeoutUs);
+    const untilUs = hasRunOut ? nowUs : Math.max(wait.cutoffUs!, nowUs - handlingUs);
     for (const one of flows) if (one instanceof FlowCheck) one.askFilterUntil(untilUs);
     return true;
   }

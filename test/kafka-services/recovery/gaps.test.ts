@@ -27,7 +27,7 @@ describe('the largest batch of a lane', () => {
 
   it.each([
     ['is none if each input is served at once', served(range(0, 30)), false, 0],
-    ['has the inputs that wait for longer than 10 s', batch(range(0, 30), 30), false, 20],
+    ['has the inputs that come over 10 s after its first', batch(range(0, 25), 60), false, 15],
     ['leaves out a backlog', batch(Array(100).fill(0), 40), false, 0],
     ['leaves out the inputs of a slow start-up', batch(range(0, 9), 9), false, 0],
     ['includes a quick batch once the inputs have dried up', batch(range(0, 3), 3), true, 4],
