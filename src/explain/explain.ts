@@ -1,6 +1,6 @@
 /**
- * The last step of a trial. It tests the story (causal explanation) of each violation with control
- * runs, and cannot change the verdict.
+ * The last step of a trial. It verifies the causal explanation (story) of each violation by running
+ * the trial again with changes, such as fewer faults. It cannot change the verdict.
  */
 
 import { withSameInputs } from '../trial/controls/same-inputs.ts';
@@ -14,7 +14,10 @@ import { faultsIn } from './needed-fault.ts';
 import { processLines } from './process-lines.ts';
 import { withSettings } from './settings/settings.ts';
 
-/** `all` tests the stories, and also whether the failure needs any fault. */
+/**
+ * What `explain` verifies with extra runs. `stories` is the causal explanation of each violation.
+ * `all` adds a fault-free run, which shows whether the failure needs any fault.
+ */
 export type Tests = 'none' | 'stories' | 'all';
 
 export async function explain(
@@ -30,14 +33,17 @@ export async function explain(
   return { ...tested, ...(needsFault !== undefined && { needsFault }) };
 }
 
-/** Tests the stories, and then adds the source lines of real processes and of settings. */
+/**
+ * Verifies each violation's explanation with extra runs. Then adds source locations: lines in the
+ * code of real processes, and the lines of relevant settings.
+ */
 async function withTestedStories(done: FinishedTrial, result: TrialResult): Promise<TrialResult> {
   const { context } = done.experiment.services ?? {};
   if (context === undefined) return result;
   const { scenario, options } = done.start;
   const accounts: (ViolationReport | undefined)[] = [];
-  // Whether to search for the fault that the failure needs. On Apache Kafka that would take
-  // minutes, and no control run can remove the `limp` fault.
+  // Whether to rerun with fewer faults to find the one that causes the failure. On Apache Kafka
+  // that would take minutes. No rerun can remove `plan.limp`, which keeps machines down.
   const searches =
     !options.apache && !done.experiment.plan.limp && done.measured.needsFault !== false;
   const all = faultsIn(result.faults, context.disturbances(0, context.now()));

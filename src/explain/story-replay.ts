@@ -1,4 +1,6 @@
-/** Replays a failure with instrumented code and the brokers' own checks. */
+/**
+ * Replays a failure with instrumented service code, to get source lines, and with broker checks.
+ */
 
 import { differingResponse } from '../services/context/recording.ts';
 import type { TraceSink } from '../sim/trace.ts';
@@ -13,14 +15,14 @@ import { explained, failed, hasStory } from '../trial/steps/stories.ts';
 import { responsesOf, verdict } from '../trial/steps/verdict.ts';
 
 /**
- * Returns `replay` if a replay would add to the result. Otherwise returns which tests `explain`
- * should run.
+ * Returns `replay` if replaying the trial would add source lines or broker checks to its result.
+ * Otherwise returns `stories` if `explain` should verify the violations' explanations, or `none`.
  */
 export function needsReplay(
   { start: { scenario, options }, experiment }: FinishedTrial,
   { violations }: TrialResult,
 ): 'replay' | 'stories' | 'none' {
-  // A replay on Apache Kafka would check no broker.
+  // On Apache Kafka, a replay would add no broker checks, so only verify the explanations.
   if (options.apache) return 'stories';
   if (violations.length > 0 && !checksBrokers(scenario, options)) return 'replay';
   const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
@@ -30,8 +32,8 @@ export function needsReplay(
 }
 
 /**
- * Returns `result` with the stories and suspicions of the replay, and the replay's digest. The
- * digest is null if the replay threw or had other violations. It never rejects.
+ * Replays the trial, and returns `result` with the replay's explanations and extra findings merged
+ * in. `digest` is the replay's hash, or null if it threw or had other violations. Never rejects.
  */
 export async function replayed(
   done: FinishedTrial,
@@ -46,7 +48,8 @@ export async function replayed(
     const warned = explained(result, failed(done.start.scenario.name, 'the replay', error));
     return { result: warned, digest: null };
   }
-  // The replay can diverge if a callback keeps state, or if a service sends its stack traces.
+  // Discard a replay whose violations differ. That can happen if a scenario's callback keeps state,
+  // or if a service sends its stack traces, which instrumentation changes.
   if (factsOf(second) !== factsOf(result)) return { result, digest: null };
   const stories = second.violations.filter(hasStory);
   const known = foundIn(result).map(({ property }) => property);
@@ -68,7 +71,8 @@ function replayOptions(done: FinishedTrial): KafkaOptions {
     plan: done.trial.plan,
     callSites: true,
     brokerChecks: true,
-    // If the first run used a real server, run the server again to see whether it responds alike.
+    // Give the replay the recorded responses of real database servers. If the first run used live
+    // servers, run them again too, to detect responses that differ.
     ...(servers &&
       recorded && { servers: { ...servers, recorded, compares: servers.recorded === undefined } }),
   };

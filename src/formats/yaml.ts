@@ -10,9 +10,9 @@ import {
   type Scalar,
 } from 'yaml';
 
-/** The lines of a value, and of the values inside it. */
+/** Where a YAML value and its children are in the file, as line numbers. */
 export interface Place {
-  /** The line of the value's key, or else its own first line. */
+  /** The line number of the value's key. For a value without a key, its own first line. */
   readonly line: number;
   readonly from: number;
   readonly to: number;
@@ -46,10 +46,13 @@ const schemas = {
 
 /** The maximum size of a file after its aliases are expanded. */
 const mostCharacters = 16_000_000;
-/** Limited because the parser searches all aliases each time it resolves an alias. */
+/** The most aliases in a YAML document. The parser searches all of them to resolve each one. */
 const mostAliases = 5_000;
 
-/** Never throws. If `scalars` is `text`, every scalar stays a string, as it was written. */
+/**
+ * Parses each YAML document in `text`. Errors are returned, never thrown. If `scalars` is `text`,
+ * every scalar stays a string, as it was written.
+ */
 export function parseYaml(text: string, scalars: keyof typeof schemas): YamlDocument[] {
   const lineCounter = new LineCounter();
   const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;

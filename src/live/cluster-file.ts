@@ -12,7 +12,10 @@ import { NewerFormatError, readFormatVersion } from '../stored/version.ts';
 import { foundingIds } from './layout.ts';
 
 export const clusterFileName = 'cluster.json';
-/** Version 2 added `nodes`. A file without a version may also lack `logDirectories`. */
+/**
+ * The format version of `cluster.json`. Version 2 added `nodes`. A file without a version may also
+ * lack `logDirectories`.
+ */
 export const clusterFileVersion = 2;
 
 export const mostSlot = 999;
@@ -22,7 +25,7 @@ const fileSchema = z.strictObject({
   clusterId: z.string().length(22),
   brokers: z.int(),
   port: z.int(),
-  /** Absent if the nodes have the ids from 1 to `brokers`. */
+  /** The cluster's nodes. Omitted if their ids are simply 1 to `brokers`. */
   nodes: z
     .array(
       z.strictObject({
@@ -40,7 +43,7 @@ const fileSchema = z.strictObject({
 
 export type ClusterFile = z.output<typeof fileSchema>;
 
-/** The fields that describe a new cluster with these nodes. */
+/** Returns the `brokers` and `nodes` fields of `cluster.json` for a new cluster with these ids. */
 export const withIds = (ids: readonly NodeId[]): Pick<ClusterFile, 'brokers' | 'nodes'> =>
   ids.every((id, slot) => id === slot + 1)
     ? { brokers: ids.length }
@@ -49,8 +52,9 @@ export const withIds = (ids: readonly NodeId[]): Pick<ClusterFile, 'brokers' | '
 export const newClusterId = (): string => randomBytes(16).toString('base64url');
 
 /**
- * Null if the directory holds no cluster. Changes nothing. Throws a RefusalError if the file is
- * damaged, or if it or any node's directory has a newer format: no node may start in that case.
+ * Reads `cluster.json`, or returns null if the directory holds no cluster. Writes nothing. Throws a
+ * RefusalError if the file is damaged, or if it or any node's directory has a newer format: no node
+ * may start in that case.
  */
 export function readClusterFile(directory: string): ClusterFile | null {
   if (!existsSync(directory)) return null;
@@ -74,7 +78,7 @@ export function readClusterFile(directory: string): ClusterFile | null {
   }
 }
 
-/** Replaces the file atomically and durably, with the current version. */
+/** Writes `cluster.json` atomically and durably, in the current format version. */
 export function writeClusterFile(directory: string, cluster: ClusterFile): ClusterFile {
   const { clusterId, brokers, port, logDirectories, nodes } = cluster;
   const stored = { version: clusterFileVersion, clusterId, brokers, port, logDirectories, nodes };
@@ -87,7 +91,7 @@ export interface WantedIdentity {
   readonly clusterId?: string | undefined;
 }
 
-/** Why the stored cluster is not the wanted one. Null if it is. */
+/** Returns an error message if the stored node ids or cluster id differ from `wanted`, or null. */
 export function identityProblem(kept: ClusterFile, wanted: WantedIdentity): string | null {
   const ids = foundingIds(kept).join(',');
   if (wanted.ids !== undefined && wanted.ids.join(',') !== ids) {

@@ -38,12 +38,12 @@ interface InjectionState {
   phase: FaultReport['phase'];
   affected: Affected;
   active: ActiveFault | null;
-  /** The fault's counters, saved when it ended. */
+  /** Counters of what the fault did, saved when it ended. */
   effect: FaultReport['effect'];
   why: string | null;
   timer: NodeJS.Timeout | null;
   watch: Watch | null;
-  /** The machine that the trigger event was about. Empty until the trigger fires. */
+  /** The machine that the fault's trigger event was about. Empty until the trigger fires. */
   seen: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** Where a project begins. It takes native or portable paths, and returns portable ones. */
+/**
+ * Finds a project's root folder. Takes native or portable (forward-slash) paths, and returns
+ * portable ones.
+ */
 import { dirname, join, portablePath } from '../base/paths.ts';
 import { homeFolder, isDirectory, isFile } from './loader/package-files.ts';
 
@@ -17,10 +20,10 @@ export const isWithin = (directory: string, path: string): boolean =>
   path === directory || path.startsWith(`${directory}/`);
 
 /**
- * The Git repository around `folder`. Without one, it is the outermost folder with a package, a
- * workspace or a Compose file, or else `folder`. HOME holds secrets, so it and the folders above it
- * count only if they have both `.git` and such a file. Folders that `mayBeRoot` rejects are
- * skipped.
+ * Returns the root of the project that contains `folder`: the nearest Git repository, else the
+ * outermost folder with a package, workspace or Compose file, else `folder`. HOME holds secrets, so
+ * it and the folders above it count only if they have both `.git` and such a file. Folders that
+ * `mayBeRoot` rejects are skipped.
  */
 export function projectRoot(folder: string, mayBeRoot = (_: string): boolean => true): string {
   const hasProjectFile = (one: string): boolean =>
@@ -31,14 +34,14 @@ export function projectRoot(folder: string, mayBeRoot = (_: string): boolean => 
   return folders.find(hasGit) ?? folders.findLast(hasProjectFile) ?? portablePath(folder);
 }
 
-/** The nearest Git repository, for the files that only Git and GitHub read. */
+/** The root of the nearest Git repository, where files for Git and GitHub belong. */
 export const gitRoot = (folder: string): string | undefined => upFrom(folder).find(hasGit);
 
-/** In a worktree or a submodule, `.git` is a file. */
+/** Whether `folder` has a `.git`, which is a file in a worktree or a submodule. */
 const hasGit = (folder: string): boolean =>
   isDirectory(join(folder, '.git')) || isFile(join(folder, '.git'));
 
-/** Without the root of the file system. */
+/** Returns `folder` and its ancestors, nearest first, without the root of the file system. */
 function upFrom(folder: string): string[] {
   const [own, above] = [portablePath(folder), dirname(folder)];
   return own === above ? [] : [own, ...upFrom(above)];

@@ -7,7 +7,10 @@ import { RealTimeEngine } from './real-time/engine.ts';
 import { requireSupervisor } from './virtual/availability.ts';
 import { VirtualEngine } from './virtual/engine.ts';
 
-/** Why the trial runs in real time, or null. A trial has one clock, so any machine can force it. */
+/**
+ * Returns why the trial must run in real time, or null if it can use the virtual clock. A trial has
+ * only one clock, so a single machine's setting decides for all.
+ */
 export function whyRealTime({ machines }: HasMachines): string | null {
   for (const [name, machine] of Object.entries(machines))
     for (const field of ['realTime', 'realNetwork'] as const)
@@ -15,7 +18,11 @@ export function whyRealTime({ machines }: HasMachines): string | null {
   return process.env.ORDEAL_REAL_TIME === '1' ? 'ORDEAL_REAL_TIME is set' : null;
 }
 
-/** Throws InvalidInputError if the scenario needs the virtual clock, and this host has none. */
+/**
+ * Returns the engine that runs the scenario's real processes, on the virtual clock or in real time.
+ * Throws InvalidInputError if the scenario needs the virtual clock, and this host cannot provide
+ * it.
+ */
 export function engineFor(scenario: HasMachines): ProcessEngine {
   const why = whyRealTime(scenario);
   return why === null ? new VirtualEngine(scenario) : new RealTimeEngine(why);

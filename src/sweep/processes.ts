@@ -27,7 +27,10 @@ export async function checkHost(): Promise<void> {
   }
 }
 
-/** Throws InvalidInputError if this host cannot give the scenario the clock that it asks for. */
+/**
+ * Returns `options` with the engine that runs the scenario's real processes. Throws
+ * InvalidInputError if the scenario needs the virtual clock, and this host cannot provide it.
+ */
 export function withRealProcesses(options: KafkaOptions, scenario: HasMachines): KafkaOptions {
   sealProcess(false);
   const engine = engineFor(scenario);

@@ -7,15 +7,16 @@ import { merge, without } from './merge.ts';
 import type { Reader } from './reader.ts';
 import type { Scope } from './variables.ts';
 
-/** The files that `COMPOSE_FILE` lists, in the `.env` of `folder`. */
+/** Returns the paths that the variable `COMPOSE_FILE` lists, resolved against `folder`. */
 export function listedFiles(folder: string, { real }: Scope): string[] {
   const listed = real.COMPOSE_FILE?.split(real.COMPOSE_PATH_SEPARATOR || delimiter) ?? [];
   return listed.filter(Boolean).map((file) => resolve(folder, file));
 }
 
 /**
- * Returns the top-level keys, with a `Service` for each name in `services`. Relative paths start at
- * `folder`. `above` are the files that include `files`.
+ * Loads and merges Compose files. Returns the top-level keys, with a `Service` for each name in
+ * `services`. Relative paths are resolved against `folder`. `above` is the chain of files whose
+ * `include` led here, to detect cycles.
  */
 export function load(
   reader: Reader,
@@ -54,7 +55,10 @@ export function load(
   return project;
 }
 
-/** The service merged over its `extends` base. `below` lists the services that extend it. */
+/**
+ * Returns a Compose service merged over the service that it `extends`. `below` is the chain of
+ * services whose `extends` led here, to detect cycles.
+ */
 function extended(
   reader: Reader,
   file: string,

@@ -2,7 +2,10 @@
 
 import { type Fields, isFields } from '../read/repository.ts';
 
-/** Maps merge by key, and lists are joined, except for commands. */
+/**
+ * Merges `over` into `base` as Compose does. Maps merge by key, and lists are concatenated without
+ * duplicates. Scalars and command lists are replaced.
+ */
 export function merge(base: unknown, over: unknown, key = ''): unknown {
   if (Array.isArray(base) && Array.isArray(over) && !/^(command|entrypoint|test)$/.test(key))
     return [...new Map([...base, ...over].map((one) => [JSON.stringify(one), one])).values()];

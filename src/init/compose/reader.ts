@@ -1,4 +1,6 @@
-/** Reads the parts of single Compose files, with their variables filled in. */
+/**
+ * Reads the services and top-level keys of one Compose file at a time, and substitutes `${NAME}`.
+ */
 
 import { resolve } from '../../base/paths.ts';
 import { type ComposeFile, parseCompose } from '../../formats/compose.ts';
@@ -12,11 +14,11 @@ import { checkedService, type Service } from './service.ts';
 import { joined, nameOfWord, type Scope, Variables } from './variables.ts';
 
 /**
- * Limits of the whole project, because `include`, `extends` and variables can expand a small file
- * enormously.
+ * The most parts (services, files) and characters that a whole project may expand to. `include`,
+ * `extends` and variables can expand a small file enormously.
  */
 const [mostParts, mostCharacters] = [1_000, 2_000_000];
-/** The limits of one service. */
+/** The maximum number of values, and the maximum nesting depth, in one Compose service. */
 const [mostValues, mostDepth] = [2_000, 20];
 
 const isService = (value: unknown): boolean =>
@@ -57,7 +59,7 @@ export class Reader {
     if (!isFields(compose.data) || !isFields(compose.data.services ?? {}))
       caller.onInvalid(file, 'expected `services`, with a map of names: name a Compose file');
     const top = fields(compose.data);
-    // Version 1 has its services at the top level.
+    // Version 1 of the Compose format has no `services` key: services are at the top level.
     const isOld = !('services' in top || 'include' in top) && Object.values(top).some(isService);
     const data = isOld ? { services: top } : top;
     const parsed = { ...compose, data, isPrivate: caller.isPrivate(file) };
@@ -84,7 +86,10 @@ export class Reader {
     return top;
   }
 
-  /** Returns one service. Its `env_file` lists only the files that were read, with `values`. */
+  /**
+   * Returns one validated service of a Compose file. Its `env_file` lists only the files that were
+   * read, each with its variables in `values`.
+   */
   service(file: string, folder: string, name: string, scope: Scope): Service {
     const { data, linesOf, isPrivate } = this.parse(file);
     const all = fields(data.services);
@@ -140,7 +145,8 @@ export class Reader {
           reject(`more than ${mostValues} values are too many: remove some`);
         if (values > mostValues || typeof leaf !== 'string') return null;
         if (leaf.includes('\0')) reject('remove its NUL character');
-        // `image` gets the real values, because a tag or a digest would be mistaken for a secret.
+        // Substitute real values in `image`, and placeholders for secrets elsewhere. An image's tag
+        // or digest would be mistaken for a secret.
         const env = path.length === 3 && path[2] === 'image' ? scope.real : scope.hidden;
         const filled = this.variables.fill(leaf, env, file, key);
         return this.#fits(file, key.length + filled.length, 0) ? filled : null;

@@ -36,7 +36,7 @@ const command = either([text, listOf(text)], 'a text or a list of texts')
   )
   .transform((given) => (Array.isArray(given) ? given : wordsIn(given)));
 
-/** A list of names, or a map from names to options. */
+/** The schema of a list of names, or a map from names to options. Both parse to a map. */
 const byName = <T extends z.ZodRawShape>(shape: T) =>
   z.preprocess(
     (given) =>
@@ -46,7 +46,7 @@ const byName = <T extends z.ZodRawShape>(shape: T) =>
     z.record(text, map(shape).nullable(), 'expected a list of names, or a map'),
   );
 
-/** A list whose entries may have a short form. */
+/** The schema of a Compose list such as `ports`. `longOf` expands a string entry to an object. */
 const entries = <T extends z.ZodRawShape>(longOf: (short: string) => object, shape: T) =>
   listOf(z.preprocess((one) => (typeof one === 'string' ? longOf(one) : one), map(shape)));
 
@@ -74,7 +74,7 @@ const granted = entries((source) => ({ source }), { source: text, target: option
 const byTarget = <T>(all: T[], targetOf: (one: T) => string): Record<string, T> =>
   Object.fromEntries(all.map((one) => [posix.resolve('/', targetOf(one)), one]));
 
-/** Relative paths start at `folder`. */
+/** Returns the schema of a Compose service. It resolves relative paths against `folder`. */
 function serviceSchema(folder: string) {
   const path = text.transform((one) => (/^~|:[/\\]|^git@/.test(one) ? one : resolve(folder, one)));
   const build = map({
@@ -144,7 +144,10 @@ function serviceSchema(folder: string) {
 
 export type Service = z.output<ReturnType<typeof serviceSchema>>;
 
-/** Leaves out each invalid key, or each invalid entry of a list, after a call of `onInvalid`. */
+/**
+ * Validates and normalizes a Compose service. Each invalid key or list entry is reported to
+ * `onInvalid`, and left out of the result.
+ */
 export function checkedService(
   given: unknown,
   folder: string,

@@ -9,19 +9,24 @@ import { parseComposeEnv } from '../read/variables/env-file.ts';
 import { Secrets } from '../read/variables/secrets.ts';
 import type { Caller } from './caller.ts';
 
-/** The values of `${NAME}`. `real` has the secrets, and `hidden` has placeholders for them. */
+/**
+ * The variables that `${NAME}` can refer to, in two versions: `real` has the actual values, and
+ * `hidden` has placeholders in place of secrets.
+ */
 export interface Scope {
   readonly real: Env;
   readonly hidden: Env;
 }
 
-/** Limited because each line can refer to all lines above it, so the work is quadratic. */
+/** The most lines in an env file. Each can refer to all lines above it, so parsing is quadratic. */
 const mostLines = 2_000;
 const mostCharacters = 1_048_576;
 
 class KnownSecrets extends Secrets {
   readonly placeholders = new Map<string, string>();
-  /** Values that are no secrets, whatever their name. */
+  /**
+   * Values that are never replaced by a placeholder, even if their variable looks like a secret.
+   */
   readonly exempt = new Set<string>();
   learns = true;
   readonly #numbering: Secrets;
@@ -39,7 +44,7 @@ class KnownSecrets extends Secrets {
 }
 
 export class Variables {
-  /** The names that have neither a value nor a default. */
+  /** The variables that a `${NAME}` referred to, but that had neither a value nor a default. */
   readonly unset = new Set<string>();
   readonly #caller: Caller;
   readonly #secrets: KnownSecrets;
@@ -58,7 +63,10 @@ export class Variables {
     return this.#hidden.get(key)!;
   }
 
-  /** Replaces only secrets that `hide` has seen. Any other password may be built into an image. */
+  /**
+   * Replaces with placeholders only the secrets that `hide` has seen before. Any other password
+   * must stay as it is, because it may be built into a container image.
+   */
   hideKnown(name: string, value: string): string {
     this.#secrets.learns = false;
     return this.#secrets.hide(name, value);
@@ -67,14 +75,18 @@ export class Variables {
   hasPlaceholder = (text: string): boolean =>
     [...this.#secrets.placeholders.values()].some((one) => text.includes(one));
 
-  /** Never hides these values, even in env files, because the user gave them for the scenario. */
+  /**
+   * Marks the values of `env` as not secret, so they never become placeholders, even in env files.
+   * The user passed them explicitly for the scenario.
+   */
   exempt(env: Env): void {
     for (const value of Object.values(env)) this.#secrets.exempt.add(value);
   }
 
   /**
-   * Reads an env file. In `written`, the file's own secrets are unchanged, and secrets that it
-   * references through `${NAME}` are placeholders.
+   * Reads an env file, and returns its variables in three versions. `real` has the actual values.
+   * `hidden` has placeholders for all secrets. `written` keeps the secrets written in this file,
+   * and has placeholders only for those that it references through `${NAME}`.
    */
   read(file: string, outer: Scope): Scope & { readonly written: Env } {
     const rejected = (problem: string) => {
@@ -118,13 +130,16 @@ export class Variables {
     Object.fromEntries(Object.entries(env).map(([name, value]) => [name, this.hide(name, value)]));
 }
 
-/** The variable name to use when hiding `words[at]`: `PASSWORD` after a password flag, else ''. */
+/**
+ * Returns `PASSWORD` if the command argument `words[at]` follows a flag such as `--password`, else
+ * ''. Secrets are recognized by variable name, so this stands in for the argument's name.
+ */
 export const nameOfWord = (words: readonly string[], at: number): string =>
   /^--[\w-]*pass\w*$/.test(words[at - 1] ?? '') ? 'PASSWORD' : '';
 
 export const plainScope = (env: Env): Scope => ({ real: env, hidden: env });
 
-/** `over` takes precedence. */
+/** Merges two sets of variables. `over` wins if both have a name. */
 export const joined = (base: Scope, over: Scope): Scope => ({
   real: { ...base.real, ...over.real },
   hidden: { ...base.hidden, ...over.hidden },

@@ -1,4 +1,4 @@
-/** Finds and reads the files of a Compose project. Each function throws a UsageError. */
+/** Finds and reads the files of a Compose project. A missing or bad file throws a UsageError. */
 
 import { readFileSync, statSync } from 'node:fs';
 import { join, relative } from '../../base/paths.ts';
@@ -24,7 +24,7 @@ export function textOf(file: string): string {
   return text.replace(/\p{Cs}/gu, '\ufffd');
 }
 
-/** The file that Compose reads in `folder`, and its override file. */
+/** Returns the default Compose file in `folder`, such as `compose.yaml`, and any override file. */
 export function usualFilesIn(folder: string): string[] {
   const first = (suffix: string): string | undefined =>
     ['compose', 'docker-compose']

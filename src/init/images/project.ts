@@ -14,13 +14,13 @@ import type { Notes } from './notes.ts';
 
 export interface ComposeProject {
   readonly name: string;
-  /** The Compose files, without those that `include` and `extends` name. */
+  /** The top-level Compose files. Files loaded through `include` or `extends` are not listed. */
   readonly files: readonly string[];
   readonly folder: string;
   /** The enabled profiles. */
   readonly profiles: readonly string[];
   readonly services: ReadonlyMap<string, Service>;
-  /** The other top-level keys. */
+  /** The Compose project's top-level keys other than `services`, such as `volumes`. */
   readonly rest: Fields;
   readonly variables: Variables;
 }
@@ -35,7 +35,7 @@ export interface Wanted {
 
 const mostServices = 200;
 
-/** Throws a UsageError. */
+/** Loads and merges a Compose project. Throws a UsageError if a file is missing or invalid. */
 export function readCompose({ paths, profiles, env }: Wanted, notes: Notes): ComposeProject {
   const reader = new Reader(strictCaller(notes));
   const first = resolve(paths[0]!);
@@ -74,7 +74,10 @@ export function readCompose({ paths, profiles, env }: Wanted, notes: Notes): Com
   return { name, files, folder, profiles: enabled, services: all, rest, variables };
 }
 
-/** Throws on an unreadable file or invalid value, since the drafted scenario must omit nothing. */
+/**
+ * Returns callbacks for the Compose loader that throw on an unreadable file or an invalid value,
+ * because the generated scenario must omit nothing.
+ */
 function strictCaller(notes: Notes): Caller {
   const reject = (place: string, problem: string): never => {
     throw badFile(place, problem);

@@ -34,8 +34,8 @@ export function generatedConfigs(random: RandomStream, most: number): Configs {
 }
 
 /**
- * Generates a change of one or two settings. `min.insync.replicas` never drops below `copies`, on
- * which the trial's guarantees rely.
+ * Generates a random change of one or two topic settings. It never sets `min.insync.replicas` below
+ * `copies`, the number of replicas that the trial's guarantees assume.
  */
 export function generatedChange(
   random: RandomStream,

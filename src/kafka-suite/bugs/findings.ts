@@ -5,23 +5,32 @@
 
 import type { HistoricalBug, WrongRules } from './historical-bug.ts';
 
-/** A defect of Kafka. `rules` reproduce it in Ordeal's broker, and `id` also names its scenario. */
+/**
+ * A defect that Ordeal found in Apache Kafka. `rules` inject the same defect into Ordeal's own
+ * broker, and `id` is also the name of the scenario that shows it.
+ */
 export interface KafkaFinding extends Omit<HistoricalBug, 'until'> {
   /** The name of its page in `docs`, if that is not `findings/<id>`. */
   readonly page?: string;
-  /** Each serious finding has a program in `scenarios/apache/plain`, named like its page. */
+  /**
+   * The severity. `designed` means that Kafka behaves so by design. Each `serious` finding has a
+   * reproduction in `scenarios/apache/plain`, named like its docs page.
+   */
   readonly grade: 'serious' | 'minor' | 'designed';
   readonly title: string;
   /** The finding's status in the Kafka project, if it is known there. */
   readonly upstream?: string;
   readonly harm: string;
-  /** The conditions under which it occurs. */
+  /** The conditions under which the defect occurs, such as "a full disk and a restart". */
   readonly needs: string;
-  /** Whether random faults found it, or a plan that was written for a suspected defect. */
+  /** How the defect was found: by random faults, or by a plan written to test a suspicion. */
   readonly plan: 'generated' | 'scripted';
 }
 
-/** One of the two causes of the torn transaction. It is not a finding, as alone it is harmless. */
+/**
+ * One of two defects that together break a transaction's atomicity. It is harmless alone, so it is
+ * not listed in `kafkaFindings`.
+ */
 export const uncommittedDecision: HistoricalBug = {
   id: 'uncommitted-decision',
   until: 'current',
@@ -33,7 +42,7 @@ export const uncommittedDecision: HistoricalBug = {
 
 const leadsUnregistered: WrongRules = { broker: { awaitsRegistration: () => false } };
 
-/** Ranked by harm. */
+/** The defects found in Apache Kafka, the most harmful first. */
 export const kafkaFindings: readonly KafkaFinding[] = [
   {
     id: 'full-disk-recovery',
@@ -46,7 +55,8 @@ export const kafkaFindings: readonly KafkaFinding[] = [
     promise: 'an acknowledged write is durable',
     rules: {
       log: { keepsSegmentAfterFailedWrite: () => false },
-      // Kafka has no record of what a controller has committed, so it starts with the empty log.
+      // A Kafka controller does not store how far it had committed, so it cannot notice the loss
+      // and starts with the emptied metadata log.
       raft: { keepsSegmentAfterFailedWrite: () => false, hasWhatItVouchedFor: () => true },
     },
   },

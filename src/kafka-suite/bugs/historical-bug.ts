@@ -1,7 +1,8 @@
 /**
- * Defines an injected bug: a decision that Kafka once got wrong, as rules that replace the correct
- * rules. `registry.ts` lists the bugs. A trial of a bug is an ordinary trial of a built-in
- * scenario, whose cluster or clients use the wrong rules.
+ * Defines a bug that can be injected. Brokers and clients make their critical decisions through
+ * replaceable functions, called rules, and a bug is a set of wrong rules, such as Kafka once had.
+ * `registry.ts` lists the bugs. A bug is tested by an ordinary trial of a built-in scenario, whose
+ * cluster or clients use the wrong rules.
  */
 
 import type { NodeRules } from '../../kafka/broker/node-rules.ts';
@@ -17,7 +18,7 @@ import { kafkaReplicationRules, type ReplicationRules } from '../../kafka/replic
 import { kafkaShareRules, type ShareRules } from '../../kafka/share/rules.ts';
 import { kafkaTransactionRules, type TransactionRules } from '../../kafka/transaction/rules.ts';
 
-/** The wrong rules, by module. A rule that is not listed stays correct. */
+/** The faulty decision functions (rules) that make up a bug, by module. All others stay correct. */
 export interface WrongRules {
   readonly replication?: Partial<ReplicationRules>;
   readonly log?: Partial<LogRules>;
@@ -35,26 +36,29 @@ export interface WrongRules {
 export interface HistoricalBug {
   /** The bug's KIP or KAFKA id. A suffix distinguishes the parts of one issue. */
   readonly id: string;
-  /** The Kafka release that fixed it, or the other system that had it, or `synthetic`. */
+  /**
+   * The Kafka release that fixed the bug, or `current` if it is not fixed. For a bug that Kafka
+   * never had, the name of the system that had it, or `synthetic` if it is invented.
+   */
   readonly until: string;
   /** What went wrong, in one sentence. */
   readonly sentence: string;
   /** The guarantee that the bug broke. */
   readonly promise: string;
   readonly rules: WrongRules;
-  /** The built-in scenarios that run its code, if `swarm` does not. */
+  /** The built-in scenarios that reach the buggy code. Omitted if the `swarm` scenario does. */
   readonly scenarios?: readonly string[];
   /**
-   * The id of the bug whose correct rule masks this bug (defence in depth). A third, combined bug
-   * has both rules wrong.
+   * Set if this bug is harmless alone, because a second safeguard masks it: the id of the bug that
+   * disables that safeguard. A third, combined bug injects both.
    */
   readonly coveredBy?: string;
-  /** For a combined bug, the ids of the bugs whose wrong rules it applies together. */
+  /** For a bug that combines several others, the ids of those bugs. */
   readonly together?: readonly string[];
   /**
-   * Set if no trial can detect the bug: the reason, and the test that shows the bug instead. That
-   * test uses this bug's `rules`, and fails if they never decide differently from the correct
-   * rules.
+   * Set if no trial can detect the bug. `why` is the reason, and `test` names the test that shows
+   * the bug instead. That test uses this bug's `rules`, and fails if they never decide differently
+   * from the correct rules.
    */
   readonly unseen?: { readonly why: string; readonly test: string };
 }
@@ -73,7 +77,9 @@ export function together(
   return { ...facts, rules, together: parts.map(({ id }) => id) };
 }
 
-/** Returns the rules of nodes and clients, with `wrong` replacing the correct rules. */
+/**
+ * Returns all decision functions (rules) of nodes and clients, with those in `wrong` swapped in.
+ */
 export function swapped(wrong: WrongRules): { nodes: Partial<NodeRules>; clients: ClientRules } {
   return {
     nodes: {

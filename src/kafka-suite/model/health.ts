@@ -22,10 +22,13 @@ export class ClusterHealth {
   readonly #view: ClusterView;
   readonly #supervisor: Supervisor;
   readonly #nodes: readonly WatchedNode[];
-  /** For each broker, its newest epoch and the machine incarnation that registered with it. */
+  /** For each broker, its newest broker epoch, and which start of its process registered it. */
   readonly #registered = new Map<NodeId, { epoch: number; incarnation: number }>();
 
-  /** For each damaged broker, how many more clean scrubs it needs to count as a good replica. */
+  /**
+   * For each broker with corrupted data, how many more scans of its logs (scrubs) must find no
+   * damage before it counts as a good replica again.
+   */
   readonly #damaged = new Map<NodeId, number>();
   readonly #healsDamage: boolean;
   readonly #membership: Membership;
@@ -48,8 +51,9 @@ export class ClusterHealth {
   }
 
   /**
-   * Notes that a disk has damaged a broker's data. The broker is not a good replica until a full
-   * scrub finds no damage. It takes two clean scrubs, because the first may already be under way.
+   * Records that a disk fault has corrupted a broker's data. The broker is not a good replica until
+   * a full scan of its logs (scrub) finds no damage. It takes two clean scrubs, because the first
+   * may already be under way.
    */
   damaged(machine: string): void {
     const node = this.#nodes.find((one) => one.machine === machine);
@@ -85,7 +89,9 @@ export class ClusterHealth {
     return this.#view.brokenPartition();
   }
 
-  /** False for a spare broker that has not been added, and for a removed one. */
+  /**
+   * Whether the machine is in use. False only for a spare broker not yet added, or a removed one.
+   */
   isInUse(machine: string): boolean {
     const node = this.#nodes.find((one) => one.machine === machine);
     return node === undefined || this.#membership.has(node.nodeId);

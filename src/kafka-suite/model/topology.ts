@@ -14,7 +14,7 @@ export interface ClusterTopology extends Topology {
   readonly groups: ReadonlyMap<string, readonly string[]>;
   /** The clients that write transactions. Each client's name is also its transactional id. */
   readonly transactional: readonly string[];
-  /** The topics that the `load` writes to. Missing without a load. */
+  /** The topics that the scenario's `load` writes its input to. Undefined if it has no load. */
   readonly loadTopics?: readonly string[];
   machineOf(node: NodeId): string;
 }

@@ -4,14 +4,17 @@ import type { Keeper } from '../keeper.ts';
 import type { LiveMachine } from '../machines/machine.ts';
 import type { Order } from '../node/orders.ts';
 
-/** A live cluster, as faults may act on it. */
+/** The operations that fault injection can perform on a live (not simulated) cluster. */
 export interface FaultContext {
   readonly keeper: Keeper;
-  /** All brokers, by name. */
+  /** The names of all brokers. */
   readonly names: readonly string[];
   machine(name: string): LiveMachine;
   idOf(name: string): NodeId;
-  /** Applies `order` to a machine until the returned fault is ended. */
+  /**
+   * Tells a broker to misbehave as `order` describes, such as by delaying or rejecting requests,
+   * until the returned fault is ended.
+   */
   order(machine: string, order: Order): ActiveFault;
   /** Moves the partition's leadership to another in-sync replica, without stopping a broker. */
   moveLeader(partition: string): Promise<void>;

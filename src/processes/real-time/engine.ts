@@ -1,4 +1,4 @@
-/** Real processes in real time, where the scenario asks for it. */
+/** The engine that runs real processes on the wall clock, for scenarios that ask for real time. */
 
 import { noAbilities } from '../../services/commands/abilities.ts';
 import type { ProcessEngine, TrialGuard } from '../../services/commands/engine.ts';

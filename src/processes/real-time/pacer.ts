@@ -8,7 +8,10 @@ import type { Micros } from '../../base/ids.ts';
 import type { Strain } from '../../harness/run/verdict.ts';
 import type { Kernel } from '../../sim/kernel.ts';
 
-/** Events run up to this much early, so that one wake-up serves a request with its replication. */
+/**
+ * How far ahead of the wall clock a simulation event may run. It lets a single timer wake-up handle
+ * both a request and its replication.
+ */
 const leadUs = 4_000;
 const longestSleepUs = 100_000;
 const stallUs = 400_000;
@@ -38,8 +41,8 @@ export class Pacer {
   }
 
   /**
-   * Returns a function that queues callbacks. They run in order, each in a simulation event at the
-   * time at which it was queued.
+   * Returns a function that hands callbacks from real I/O to the simulation. They run in order,
+   * each in a simulation event at the virtual time that corresponds to when it was queued.
    */
   queue(after: (delayUs: Micros, run: () => void) => unknown): (callback: () => void) => void {
     const waiting: (() => void)[] = [];

@@ -1,4 +1,4 @@
-/** Runs the `command` machines of one trial in real time, as the scenario has asked. */
+/** Runs a trial's real processes (machines with a `command`) on the wall clock. */
 
 import { chmodSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -63,12 +63,15 @@ export class RealProcesses implements CommandRunner {
   readonly #onWait: () => void;
   readonly #world: World;
   readonly #ports = new Ports();
-  /** The latest incarnation of each machine. */
+  /** The most recently started process of each machine, by machine name. */
   readonly #running = new Map<string, Incarnation>();
   readonly #networks: { close(): Promise<void> }[] = [];
   readonly #setUps: Root[] = [];
   #wiring!: Wiring;
-  /** Undefined if each machine has the host's network and files. */
+  /**
+   * Whether namespaces are created as root or in a user namespace. Undefined if none are needed,
+   * because every machine uses the host's network and files.
+   */
   #privilege: Privilege | undefined;
   #view: ReadView | undefined;
   #workspace: Workspace | undefined;
@@ -156,7 +159,8 @@ export class RealProcesses implements CommandRunner {
     pacer.align();
     world.pacer = pacer;
     const parts: IncarnationParts = { pacer, network, real, server: settings.server, steps };
-    // Scheduled on the world, so that output from before a crash or pause is still delivered.
+    // Deliver process output through the world's scheduler, not the machine's, so that lines
+    // printed before a crash or pause still arrive.
     const post = pacer.queue((delayUs, run) => world.schedule(delayUs, 'output', run));
     machine.onState = (state) => current()?.become(state);
     return {

@@ -1,4 +1,6 @@
-/** Real processes on the virtual clock, under the supervisor. */
+/**
+ * Runs real processes on the virtual clock, under a supervisor that controls their system calls.
+ */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { allAbilities } from '../../services/commands/abilities.ts';
@@ -17,15 +19,15 @@ export class VirtualEngine implements ProcessEngine {
   readonly waits = 0;
   readonly #scenario: HasMachines;
 
-  /** Throws InvalidInputError if the supervisor cannot run the scenario's processes here. */
+  /** Throws InvalidInputError if this host cannot run the processes on the virtual clock. */
   constructor(scenario: HasMachines) {
     requireSupervisor(scenario);
     this.#scenario = scenario;
   }
 
   /**
-   * The guard's `error` is an InvalidInputError for the scenario's first use of the real clock,
-   * timers or randomness.
+   * Installs a guard against nondeterminism. The first time that the scenario's own code uses the
+   * real clock, timers or randomness, the trial fails and the guard's `error` is set.
    */
   guard(): TrialGuard {
     const orRealTime = hasImages(this.#scenario) ? '' : ', or set realTime: true on a machine';

@@ -1,4 +1,4 @@
-/** Runs the trial of any system on this host. */
+/** Runs one trial on this host, for a Kafka scenario or a scenario of any other system. */
 
 import { execute } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
@@ -21,7 +21,10 @@ import { guarded, guardSimulation } from './guard.ts';
 import type { Located } from './replay.ts';
 import { runSteps, type Wanted } from './steps.ts';
 
-/** Checks the host, and runs the steps of a trial under its guard. */
+/**
+ * Checks that this host can run the scenario, and runs one trial. Unless the trial is in real time,
+ * a guard stops its code from using the real clock and other nondeterministic APIs.
+ */
 export async function runAnyTrial(
   given: AnyScenario,
   seed: string,
@@ -42,10 +45,14 @@ export async function runAnyTrial(
   return guarded(() => runSteps(start, { ...wanted, announce }), guard);
 }
 
-/** Completes the scenario and the options with what this host and the release of Kafka decide. */
+/**
+ * Returns the input of a trial: the scenario and options, completed with what depends on this host
+ * and on the chosen Apache Kafka release.
+ */
 function startOf(given: Scenario, seed: string, asked: KafkaOptions): TrialStart {
   const breaks = asked.apache && expectedOn(asked.apache.version, given.breaksOnApache);
-  // An upgrade stops brokers in every seed, which the plan must allow for.
+  // Record a requested Kafka upgrade in the scenario. It stops brokers in every seed, so the
+  // generated faults must allow for it.
   const apache = asked.apache?.upgrade && {
     ...given.apache,
     upgrade: given.apache?.upgrade ?? 'finalize',
@@ -58,7 +65,8 @@ function startOf(given: Scenario, seed: string, asked: KafkaOptions): TrialStart
     servers: realServers,
     ...asked,
     strict: asked.strict === true || process.env.ORDEAL_STRICT === '1',
-    // If a known Kafka bug is expected, internal violations that lead to it stay mere suspicions.
+    // If the scenario expects a known Kafka bug, the violations of internal invariants that lead up
+    // to the bug must not fail or end the trial.
     ...(breaks && { guaranteesOnly: true }),
   };
   return {

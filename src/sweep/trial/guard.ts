@@ -4,7 +4,10 @@ import type { TrialGuard } from '../../services/commands/engine.ts';
 import { installGuard, sealProcess, throwIfEscaped } from '../../sim/guard.ts';
 import { workerFlag } from '../self.ts';
 
-/** The guard for a trial without real processes. `remove` throws EscapeError if code escaped. */
+/**
+ * Installs the guard that blocks the real clock, network and similar APIs in a fully simulated
+ * trial. Its `remove` throws EscapeError if any code tried to use one.
+ */
 export function guardSimulation(): TrialGuard {
   if (process.argv.includes(workerFlag)) sealProcess(true);
   const removeGuard = installGuard();

@@ -1,6 +1,6 @@
 /**
- * The step that replays a failure with instrumented code and the brokers' own checks. The replay
- * adds source lines to the failure's stories, and records a trace for the report page.
+ * The step that replays a failure with instrumented service code and with the broker checks on. The
+ * replay adds source lines to the failure's explanation, and records a trace for the HTML report.
  */
 
 import { rmSync } from 'node:fs';
@@ -18,26 +18,29 @@ import { makeFolder } from '../files/make-folder.ts';
 import { pageTraceName } from '../results/output.ts';
 import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
 
-/** What a sweep knows about the scenario's earlier failures. */
+/** What a multi-seed run knows about the scenario's earlier failures, to avoid repeated work. */
 export interface Advice {
   /** The failures of the scenario that have been replayed. */
   readonly known: readonly Signature[];
   /** The failures already confirmed without JVM snapshots, which need no second confirmation. */
   readonly confirmed?: readonly Signature[];
-  /** Records source lines in the first run, so that a known failure needs no replay. */
+  /** Whether the first run records source lines, so that a known failure needs no replay. */
   readonly callSites: boolean;
-  /** The folder in which the replay of a new failure writes the report page's trace, or null. */
+  /** The folder in which the replay of a new failure writes the HTML report's trace, or null. */
   readonly traceIn: string | null;
 }
 
 export interface Located {
-  /** Set for a sweep if the result has source lines. `trace` is the path of the page's trace. */
+  /**
+   * Set in a multi-seed run if the result already has source lines. `trace` is the path of the
+   * trace file for the HTML report, if one was written.
+   */
   readonly replay?: { readonly trace: string | null };
 }
 
 interface Replayed extends Located {
   readonly result: TrialResult;
-  /** Which control runs `explain` should make. */
+  /** Which extra runs `explain` should make to verify the explanations of the violations. */
   readonly tests: Tests;
 }
 
@@ -61,7 +64,7 @@ export async function replay(
   const path = trace?.finish(isExact) ?? null;
   return {
     result: second.result,
-    // A known failure is not shown again, so its story is not worth further runs.
+    // A failure that an earlier seed had is not printed again, so skip verifying its explanation.
     tests: second.digest === null || isKnown ? 'none' : 'all',
     ...(advice && isExact && { replay: { trace: path } }),
   };

@@ -1,6 +1,7 @@
 /**
- * The steps of a Kafka trial, in their order. Each takes the trial so far and returns it with more
- * facts. A step that needs another run calls `runOnce`, the only function that runs a plan.
+ * The steps of a Kafka trial, in their order. Each takes the trial so far and returns it with what
+ * the step found out. A step that needs another run calls `runOnce`, the only function that runs a
+ * plan.
  */
 
 import { explain } from '../../explain/explain.ts';
@@ -18,14 +19,17 @@ import { usualAddress, withKnownAddress } from '../../trial/steps/usual-address.
 import { verdict } from '../../trial/steps/verdict.ts';
 import { type Advice, type Located, replay } from './replay.ts';
 
-/** What a caller wants beside the verdict. */
+/** The optional work that a caller requests in addition to the verdict. */
 export interface Wanted extends Needs {
   readonly advice?: Advice | undefined;
   /** Called with the outcome before the explanation runs start, since they can take minutes. */
   readonly announce?: ((outcome: TrialOutcome) => void) | undefined;
 }
 
-/** Throws InvalidInputError for a scenario or a plan that cannot run. */
+/**
+ * Runs one trial from planning to the verdict, and explains a failure if `wanted.locates` is set.
+ * Throws InvalidInputError for a scenario or a plan that cannot run.
+ */
 export async function runSteps(
   asked: TrialStart,
   wanted: Wanted = {},
@@ -41,7 +45,8 @@ export async function runSteps(
   done = await trace(done, course);
 
   const outcome = verdict(done);
-  // For a failure from another architecture, the caller replays the plan that was found here.
+  // Skip the explanation if it is not wanted, or if this trial searched for a failure that was
+  // saved on another CPU architecture. The caller then replays the plan that the search found.
   if (!wanted.locates || (asked.options.failedOn && outcome.result.regression)) return outcome;
   if (!outcome.result.realTime) wanted.announce?.(outcome);
 
@@ -49,7 +54,7 @@ export async function runSteps(
   return { ...outcome, ...located, result: await explain(done, result, tests) };
 }
 
-/** Runs the steps as far as the verdict. */
+/** Runs one trial up to its verdict, without the extra runs that explain a failure. */
 export const runTrial = (
   scenario: Scenario,
   seed: string,

@@ -1,11 +1,15 @@
-/** Compares a trial with the run of the same inputs without faults, if its verdict needs that. */
+/** Compares a trial with a fault-free run of the same inputs, if its verdict depends on that. */
 
 import { lacksOfServices } from '../../services/checks/works.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
 import { controlOf } from './control.ts';
 import { guessBehind, hasGuesses, lagsIn, recursIn } from './guesses.ts';
 
-/** With `explains`, the control runs for a failure even if the verdict does not depend on it. */
+/**
+ * Runs the trial's inputs again without faults if the verdict depends on that, and returns the
+ * trial with the comparison applied. With `explains`, any failure of a service gets that run, to
+ * show whether it needs a fault.
+ */
 export async function withSameInputs(
   done: FinishedTrial,
   explains = false,
@@ -22,7 +26,8 @@ export async function withSameInputs(
   const isOpen = recovery.needsControl || services.handled.some((one) => one.needsControl);
   if (!isOpen && (failures().length === 0 || !(explains || hasGuesses(scenario)))) return done;
   const control = await controlOf(done);
-  // A replay from stored responses may lack the database server that the control needs.
+  // The fault-free run can fail, for example in a replay from recorded database responses, where
+  // the database server that it needs may be missing.
   if (control instanceof Error) {
     const unchecked = `the run without faults failed: ${control.message}`;
     return isOpen ? { ...done, facts: { ...done.facts, unchecked } } : done;

@@ -1,6 +1,6 @@
 /**
- * A run without faults whose result all seeds share. It has a seed of its own, so no verdict
- * depends on which seed a worker ran first.
+ * Caches the result of a fault-free comparison run (a control) for all seeds of a scenario. The run
+ * has a seed of its own, so no verdict depends on which seed a worker ran first.
  */
 
 import { projectCache } from '../../base/project-cache.ts';
@@ -13,11 +13,11 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { controlOptions, withoutOwnChecks } from './control.ts';
 
 export interface SharedControl<T> extends Omit<Change, 'seed'> {
-  /** The cache key, in addition to the scenario, the Kafka release and the engine. */
+  /** Extra data for the cache key, which already has the scenario, Kafka release and engine. */
   readonly dependsOn?: unknown;
-  /** The control runs this plan with the plan's seed, and without its faults. */
+  /** The plan for the comparison run, which uses the plan's seed but injects none of its faults. */
   readonly plan: Plan;
-  /** Extracts the result from the finished control. An error is returned, and not cached. */
+  /** Extracts the value to cache from the finished run. A returned Error is not cached. */
   read(control: FinishedTrial): T | Error | Promise<T>;
 }
 
@@ -29,7 +29,7 @@ export class SharedControls<T> {
     this.#mostKept = mostKept;
   }
 
-  /** Runs the control, unless this worker has already cached its result. */
+  /** Returns the result of a fault-free comparison run, from this worker's cache if possible. */
   async resultOf(start: TrialStart, control: SharedControl<T>): Promise<T | Error> {
     const { apache, engine } = start.options;
     const key = keyOf([control.dependsOn, apache?.version, engine?.can, start.scenario]);
@@ -50,19 +50,25 @@ export class SharedControls<T> {
 const functionIds = new WeakMap<object, number>();
 let functions = 0;
 
-/** A worker loads a scenario again for each trial, so the key is the scenario's content. */
+/**
+ * Serializes a value as a cache key, with functions compared by identity. A worker reloads the
+ * scenario for each trial, so the scenario object itself cannot be the key.
+ */
 const keyOf = (content: unknown): string =>
   JSON.stringify(content, (_, value: unknown) => {
     if (typeof value !== 'function') return typeof value === 'bigint' ? String(value) : value;
     return functionIds.get(value) ?? functionIds.set(value, ++functions).get(value);
   });
 
-/** A plan for a shared control whose chaos phase lasts `chaosMs`. */
+/** Returns the plan of a fault-free run that all seeds share, with a chaos phase of `chaosMs`. */
 export function sharedPlan({ scenario, options }: TrialStart, chaosMs: number): Plan {
   const plan = planOfSeed(isCovered(scenario) ? smallOf(scenario) : scenario, 'control', options);
   return { ...plan, phases: { ...scenario.phases, chaosMs, calmMs: leastCalmMs(scenario) } };
 }
 
-/** Makes a shared control ignore the seed's choice, and use JVM snapshots as most seeds do. */
+/**
+ * Returns the plan with JVM snapshots on, as in most seeds, unless the scenario turns them off. A
+ * run that all seeds share must not depend on one seed's choice.
+ */
 export const withUsualStarts = (plan: Plan, { snapshots = true }: Scenario): Plan =>
   plan.snapshots === undefined ? plan : { ...plan, snapshots };

@@ -17,7 +17,7 @@ export class Coverage extends BaseCoverage {
   readonly #steps = new Steps((sort, step) => this.add(sort, step));
   readonly #parting = new Parting();
   readonly #decisions = new Decisions();
-  /** The newest observation about each subject that `lineOf` names. */
+  /** The latest cluster event of each group, transaction, coordinator or partition. */
   readonly #latest = new Map<string, { readonly kind: string; readonly node: number }>();
   #hopes: { readonly name: string; readonly watch: Watch }[] = [];
   readonly #code: CodeCounts = Object.create(null);
@@ -37,13 +37,19 @@ export class Coverage extends BaseCoverage {
     };
   }
 
-  /** The counters for the services' code. Files below `sourceRoot` get relative names. */
+  /**
+   * Returns the object in which instrumented service code counts its statements and branches. Files
+   * below `sourceRoot` are reported with relative paths.
+   */
   countCode(sourceRoot: string | undefined): CodeCounts {
     this.#root = sourceRoot === undefined ? '' : `${sourceRoot}/`;
     return this.#code;
   }
 
-  /** Registers the scenario's `sometimes` conditions, so that unreached ones can be reported. */
+  /**
+   * Registers the scenario's `sometimes` conditions, which should each occur in some trial, so that
+   * those never reached can be reported.
+   */
   hope(
     hopes: readonly Sometimes[],
     { topology, view }: Pick<FaultContext, 'topology' | 'view'>,
@@ -60,7 +66,8 @@ export class Coverage extends BaseCoverage {
   }
 
   /**
-   * Returns the rules for the trial's nodes and clients, wrapped so that each decision is counted.
+   * Returns the decision functions (rules) of the trial's nodes and clients, wrapped so that their
+   * results are counted as coverage.
    */
   rules(given: Partial<RulesOnTrial>): RulesOnTrial {
     return this.#decisions.counting(given);
@@ -74,7 +81,7 @@ export class Coverage extends BaseCoverage {
     if (parted !== null) this.add('parting', parted);
   }
 
-  /** Counts the event for each `sometimes` of the scenario that it matches. */
+  /** Counts the event as coverage for each of the scenario's `sometimes` conditions it matches. */
   see(moment: Moment | null): void {
     for (const { name, watch } of this.#hopes) {
       if (moment !== null && watch.observe(moment)) this.add('sometimes', name);
@@ -86,7 +93,10 @@ export class Coverage extends BaseCoverage {
     for (const error of errors) this.add('error', `${api} ${error}`);
   }
 
-  /** Counts which kind of observation follows which, and whether both are from the same node. */
+  /**
+   * Counts each pair of consecutive event kinds about one subject, such as a group or a partition,
+   * as coverage. The label says whether both events came from the same node.
+   */
   #order(observation: Observation): void {
     const { kind, node } = observation;
     if (commonplace.has(kind)) return;
@@ -106,7 +116,7 @@ function sortOfCounter(key: string): string {
   return /\d$/.test(key) ? 'branch' : 'recovery';
 }
 
-/** These observations are so frequent that their order reveals nothing. */
+/** Event kinds that sequence coverage ignores. They are so frequent that their order is noise. */
 const commonplace: ReadonlySet<Observation['kind']> = new Set([
   'metadata-applied',
   'metadata-image',
@@ -119,7 +129,10 @@ const commonplace: ReadonlySet<Observation['kind']> = new Set([
   'high-watermark-stored',
 ]);
 
-/** The subject of an observation. The order of observations about different subjects is noise. */
+/**
+ * Returns the group, transaction, coordinator or partition that an event is about. Sequences are
+ * tracked separately for each, because the order of unrelated events is noise.
+ */
 function lineOf(o: Observation): string {
   if ('group' in o) return `group ${o.group}`;
   if (o.kind === 'transaction') return `transaction ${o.transactionalId}`;
@@ -127,7 +140,10 @@ function lineOf(o: Observation): string {
   return 'partition' in o ? o.partition : '';
 }
 
-/** The observation's kind, with the details that tell its dangerous forms apart. */
+/**
+ * Returns an event's label for coverage: its kind, plus details that distinguish the risky cases,
+ * such as a truncation below the high watermark.
+ */
 function describe(o: Observation): string {
   switch (o.kind) {
     case 'partition-committed': {

@@ -1,21 +1,28 @@
 /**
- * Counts the decisions of the rules of nodes and clients. If a rule has always decided the same
- * way, the case that it guards against has not occurred. A hunt prefers plans with new decisions.
+ * Counts the results of rules, the functions through which nodes and clients make critical
+ * decisions. If a rule has always returned the same result, the case that it guards against has not
+ * occurred. The coverage-guided search (`ordeal hunt`) prefers plans that produce new results.
  */
 import { kafkaNodeRules, type NodeRules } from '../../kafka/broker/node-rules.ts';
 import { type ClientRules, clientRules as rightClientRules } from '../../kafka/client/rules.ts';
 
-/** Rules that replace the correct ones, to see whether a trial detects them. */
+/**
+ * Replacements for the decision functions (rules) of nodes and clients. Faulty ones inject a bug,
+ * to see whether a trial detects it.
+ */
 export interface RulesOnTrial {
   readonly rules: Partial<NodeRules>;
-  /** For producers and consumers. The admin client and the final reader keep the correct rules. */
+  /**
+   * Replacement decision functions for producers and consumers. The admin client, and the reader
+   * that audits the logs at the end, keep the correct ones.
+   */
   readonly clientRules: Partial<ClientRules>;
 }
 
 type Rule = (...inputs: unknown[]) => unknown;
 
 interface Decision {
-  /** Such as `controller.isSameBroker: false`. */
+  /** The decision function and its result, such as `controller.isSameBroker: false`. */
   readonly name: string;
   times: number;
 }
@@ -23,7 +30,7 @@ interface Decision {
 export class Decisions {
   readonly #taken: Decision[] = [];
 
-  /** Returns the same rules, wrapped so that each decision is counted. */
+  /** Returns all decision functions, including the given overrides, wrapped to count results. */
   counting({ rules = {}, clientRules = {} }: Partial<RulesOnTrial>): RulesOnTrial {
     const rooms = Object.entries({ ...kafkaNodeRules, ...rules }).map(([room, own]) => {
       return [room, this.#counting(room, own)] as const;
@@ -34,7 +41,7 @@ export class Decisions {
     };
   }
 
-  /** The list can have several entries with the same name. */
+  /** The counted results of all decision functions. Several entries can have the same name. */
   get taken(): readonly Readonly<Decision>[] {
     return this.#taken;
   }
@@ -60,12 +67,13 @@ export class Decisions {
   }
 }
 
-/** Array results of this length or longer count as the same decision. */
+/** Coverage tells array results apart by their length, up to this cap. */
 const most = 3;
 
 /**
- * A cheap key that is nearly always equal for results with the same text. Formatting each result
- * would be slow, because a trial makes a million decisions.
+ * Returns a cheap map key for a decision function's result. Results that would be formatted alike
+ * nearly always get the same key. Formatting each result would be slow, because a trial makes a
+ * million decisions.
  */
 function keyOf(answer: unknown, inputs: readonly unknown[]): unknown {
   if (typeof answer === 'number') return equality(answer, inputs);
@@ -99,7 +107,7 @@ function equality(answer: number, inputs: readonly unknown[]): number {
 
 function inWords(answer: unknown, inputs: readonly unknown[]): string {
   if (typeof answer === 'number') return equalTo(answer, inputs);
-  // Ids differ from seed to seed.
+  // Keep keywords, but collapse all ids into one label, because ids differ from seed to seed.
   if (typeof answer === 'string') return /^[a-z-]+$/.test(answer) ? answer : 'an id';
   if (typeof answer !== 'object' || answer === null) return String(answer);
   if (Array.isArray(answer)) return `${Math.min(answer.length, most)} long`;

@@ -2,13 +2,13 @@
  * Measures how far the replicas of a partition have diverged, at each leader change, ISR change and
  * truncation. It counts the leader epochs of a replica's uncommitted records, and the other
  * replicas whose uncommitted records end in another epoch. Most trials reach one epoch and no
- * diverged replica. Bugs need more divergence, so a hunt prefers plans with new counts.
+ * diverged replica. Bugs need more divergence, so `ordeal hunt` prefers plans with new counts.
  */
 import { getOrCreate } from '../../base/collections.ts';
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
 
-/** Records of one leader epoch, up to `end`. */
+/** A run of consecutive log records with the same leader epoch. `end` is exclusive. */
 interface Run {
   readonly epoch: LeaderEpoch;
   end: Offset;
@@ -16,7 +16,7 @@ interface Run {
 
 interface Logs {
   committed: Offset;
-  /** By node, in offset order. Committed runs are dropped. */
+  /** Each replica's log as ranges of one leader epoch each. Committed ranges are dropped. */
   readonly runs: Map<NodeId, Run[]>;
 }
 
@@ -26,13 +26,16 @@ interface Where {
   readonly node: NodeId;
 }
 
-/** Counts of this size or higher are the same coverage feature. */
+/** The cap on the counts of epochs and diverged replicas. Higher counts add no new coverage. */
 const most = 3;
 
 export class Parting {
   readonly #partitions = new Map<string, Logs>();
 
-  /** The coverage feature for the divergence at this observation; null if there is none. */
+  /**
+   * Tracks the replicas' logs. At a leader change, ISR change or truncation, returns a coverage
+   * label for how far they have diverged. Returns null otherwise, or if all is committed.
+   */
   observe(observation: Observation): string | null {
     if (!('partition' in observation)) return null;
     switch (observation.kind) {

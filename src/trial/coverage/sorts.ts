@@ -62,7 +62,7 @@ const error = {
   shows: 'all',
 } as const satisfies Sort;
 
-/** A feature has a fault kind, its target and the fault's outcome. */
+/** The coverage category that counts each combination of fault kind, target and outcome. */
 const fault = {
   name: 'fault',
   title: 'faults by kind and target',
@@ -91,7 +91,10 @@ const point = {
   shows: 'all',
 } as const satisfies Sort;
 
-/** A feature looks like `leads: 2 open epochs, 1 parted`. `parting.ts` computes it. */
+/**
+ * The coverage category for how far replicas' logs diverged. `parting.ts` computes its entries,
+ * such as `leads: 2 open epochs, 1 parted`: two uncommitted epochs and one diverged replica.
+ */
 const parting = {
   name: 'parting',
   title: 'depth of log divergence',
@@ -99,7 +102,10 @@ const parting = {
   shows: 'all',
 } as const satisfies Sort;
 
-/** A feature looks like `controller.isSameBroker: false`. `decisions.ts` computes it. */
+/**
+ * The coverage category for the results of brokers' and clients' decision functions. `decisions.ts`
+ * computes its entries, such as `controller.isSameBroker: false`.
+ */
 const decision = {
   name: 'decision',
   title: 'rule decisions',
@@ -107,7 +113,10 @@ const decision = {
   shows: 'nothing',
 } as const satisfies Sort;
 
-/** Pairs of consecutive observations. They guide a hunt, and no report shows them. */
+/**
+ * The coverage category for pairs of consecutive cluster events. It only guides the search of
+ * `ordeal hunt`, and no report shows it.
+ */
 const order = {
   name: 'order',
   title: 'event sequences',
@@ -142,7 +151,7 @@ export const sorts = [
 
 export type SortName = (typeof sorts)[number]['name'];
 
-/** The categories that apply to any system, without their Kafka-specific `members`. */
+/** The coverage categories for systems other than Kafka, without Kafka's lists of entries. */
 const generalSorts: readonly Sort[] = [
   risk,
   sometimes,

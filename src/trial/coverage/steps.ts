@@ -82,7 +82,7 @@ type IsrChanged = Extract<Observation, { kind: 'isr-changed' }>;
 
 type Take = (sort: 'quorum' | 'replica' | 'isr', step: string) => void;
 
-/** Follows nodes, replicas and partitions from state to state. */
+/** Tracks the states of quorum nodes, replicas and ISRs, and reports transitions as coverage. */
 export class Steps {
   readonly #take: Take;
   readonly #quorum = new Map<NodeId, { readonly role: string; readonly epoch: number }>();
@@ -106,7 +106,7 @@ export class Steps {
         this.#replica(seen, 'follower');
         return;
       case 'log-opened':
-        // Every node opens the metadata log once, when it starts.
+        // Opening the metadata log means that the node has just started, so forget its quorum role.
         if (seen.partition === metadataPartition) this.#quorum.delete(seen.node);
         else this.#replicas.set(`${seen.node} ${seen.partition}`, 'opened');
         return;
@@ -138,7 +138,10 @@ export class Steps {
     if (isStep) this.#take('replica', `${before} > ${role}`);
   }
 
-  /** Several nodes report each record of the metadata log. Only the first report counts. */
+  /**
+   * Counts the ISR and leader transitions in a partition's new metadata record. Several nodes
+   * report each record, and only the first report counts.
+   */
   #state(state: Committed): void {
     const before = this.#committed.get(state.partition);
     if (before !== undefined && before.offset >= state.offset) return;
@@ -172,7 +175,8 @@ export class Steps {
 }
 
 /**
- * The stage that a reassignment has reached with this record; null if it has reached no new one.
+ * Returns the stage that a partition reassignment enters between two metadata records, or null if
+ * it enters none.
  */
 function moveOf(before: Committed, after: Committed): keyof typeof isrSteps | null {
   if (isReassigning(after)) return isReassigning(before) ? null : 'moving';

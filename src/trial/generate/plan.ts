@@ -1,4 +1,7 @@
-/** Generates a plan from a seed: the configuration of a swarm, activities, faults, delay points. */
+/**
+ * Generates a trial's plan from its seed: client operations, faults, injected delays and, for a
+ * `swarm` scenario, a random cluster configuration.
+ */
 
 import { pickOne } from '../../base/pick.ts';
 import type { RandomSource } from '../../host/random.ts';
@@ -43,8 +46,9 @@ export const planOfSeed = (scenario: Scenario, seed: string, options?: PlanOptio
   generatePlan(scenario, seed, new SimRandom(`${scenario.name}/${seed}`, 'plan/'), options);
 
 /**
- * Generates all that the seed decides before the trial begins, each part from its own random
- * stream. With `apache`, a swarm gets a plan that this release of Apache Kafka can run.
+ * Generates the plan: everything that the seed decides before the trial begins, each part from its
+ * own random stream. With `apache`, a `swarm` scenario (random configuration) gets a plan that this
+ * release of Apache Kafka can run.
  */
 export function generatePlan(
   scenario: Scenario,
@@ -54,8 +58,8 @@ export function generatePlan(
 ): Plan {
   if (scenario.swarm && apache) return generateApachePlan(scenario, seed, random, apache.version);
   const can = abilitiesOf(engine);
-  // Keep the faults brief in real time, where the user would sit through every wait. Do so with
-  // `breaks` too, because such a scenario relies on its seeds' faults staying the same.
+  // Keep the faults brief in real time, where the user would sit through every wait. Do so too if
+  // the scenario expects a violation (`breaks`), as it relies on each seed keeping its faults.
   const isBrief = !can.skipsIdleTime || scenario.breaks !== undefined;
   const round = roundOf(scenario, seed, random.stream('round'), isBrief);
   const sized = 'parts' in round ? scenario : smallOf(scenario);
@@ -118,14 +122,17 @@ export function generatePlan(
 
 const rackAware = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 
-/** The scenario with a swarm's generated settings. Faults are paced to the generated timeouts. */
+/**
+ * Returns the scenario with a random cluster configuration and workload (swarm testing). The
+ * frequency and duration of its faults are scaled to the generated timeouts.
+ */
 function swarmOf(scenario: Scenario, random: RandomSource): Scenario {
   const { pace, ...configuration } = generateConfiguration(random.stream('configuration'));
   const workload = withSequenceProbe(
     generateProducers(configuration.workload, random.stream('producers')),
     random.stream('sequence-probe'),
   );
-  // Short intervals let retention run within the trial after an activity has changed it.
+  // Sometimes check retention often, so that a change of retention takes effect within the trial.
   const logRetentionCheckIntervalMs = pickOne([2_000, 5_000, 300_000], random.stream('retention'));
   const selectors = ['', rackAware] as const;
   const replicaSelectorClass = pickOne(selectors, random.stream('replica-selector'));

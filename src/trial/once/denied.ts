@@ -1,4 +1,7 @@
-/** Finds real services that lacked a host file or a later date, which a setting would provide. */
+/**
+ * Finds real processes that the trial's environment hindered, by hiding a host file or by starting
+ * the clock at too early a date. A scenario setting can fix either.
+ */
 
 import { hasWorked } from '../../services/checks/works.ts';
 import type { Experiment } from '../run/experiment.ts';
@@ -8,9 +11,9 @@ const notYetValid =
   /not.?yet.?valid|not valid (yet|before|until)|before issued|ImmatureSignature|jwt not active/i;
 
 /**
- * Returns the cause and its remedy for each such service. Programs probe for many files that they
- * do not need, so a path that was only looked up counts only if the service never worked. Call it
- * after the real processes have ended.
+ * Returns a message with cause and remedy for each service that needed a hidden host file, or a
+ * later date on its clock. Programs probe for many files that they do not need, so a path that was
+ * only looked up counts only if the service never worked. Call it after the processes have ended.
  */
 export function deniedByTrial({ services, commands, scenario }: Experiment): Map<string, string> {
   const denied = new Map<string, string>();

@@ -9,8 +9,9 @@ import { survivesAll } from '../scenario/survives.ts';
 import { kafka } from '../system.ts';
 
 /**
- * Whether a changed plan is valid for the scenario. With `survives`, its configuration must also
- * survive all its faults, or else a violation would prove nothing.
+ * Whether a changed plan is valid for the scenario. If `survives` is set, the cluster's
+ * configuration must also be able to tolerate all the plan's faults, or else a violation would
+ * prove nothing.
  */
 export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean {
   if (!keepsGround(scenario, plan)) return false;
@@ -27,7 +28,7 @@ export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean
 
 /**
  * Whether the plan keeps the settings on which the user's code relies. Services use the scenario's
- * topics and partitions, and custom checkers need its calm phase.
+ * topics and partitions, and custom checkers need its fault-free phase at the end (`calmMs`).
  */
 function keepsGround(scenario: Scenario, plan: Plan): boolean {
   const { checks, topics, workload } = scenario;

@@ -4,7 +4,7 @@ import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 
 const mostEntries = 500_000;
 
-/** Omits kernel events and disk operations. */
+/** Buffers trace entries in memory, except for scheduler events and disk operations. */
 export class KeptTrace implements TraceSink {
   readonly #entries: TraceEntry[] = [];
 

@@ -9,13 +9,19 @@ import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { isForServices } from '../scenario/service-fields.ts';
 
-/** The cluster's guarantees, without the two that apply only if a scenario has `promises`. */
+/**
+ * The properties that the cluster guarantees, except latency and availability, which apply only if
+ * a scenario sets `promises`.
+ */
 const ofCluster = properties.filter(
   ({ name, tier }) =>
     tier === 'guarantee' && name !== 'latency-promised' && name !== 'availability-promised',
 );
 
-/** The services' or cluster's guarantees that the trial never exercised while they applied. */
+/**
+ * Returns the guarantees of the services or the cluster that this trial did not test: nothing that
+ * could violate them happened while they applied.
+ */
 export function notChecked(
   scenario: Scenario,
   exercised: Readonly<Record<string, Exercised>> = {},
@@ -27,7 +33,8 @@ export function notChecked(
 }
 
 /**
- * For a scenario with `leftOut`: how many inputs it checks, and the subjects that it leaves out.
+ * Returns, for the result, how many input sources the scenario checks, and the routes, topics and
+ * programs that it lists as unchecked in `leftOut`. Empty if it has no `leftOut`.
  */
 export function foundIn({ leftOut, expect }: Scenario): {
   found?: { checked: number; leftOut: string[] };

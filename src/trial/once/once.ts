@@ -16,9 +16,9 @@ import { foundIn, notChecked } from './not-checked.ts';
 import { settingWarnings } from './setting-warnings.ts';
 
 /**
- * Returns the facts of the run, including facts that no check can see, such as missing host files.
- * Throws InvalidInputError if the plan does not fit the scenario. An exception in a node or client
- * becomes a violation. Any other exception propagates.
+ * Runs the plan once, and returns the finished trial with its findings, including those that no
+ * check can see, such as missing host files. Throws InvalidInputError if the plan does not fit the
+ * scenario. An exception in a node or client becomes a violation. Any other exception propagates.
  */
 export async function runOnce(start: TrialStart): Promise<FinishedTrial> {
   const { scenario, seed, options } = start;

@@ -1,10 +1,10 @@
-/** A further run of a trial: its baseline, a control, or a replay. */
+/** Helpers to run a trial again with changes, such as without faults or as a replay. */
 
 import type { FinishedTrial, KafkaOptions, TrialStart } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { runOnce } from './once.ts';
 
-/** A field that is set to undefined is removed. */
+/** Overrides for some fields of `T`. Setting a field to undefined removes it. */
 type Fields<T> = { readonly [Name in keyof T]?: T[Name] | undefined };
 
 export interface Change {
@@ -29,6 +29,9 @@ export const changed = (start: TrialStart, { scenario, seed, options }: Change):
 export const asError = (error: unknown): Error =>
   error instanceof Error ? error : new Error(String(error));
 
-/** Returns an error instead of throwing it, so that a failed extra run cannot lose the verdict. */
+/**
+ * Runs the trial again with `change` applied. An error is returned instead of thrown, so that a
+ * failed extra run cannot lose the first run's verdict.
+ */
 export const rerun = (start: TrialStart, change: Change): Promise<FinishedTrial | Error> =>
   runOnce(changed(start, change)).catch(asError);

@@ -8,11 +8,15 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { hasTimedClients } from '../scenario/service-fields.ts';
 import { whyRealStarts } from '../scenario/snapshots.ts';
 
-/** Call it when the trial's real processes have ended. */
+/**
+ * Returns warnings about scenario settings that had no effect, or that may explain a failure. Call
+ * it after the trial's real processes have ended.
+ */
 export function settingWarnings(experiment: Experiment, facts: Facts): Warning[] {
   const warnings = new Warnings();
   const whyReal = whySnapshotsAreIdle(experiment);
-  // Only a warning, not a coverage gap: real starts check at least as much as snapshots do.
+  // Unused JVM snapshots only get a warning, and do not make the trial incomplete: starting the
+  // JVMs normally tests at least as much.
   if (whyReal)
     warnings.add(
       'setting-without-effect',

@@ -35,7 +35,7 @@ export class ApacheRunning extends KafkaRunning {
   readonly doubted = builtInDiagnostics;
   override readonly faults: FaultRules;
   override readonly isHopeless: () => boolean;
-  /** Why the scenario needs the simulation; null if it can run on Apache Kafka. */
+  /** Why the scenario can run only on simulated brokers. Null if it can run on Apache Kafka. */
   readonly whySkipped: string | null;
   readonly #can: Abilities;
   readonly #upgrade: Upgrade | undefined;
@@ -45,7 +45,7 @@ export class ApacheRunning extends KafkaRunning {
     const { experiment } = this;
     this.#can = abilitiesOf(options.engine);
     this.whySkipped = whySimulatedOnly(experiment.scenario, this.#can, options.apache!.version);
-    // No node starts, so there is nothing to check.
+    // A skipped trial starts no Kafka node, so remove all checks.
     if (this.whySkipped !== null) this.checks.length = 0;
     this.nodes = new ApacheNodes(experiment, options.apache!);
     this.#upgrade = options.apache!.upgrade && new Upgrade(experiment, this.nodes);
@@ -89,13 +89,13 @@ export class ApacheRunning extends KafkaRunning {
     const topics = topicsToCreate(experiment.scenario);
     await this.createTopics(topics.map((one) => topicFor(one, this.options.apache!.version)));
     await experiment.awaitHealth('the topics were created');
-    // Before KIP-1166, a broker learns of a new topic only when its waiting fetch has ended. The
-    // built-in clients retry, but a service may exit.
+    // Wait for the brokers to learn of the new topics. Before KIP-1166, that happens only when
+    // their pending metadata fetch ends. The built-in clients retry, but a service may exit.
     if (experiment.services && isBefore(this.options.apache!.version, '4.1'))
       await experiment.runUntil(experiment.world.now + metadataLagUs);
   }
 
-  /** The nodes' start does not count as warm-up. */
+  /** Starts the load, and begins the warm-up period only now, after the Kafka nodes' start-up. */
   override async startLoad(): Promise<void> {
     const { world, scenario } = this.experiment;
     const warmUs = world.now + msToMicros(scenario.phases.warmUpMs);

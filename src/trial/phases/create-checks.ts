@@ -1,4 +1,4 @@
-/** Gives the checks what they need from one trial. */
+/** Creates a trial's checks, and gives them access to its cluster, history and settings. */
 
 import type { NodeId } from '../../base/ids.ts';
 import type { Check } from '../../harness/check/check.ts';
@@ -16,9 +16,12 @@ import { hasCluster } from '../scenario/no-cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { testsBrokers } from '../scenario/service-fields.ts';
 
-/** Whether the broker checks run. They only observe, so adding them does not change the digest. */
+/**
+ * Whether the trial runs the checks of the brokers' own behaviour. They only observe, so turning
+ * them on does not change the run or its hash (digest).
+ */
 export function checksBrokers(scenario: Scenario, options: KafkaOptions): boolean {
-  // Without brokers, a replay has no checks to add.
+  // Without a cluster, return true, so that no replay is started just to add broker checks.
   if (!hasCluster(scenario)) return true;
   const { callSites, trace, rules, until, brokerChecks = callSites === true || !!trace } = options;
   const isOfBrokers = (wanted: string | null | undefined): boolean =>

@@ -5,7 +5,10 @@ import type { Experiment } from '../run/experiment.ts';
 
 const onDisk = /-disk$|-sync$|^(read-error|wipe|slow-start|failed-directory)$/;
 
-/** Wraps `rules` so that a clock or disk fault on a real-time process is skipped, with a reason. */
+/**
+ * Wraps `rules` so that clock and disk faults are skipped, with a reason, if they target a process
+ * that runs in real time and so uses the host's clock and disk.
+ */
 export const withHostDevices = (rules: FaultRules, { commands }: Experiment): FaultRules => ({
   ...rules,
   place(fault, machines) {

@@ -1,4 +1,7 @@
-/** Connects requests to the event channel, and the channel to services, coverage and the trace. */
+/**
+ * Publishes Kafka requests and responses as trial events, and subscribes the service observer,
+ * coverage and the trace to those events.
+ */
 
 import { apiByKey } from '../../kafka/protocol/apis.ts';
 import { noteRefusedRequest } from '../../kafka-services/observe/refusals.ts';
@@ -9,7 +12,10 @@ import type { ClusterEvent } from '../../kafka-suite/model/seen.ts';
 import { momentOf } from '../faults/rules.ts';
 import type { Experiment, KafkaOptions, Setting } from '../run/experiment.ts';
 
-/** Emits the requests and responses that have a subscriber. Call it after the last subscription. */
+/**
+ * Starts emitting Kafka requests and responses as events, but only the kinds that have a
+ * subscriber. Call it after the last subscription.
+ */
 export function overhear(experiment: Experiment): void {
   const { faultContext, cluster, events, observer, tap, world } = experiment;
   tap.onRefused = (request) => {
@@ -19,7 +25,10 @@ export function overhear(experiment: Experiment): void {
   observer.listen((when, api, show) =>
     ofServices.push([`${when === 'request' ? 'receive' : 'response'} ${api}`, show]),
   );
-  /** An injected error goes only into the service's history, as the broker did not cause it. */
+  /**
+   * Emits a request or response event. An error response that a fault injected goes only to the
+   * service's history, and not to the broker checks, because no broker sent it.
+   */
   const emit = (kind: RpcKind, message: RpcMessage): void => {
     const injected = faultContext.content.errors.get(message.request as object);
     if (injected === undefined) events.emit(kind, message);
@@ -38,12 +47,14 @@ export function overhear(experiment: Experiment): void {
   for (const [step, readers] of Object.entries(steps)) {
     for (const { name: api } of apiByKey.values()) {
       const kind = `${step} ${api}` as RpcKind;
-      // Cached on first use, because the lookup asks every check and a trial uses few of the APIs.
+      // Whether this event kind has subscribers. Computed on first use, because that asks every
+      // check, and a trial uses few of the APIs.
       let isWanted: boolean | undefined;
       readers.set(api, ({ machine, peer, request, answer, isClosed, correlationId, version }) => {
         isWanted ??= events.hasSubscribers(kind);
         if (!isWanted) return;
-        // The code of an exited process runs to the end of the event, but its messages are lost.
+        // Ignore messages of a process that has exited. Its code keeps running until the current
+        // simulation event ends, but what it sends is lost.
         if (step !== 'timeout' && world.machine(machine).state !== 'running') return;
         const [atUs, node] = [world.now, nodes.get(machine)];
         const message = {

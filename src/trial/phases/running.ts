@@ -1,4 +1,6 @@
-/** One Kafka cluster with its clients and services, as the harness's phases drive it. */
+/**
+ * Implements each phase of a trial, such as set-up and healing, for a Kafka cluster and services.
+ */
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { Check } from '../../harness/check/check.ts';
@@ -65,7 +67,7 @@ import { summarize } from './summary.ts';
 
 /** The time limit for each wait during set-up, such as for the topics to be created. */
 const setUpWithinUs = secondsToMicros(60);
-/** A heartbeat that a fault has delayed can cost a broker its session this long afterwards. */
+/** How long after a fault has ended a heartbeat that it delayed can still get a broker fenced. */
 const aftermathUs = secondsToMicros(2);
 
 export class KafkaRunning implements Running {
@@ -115,7 +117,8 @@ export class KafkaRunning implements Running {
     const rules: FaultRules = {
       ...kafkaFaultRules(faultContext, scenario.faults.kinds, awaitedApis(experiment)),
       awaitsRecovery: (fault) => holdBackFault(experiment, fault),
-      // `late-start` is never cut off: it has held its machine since the start, and must free it.
+      // Whether to skip a fault because a comparison run is past its cut-off time for faults.
+      // `late-start` is never skipped: it has kept its machine down so far, and must release it.
       isCutOff: ({ kind }) => faultContext.faultPoints.isCutOff && kind !== 'late-start',
     };
     const { simulatesDevices } = abilitiesOf(options.engine);
@@ -149,7 +152,7 @@ export class KafkaRunning implements Running {
     const { nodes, scenario, world } = experiment;
     nodes.start(world);
     await this.createTopics();
-    // Without a topic to create, nothing has waited for the brokers to be unfenced.
+    // Creating a topic waits for the brokers to be unfenced. If none was created, wait here.
     if (scenario.topics.every(({ createdByService }) => createdByService))
       await experiment.runWhile(() => this.whyUnhealthy() !== null, world.now + setUpWithinUs);
   }
@@ -185,7 +188,8 @@ export class KafkaRunning implements Running {
   onHealing(): () => void {
     const { cluster, world } = this.experiment;
     const arrivalUs = this.experiment.impairments.lastArrivalUs();
-    // A delayed response may be an error, after which a follower backs off.
+    // Postpone the steady-state checks until delayed messages have arrived, plus one fetch backoff:
+    // a delayed response may be an error, after which a follower backs off.
     const restUs = msToMicros(cluster.nodes[0]!.config.settings.replicaFetchBackoffMs);
     if (arrivalUs > world.now + healthStepUs) this.#calm.putOff(arrivalUs + restUs);
     return watchFailOver(this.experiment);
@@ -196,7 +200,8 @@ export class KafkaRunning implements Running {
     const { world, plan, times } = experiment;
     await brokerChangesComplete(experiment);
     if (plan.limp !== undefined) {
-      // A delay that began just before the end of chaos may still be running.
+      // Before taking machines down, wait out any injected delay that began late in the chaos
+      // phase.
       const heldUs = pointSettings(plan.points ?? []).map(({ maxUs }) => maxUs);
       const longestUs = Math.max(aftermathUs, ...heldUs);
       await experiment.runUntil(Math.max(world.now, times.healingUs + longestUs));

@@ -1,4 +1,4 @@
-/** A trial with `cluster: false`: only the phases of the services remain. */
+/** Runs the phases of a trial with `cluster: false`, which has services but no Kafka brokers. */
 
 import { finishServices } from '../services/service-phases.ts';
 import { KafkaRunning } from './running.ts';

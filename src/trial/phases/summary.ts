@@ -1,4 +1,4 @@
-/** What a Kafka trial adds to its result. */
+/** Builds the Kafka-specific part of a trial's result, such as record counts and warnings. */
 
 import { microsToMs } from '../../base/time.ts';
 import type { Summary } from '../../harness/system.ts';
@@ -84,7 +84,8 @@ export const whyNothingWasDone = (history: TrialHistory): string | null =>
   gotAnythingDone(history) ? null : whyNothingWasAcknowledged(history);
 
 /**
- * Why the services did no work, or null. An idle flow and a rejected load are reported elsewhere.
+ * Returns why the services did no work, or null. It does not cover a `flow()` without records, or
+ * rejected input, which are reported elsewhere.
  */
 function whyIdle({ scenario, history, services }: Experiment): string | null {
   const stores = [...(services?.context.effects.writes.stores.values() ?? [])];
@@ -117,7 +118,7 @@ function gotAnythingDone(history: TrialHistory): boolean {
   return wasWritten || facts > 0 || operations.all.some(({ outcome }) => outcome === 'ok');
 }
 
-/** Names the most frequent error of the sends. On a tie, it names the earlier one. */
+/** Returns a message that names the most frequent send error, or the earliest on a tie. */
 function whyNothingWasAcknowledged(history: TrialHistory): string {
   const sends = history.sends.filter(({ key }) => key !== probeKey);
   if (sends.length === 0) return 'nothing was acknowledged: nothing was sent';

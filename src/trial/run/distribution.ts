@@ -1,12 +1,15 @@
-/** What a trial needs to run on Apache Kafka. `sweep` supplies it, because it reads real files. */
+/**
+ * The Apache Kafka installation that a trial runs on. The `sweep` module supplies it, because that
+ * takes access to the real file system.
+ */
 import type { Job } from '../../services/commands/runner.ts';
 
 export interface ApacheKafka {
-  /** As in `4.3.1`. */
+  /** The Kafka release, such as `4.3.1`. */
   readonly version: string;
   /** The path of the `java` program. */
   readonly java: string;
-  /** The folder of the jars, and their names in order. */
+  /** The folder with Kafka's jar files. `names` lists those files in order. */
   readonly jars: string;
   readonly names: readonly string[];
   /** The release to which the trial upgrades. */
@@ -17,10 +20,13 @@ export interface ApacheKafka {
   onProgress(text: string): void;
 }
 
-/** A file or folder can vanish at any time. It then reads as empty. */
+/**
+ * Read access to the Kafka nodes' log directories. A file or folder can vanish at any time, and
+ * then reads as empty.
+ */
 export interface LogFiles {
   list(folder: string): readonly string[];
-  /** From `position` to the end. */
+  /** Returns the file's bytes from the offset `position` to its end. */
   read(path: string, position: number): Uint8Array;
 }
 
@@ -31,8 +37,8 @@ export interface ApacheReport {
    * The properties that only the simulation can check, because they need a node's internal state.
    */
   readonly notChecked: readonly string[];
-  /** The faults and triggers of the plan that need the simulation. */
+  /** The planned faults and triggers that were skipped, as they need simulated brokers. */
   readonly notInjected: readonly string[];
-  /** For an upgrade, its release and the steps that it has completed. */
+  /** If the trial upgrades Kafka, the target release and the upgrade steps that were completed. */
   readonly upgrade?: { readonly version: string; readonly steps: readonly string[] };
 }

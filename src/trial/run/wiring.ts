@@ -1,4 +1,4 @@
-/** The addresses and files with which the real processes of a Kafka trial are connected. */
+/** Collects the addresses and file settings that connect real processes to a Kafka trial. */
 
 import { addressOfUrl } from '../../dependencies/registry.ts';
 import { brokersOf } from '../../kafka-suite/run/clients.ts';
@@ -7,7 +7,10 @@ import type { OwnMachines } from '../../services/context/machines.ts';
 import { endpointsOf, routesOf } from '../scenario/addresses.ts';
 import type { Experiment } from './experiment.ts';
 
-/** `nodes` are the machines that run Apache Kafka, if the trial has any. */
+/**
+ * Returns the addresses and file-sharing settings that the trial's real processes need. `nodes` are
+ * the machines that run Apache Kafka, if the trial has any.
+ */
 export function wiringOf(experiment: Experiment, nodes: OwnMachines = {}): Wiring {
   const { scenario } = experiment;
   return new Wiring({

@@ -29,7 +29,10 @@ export const isRange = (range: string): boolean =>
     .flat()
     .every((one) => bound.test(one));
 
-/** The property that must be violated on this version, if any. */
+/**
+ * Returns the property that a scenario expects Kafka `version` to violate, if any. `text` is the
+ * scenario's `breaksOnApache`: a property name and an optional range of versions.
+ */
 export function expectedOn(version: string, text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   const { property, range } = expectationOf(text);

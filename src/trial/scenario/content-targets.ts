@@ -1,6 +1,6 @@
 /**
- * The machines that a generated content fault, such as `bad-record` or `http-error`, can target. In
- * a scenario without a cluster, this applies to every generated fault.
+ * Chooses the machines that a generated application-level fault, such as `bad-record` or
+ * `http-error`, can target. In a scenario without a cluster, it does so for every generated fault.
  */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
@@ -18,7 +18,10 @@ export const isOfContent =
     !faults.kinds.some(({ name }) => name === kind) &&
     ['bad-record', 'kafka-error', 'http-error', 'http-timeout'].includes(kind);
 
-/** The services, and the dependencies whose data survives the fault. */
+/**
+ * Returns the default targets of a fault kind: the services' machines, and those of dependencies
+ * (such as databases) whose data would survive the fault.
+ */
 function machinesFor(scenario: Scenario, kind: string): string[] {
   const { harm } = kindOf({ kind }, scenario.faults.kinds);
   const isSurvived = harm === 'nothing' || ['crash', 'restart', 'power-loss'].includes(kind);
@@ -31,7 +34,10 @@ function machinesFor(scenario: Scenario, kind: string): string[] {
   });
 }
 
-/** Throws InvalidInputError if the scenario has no target for this kind. */
+/**
+ * Returns the machines that a random fault of this kind can target. Throws InvalidInputError if the
+ * scenario has none.
+ */
 export function contentTargets(scenario: Scenario, kind: string): string[] {
   const { topology } = castOf(scenario);
   const services = [...ownMachinesOf(scenario).values()].flat();

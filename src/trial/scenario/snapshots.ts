@@ -7,7 +7,10 @@ import type { Environment } from './environment.ts';
 import type { Scenario } from './scenario.ts';
 import { hasTimedClients } from './service-fields.ts';
 
-/** Why no service can start from a snapshot, whatever the scenario or plan asks for. Else null. */
+/**
+ * Returns why no service can start from a JVM snapshot, even if the scenario or plan asks for it.
+ * Null if at least one can.
+ */
 export function whyRealStarts(scenario: Scenario, can: Abilities): string | null {
   if (hasTimedClients(scenario)) return 'activities and workload.script need real starts';
   if (!can.takesSnapshots) return 'the trial ran in real time';
@@ -20,8 +23,8 @@ export function whyRealStarts(scenario: Scenario, can: Abilities): string | null
 }
 
 /**
- * By default one seed in ten uses no snapshots, because processes restored from one snapshot share
- * the random values of its start-up.
+ * Decides whether this seed starts its JVMs from snapshots. By default one seed in ten does not,
+ * because processes restored from one snapshot share the random values of its start-up.
  */
 export function snapshotsOf(
   scenario: Scenario,

@@ -1,6 +1,6 @@
 /**
- * The step that finds the services' side effects in a fault-free run (the baseline), and passes
- * them to the seed's `at-each-effect` faults.
+ * The step that runs the scenario without faults (the baseline) to list the services' side effects,
+ * such as sends and commits. The plan's `at-each-effect` faults are then aimed at those effects.
  */
 
 import type { Baseline } from '../../services/faults/engine/baseline.ts';
@@ -16,7 +16,10 @@ import { usualAddress, withKnownAddress } from './usual-address.ts';
 
 const baselines = new SharedControls<Baseline>(16);
 
-/** Seeds 1 and 3 need no baseline, so that they report a simple bug without delay. */
+/**
+ * Whether the plan needs a fault-free run first, to list the services' side effects. The plans of
+ * seeds 1 and 3 do not, so that they report a simple bug without delay.
+ */
 const needsBaseline = ({ faults }: Plan): boolean =>
   faults.some((one) => one.kind === 'at-each-effect' && one.once);
 
@@ -29,7 +32,8 @@ export async function baseline({ start, generated: plan }: Course): Promise<Tria
     options: { purpose: 'the baseline', findsPoints: true, shortWait: true, strict: true },
     read: effectsIn,
   });
-  // Throw, because there is no verdict to lose yet, and without a baseline the run would differ.
+  // If the fault-free run failed, abort the trial. It has no verdict to lose yet, and without the
+  // list of side effects the seed would run differently.
   if (found instanceof Error) throw found;
   const services = Object.keys(scenario.machines);
   const faults = plan.faults.map((one) => {
@@ -41,7 +45,8 @@ export async function baseline({ start, generated: plan }: Course): Promise<Tria
 
 async function effectsIn(first: FinishedTrial): Promise<Baseline> {
   let done = await usualAddress(first);
-  // A service that fails because of its snapshots may not have reached all its effects.
+  // Run again without JVM snapshots after a violation. The snapshots may have caused it, and a
+  // service that failed may not have performed all its side effects.
   if (done.measured.snapshots && done.facts.violations?.length) {
     const plan = withRealStarts(done.experiment.plan);
     done = await runOnce(changed(done.start, { options: { plan } }));

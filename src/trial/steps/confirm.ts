@@ -1,10 +1,11 @@
 /**
- * The step that confirms a failure without JVM snapshots ("real starts"). Processes restored from a
- * snapshot share the random values of their start-up, such as an id, and their clock jumps. Those
- * artefacts must not fail a trial, so a trial that does not pass with snapshots runs again without
- * them. If the same failure recurs, the quicker snapshot run is reported. Otherwise the second run
- * is reported. If it lacks the violation, it gets a gap, because the failure may be real and depend
- * on timing.
+ * The step that confirms a failure by running the trial again without JVM snapshots. Processes
+ * restored from a snapshot share the random values of their start-up, such as an id, and their
+ * clock jumps. Those artefacts must not fail a trial.
+ *
+ * If the same failure recurs, the quicker run with snapshots is reported. Otherwise the second run
+ * is reported. If that run lacks the violation, its result notes the difference, because the
+ * failure may be real and depend on timing.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -22,7 +23,10 @@ import { control } from './control.ts';
 import type { Course } from './plan.ts';
 import { verdict } from './verdict.ts';
 
-/** Slack after a fault's time. With real starts, the fault comes at about that time or earlier. */
+/**
+ * How long a shortened confirmation run keeps injecting faults after the time of the failure's last
+ * fault. Without JVM snapshots, that fault comes at about the same time or earlier.
+ */
 const marginUs = 1_000_000;
 
 export async function confirm(
@@ -35,7 +39,8 @@ export async function confirm(
   if (result.verdict === 'pass' && violations.length === 0) return first;
   const failure = failureOf(result, first.start.scenario.mayBreak);
   if (failure && isConfirmed(failure, confirmed)) return first;
-  // Each fault may cost a slow restart, so first try a run that stops after the story's last fault.
+  // Each fault may cost a slow JVM restart, so first try a shorter run, which injects no faults
+  // after the last one that led to the failure.
   const cutUs = ((failure && lastFaultUs(failure)) ?? Infinity) + marginUs;
   if (result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
     const more = { noFaultFromUs: cutUs, endsFaultsEarly: true };
@@ -49,9 +54,9 @@ export async function confirm(
 }
 
 /**
- * Compares `restored`, which ran with snapshots and has `failure`, with `real`, which ran without.
- * `alike` means that `failure` did not recur, but `real` violates every property that `restored`
- * does.
+ * Compares a run with JVM snapshots (`restored`, which has `failure`) with a run without (`real`).
+ * Returns `recurs` if `real` fails in the same way. Otherwise returns `alike` if `restored` has no
+ * violation, or if `real` has the same verdict and violates all the same properties.
  */
 export function compareStarts(
   restored: TrialResult,
@@ -66,10 +71,14 @@ export function compareStarts(
   return isAlike || violations.length === 0 ? 'alike' : 'differs';
 }
 
-/** Whether a confirmed failure has the same property, service and cause as `failure`. */
+/**
+ * Whether `failure` needs no confirming run without JVM snapshots, because a failure with the same
+ * property, service and cause has been confirmed already.
+ */
 export function isConfirmed(failure: ViolationReport, confirmed: Course['confirmed']): boolean {
   if (confirmed === 'any') return true;
-  // Otherwise any failure of a flow would match, whatever its cause.
+  // Compare causes too. Otherwise all violations of one flow property, such as
+  // `flow-at-least-once`, would count as the same failure.
   const comparesCause = true;
   return confirmed.some((one) => breaks({ violations: [failure] }, one, comparesCause));
 }
@@ -83,7 +92,10 @@ async function runWithRealStarts(
   return control(await runOnce(changed(start, { options })));
 }
 
-/** Whether `other` has each violation of `result`, and fails after the same number of faults. */
+/**
+ * Whether the run `other` reproduces `result`: it has the same verdict and all its violations, and
+ * `failure` occurs after the same number of faults.
+ */
 function recurs(result: TrialResult, failure: ViolationReport | null, other: TrialResult): boolean {
   if (failure === null) return false;
   const keyOf = ({ property, about }: ViolationReport): string =>

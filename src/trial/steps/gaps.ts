@@ -1,4 +1,7 @@
-/** What a Kafka scenario asked for, and its finished trial did not check. */
+/**
+ * Lists the gaps of a finished Kafka trial: things that the scenario asked to test, but that the
+ * trial did not test.
+ */
 
 import { faultWithoutEffect, generalGaps } from '../../harness/run/gaps.ts';
 import type { Gap } from '../../harness/run/result.ts';
@@ -12,7 +15,7 @@ export const gapsOf = (done: FinishedTrial): Gap[] => [
 ];
 
 function warnedGaps({ measured, trial }: FinishedTrial): Gap[] {
-  // A shrunk plan ends early on purpose.
+  // Shrinking a failure shortens the chaos phase on purpose, so unsent load is then not reported.
   const isShortened = trial.scenario.phases.chaosMs < trial.given.phases.chaosMs;
   return (measured.warnings ?? []).flatMap((warning) => {
     const { rule: name, message } = warning;
@@ -32,8 +35,8 @@ function warnedGaps({ measured, trial }: FinishedTrial): Gap[] {
 }
 
 /**
- * Gaps for the planned `faults.random` kinds that cannot be injected into Apache Kafka. A swarm has
- * no such gaps, because it does not plan those kinds on Apache Kafka.
+ * Reports as untested each planned fault kind of `faults.random` that cannot be injected into
+ * Apache Kafka. A `swarm` scenario reports none, because it never plans those kinds there.
  */
 const kindsLeftOut = ({ measured, experiment: { scenario } }: FinishedTrial): Gap[] =>
   (scenario.swarm ? [] : (scenario.faults.random?.kinds ?? []))

@@ -6,7 +6,7 @@ import { instancesOf } from '../../services/context/machines.ts';
 import type { KafkaOptions } from '../run/experiment.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 
-/** Throws InvalidInputError. */
+/** Throws InvalidInputError if the scenario sets a field that this trial would ignore. */
 export function checkFieldsInUse(
   scenario: Scenario,
   { apache, engine }: Pick<KafkaOptions, 'apache' | 'engine'>,

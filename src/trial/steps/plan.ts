@@ -13,31 +13,46 @@ import type { Signature } from '../search/shrink/signature.ts';
 import { checkFieldsInUse } from './idle-fields.ts';
 
 export interface Needs {
-  /** Whether to run variants of a regression's plan, and extra runs that explain a failure. */
+  /**
+   * Whether the trial may make extra runs: those that explain a failure, and those that try
+   * variants of a regression test's saved plan.
+   */
   readonly locates?: boolean | undefined;
-  /** Whether the trial is part of a sweep, which prints failures and writes their pages. */
+  /** Whether the trial is part of a multi-seed run, which prints failures and writes reports. */
   readonly isOfSweep?: boolean | undefined;
-  /** The failures with snapshots that need no confirmation with real starts. `any` means all. */
+  /**
+   * Failures that need not be confirmed by a second run without JVM snapshots. `any` skips that run
+   * for every failure.
+   */
   readonly confirmed?: readonly Signature[] | 'any' | undefined;
 }
 
-/** What has been decided before the first run. */
+/** The decisions made before a trial's first run: its plan, and which later steps apply. */
 export interface Course {
   readonly start: TrialStart;
   /** The plan generated from the seed. Null if the request or the scenario supplies a plan. */
   readonly generated: Plan | null;
-  /** Whether the first run is final, so `confirm` must not repeat it with real starts. */
+  /** Whether the first run is final, so a failure is not confirmed by a run without snapshots. */
   readonly isOnlyRun: boolean;
   readonly confirmed: readonly Signature[] | 'any';
-  /** Whether the plan is a saved failure, so that variants of it are run if it passes. */
+  /** Whether the plan comes from a saved failure. If it passes now, variants of it run too. */
   readonly triesSituation: boolean;
-  /** Whether the first run records source lines and checks the brokers, so no replay is needed. */
+  /**
+   * Whether the first run already records source lines and runs the broker checks, so that a
+   * failure needs no replay to get them.
+   */
   readonly recordsAll: boolean;
-  /** The requested trace sink, if the trace is written only once the reported run is known. */
+  /**
+   * The caller's trace sink, if writing to it must wait until it is known which run is reported.
+   * Null if no trace was requested, or if the first run writes it directly.
+   */
   readonly lateTrace: TraceSink | null;
 }
 
-/** Throws InvalidInputError. */
+/**
+ * Generates the fault plan from the seed unless one is supplied, and chooses the options of the
+ * first run. Throws InvalidInputError for an invalid scenario.
+ */
 export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: Needs): Course {
   const { scenario, seed, options } = asked;
   const { trace = null, hand, engine } = options;
@@ -46,7 +61,8 @@ export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: 
   if (isGenerated) checkScenario(scenario);
   const generated = isGenerated ? planOfSeed(scenario, seed, options) : null;
   const can = abilitiesOf(engine);
-  // A saved plan is replayed as it is, and manual faults cannot be repeated.
+  // Never substitute a second run if faults are injected by hand, which cannot be repeated, or if a
+  // saved plan is being traced, which must run as it is.
   const isOnlyRun = Boolean(hand || (trace && !isGenerated));
   const mayBeReplaced = !isOnlyRun && generated && configured(scenario, generated, can).snapshots;
   const lateTrace = mayBeReplaced || !can.replays ? trace : null;
@@ -62,7 +78,7 @@ export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: 
         ...(lateTrace && { trace: null }),
         ...(triesSituation && { findsPoints: true }),
         ...(recordsAll && { callSites: true, brokerChecks: true }),
-        // Without a replay, the only run must record the trace and the source lines.
+        // A real-time run cannot be replayed, so it must record the trace and source lines itself.
         ...(!can.replays && (trace || isOfSweep) && { keepsTrace: true }),
         ...(!can.replays && locates && { callSites: true }),
       },
@@ -77,15 +93,18 @@ export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: 
 }
 
 /**
- * Whether the plan crashes after each effect. That finds the simple bugs, so this plan is the
- * likeliest to fail and need a story.
+ * Whether the plan crashes a service after each of its side effects. That finds the simple bugs, so
+ * such a plan is the likeliest to fail and need an explanation.
  */
 const findsPlainBugs = (plan: Plan | null): boolean =>
   plan?.faults.some(
     (one) => one.kind === 'at-each-effect' && !one.once && String(one.actions) === 'crash-after',
   ) === true;
 
-/** A saved plan with more faults than this is not treated as shrunk to a single situation. */
+/**
+ * The most faults that a saved plan can have and still count as a minimized failure, whose variants
+ * are worth running.
+ */
 const mostFaults = 3;
 
 function isSituation({ scenario, seed, options }: TrialStart): boolean {

@@ -1,6 +1,7 @@
 /**
- * The step that runs variants of a regression's saved plan. A harmless edit can move a bug's window
- * by milliseconds, so a pass of the saved plan alone proves nothing.
+ * The step that runs variants of a regression test's saved plan, such as with later faults. A
+ * harmless edit can move a bug's timing window by milliseconds, so a pass of the saved plan alone
+ * proves nothing.
  */
 
 import { decide } from '../../harness/run/execute.ts';
@@ -15,7 +16,10 @@ import { control } from './control.ts';
 import type { Course } from './plan.ts';
 import { usualAddress } from './usual-address.ts';
 
-/** Returns the run to report for a regression. For any other trial, returns `exact`. */
+/**
+ * Runs variants of a regression test's saved plan if needed, and returns the run to report. `exact`
+ * is the run of the unchanged plan, which any other kind of trial gets back.
+ */
 export async function regression(exact: FinishedTrial, course: Course): Promise<FinishedTrial> {
   const done = course.triesSituation ? await triedSituation(exact, course) : exact;
   const { failedOn } = course.start.options;
@@ -24,7 +28,7 @@ export async function regression(exact: FinishedTrial, course: Course): Promise<
   return { ...done, facts: { ...done.facts, unfinished } };
 }
 
-/** Runs a variant plan through the steps that precede `regression`. */
+/** Runs one variant of the saved plan, with the same retries and confirmations as a first run. */
 async function runVariant(
   { start }: FinishedTrial,
   plan: Plan,
@@ -58,8 +62,8 @@ async function triedSituation(exact: FinishedTrial, course: Course): Promise<Fin
   const whole = configured(exact.start.scenario, plan);
   const nearby = nearbyPlans(plan, whole);
   const survey = surveyOf(exact.experiment, observer.processes);
-  // A crash at another effect can show the bug. Its pass counts only if the saved plan is itself a
-  // single fault at an effect.
+  // Also try the faults at the service's other side effects, where the bug may show now. A pass of
+  // such a variant counts only if the saved plan is itself a single fault at a side effect.
   const isOnePoint = plan.faults.length === 1 && hasPointFaults(plan);
   for (const other of [...plansAtEffects(plan, whole, survey), ...nearby]) {
     const done = await runVariant(exact, other, course).catch(asError);

@@ -1,4 +1,7 @@
-/** Adds a story (causal explanation) to each service's violation. An error becomes a warning. */
+/**
+ * Adds a causal explanation (story) to each violation by a service. If building the explanation
+ * throws, the result gets a warning instead.
+ */
 
 import { microsToMs } from '../../base/time.ts';
 import type { Findings } from '../../services/findings/findings.ts';
@@ -9,17 +12,23 @@ import type { TrialResult, ViolationReport } from '../run/result.ts';
 export type Account = Pick<ViolationReport, 'about' | 'at' | 'evidence'>;
 
 export interface Explanation {
-  /** The new fields of each violation, at the violation's index. */
+  /**
+   * For each violation, by index, the values that replace its `about`, `at` and `evidence`.
+   * Undefined keeps them.
+   */
   readonly accounts?: readonly (Account | undefined)[];
   readonly warnings?: readonly Warning[];
-  /** The findings that only the replay's additional checks made. */
+  /** Problems that only the replay found, with its extra checks. They do not change the verdict. */
   readonly suspicions?: readonly ViolationReport[];
 }
 
-/** Whether the violation is about a service. Only those violations have stories. */
+/** Whether the violation is about a service. Only those get a causal explanation (story). */
 export const hasStory = ({ evidence }: ViolationReport): boolean => evidence[0]?.is === 'service';
 
-/** The only way to merge an explanation into a result. It cannot add or remove a violation. */
+/**
+ * Returns `result` with an explanation merged in. All explanations go through this function, which
+ * cannot add or remove a violation.
+ */
 export function explained(
   result: TrialResult,
   { accounts = [], warnings = [], suspicions = [] }: Explanation,

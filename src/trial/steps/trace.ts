@@ -1,6 +1,6 @@
 /**
- * The step that writes the trace once the reported run is known, because an earlier step may
- * replace that run.
+ * The step that writes the requested trace. It comes late because an earlier step may replace the
+ * first run with another, and the trace must show the run that is reported.
  */
 
 import { KeptTrace } from '../once/kept-trace.ts';
@@ -22,6 +22,7 @@ export async function trace(
   }
   const options = { plan: done.experiment.plan, trace: lateTrace, coverage: null };
   const again = await control(await runOnce(changed(start, { options })));
-  // Keep the warnings of `done`, which alone can say that snapshots and real starts differed.
+  // Keep the original run's warnings. Only they can say that the trial behaved differently with and
+  // without JVM snapshots.
   return { ...again, measured: { ...again.measured, warnings: done.measured.warnings ?? [] } };
 }

@@ -22,7 +22,10 @@ const standIn = {
   message: `The simulated brokers were served there after an attempt without it. To save that attempt, add addresses: { cluster: ['${usual}'] }.`,
 };
 
-/** Whether an earlier trial needed `localhost:9092`, keyed by the services' settings. */
+/**
+ * Caches whether an earlier trial's services needed a broker on `localhost:9092`. The key is the
+ * configuration of the services that run as real processes.
+ */
 const needed = projectCache<boolean>();
 
 const keyOf = ({ machines }: Scenario): string =>
@@ -40,7 +43,10 @@ function served(start: TrialStart): TrialStart {
   return { ...start, scenario, hasUsualAddress: true };
 }
 
-/** Serves `localhost:9092` from the first run, if an earlier trial of this worker needed it. */
+/**
+ * Adds `localhost:9092` to the brokers' addresses if an earlier trial in this worker showed that
+ * the services need it. That saves a failed first run.
+ */
 export const withKnownAddress = (start: TrialStart): TrialStart =>
   lacksIt(start.scenario) && needed.get(keyOf(start.scenario)) ? served(start) : start;
 
@@ -76,7 +82,10 @@ const clientsOf = ({ processes, messaging }: ServiceContext): string[] =>
 const usesTopics = ({ expect }: Scenario): boolean =>
   expect.some((one) => endsOfExpected(one).some(({ kind }) => kind === 'topic'));
 
-/** Finds a real service's process that reached no broker, if the trial's services did not work. */
+/**
+ * Finds a process that uses the host's network and never connected to a broker. It looks only if
+ * the trial was inconclusive, or failed with a service that exited or input that nobody read.
+ */
 function cutOff(first: FinishedTrial): ServiceProcess | undefined {
   const { experiment } = first;
   if (experiment.services === null) return undefined;

@@ -1,4 +1,7 @@
-/** The step that decides the verdict, and gives each violation of a service its story. */
+/**
+ * The step that decides the trial's verdict, and adds a causal explanation (story) to each
+ * violation by a service.
+ */
 
 import { type BaseOutcome, decide } from '../../harness/run/execute.ts';
 import { surveyOf } from '../../services/explore/survey.ts';
@@ -9,7 +12,8 @@ import { gapsOf } from './gaps.ts';
 import { explained, storiesOf } from './stories.ts';
 
 /**
- * Starts no further run. The stories come from the run's history, and no control has tested them.
+ * Builds the trial's outcome, with its verdict, from the finished run. It starts no further run, so
+ * the explanations of violations come from this run's history alone and are still untested.
  */
 export function verdict(done: FinishedTrial): TrialOutcome {
   const { trial, experiment, measured } = done;
@@ -30,7 +34,10 @@ export function verdict(done: FinishedTrial): TrialOutcome {
   };
 }
 
-/** The recorded responses of each real server, by machine. Undefined if no replay can use them. */
+/**
+ * Returns the recorded responses of each real database server, by machine, for use in a replay.
+ * Undefined if none were recorded, or if the run cannot be replayed exactly.
+ */
 export function responsesOf({ experiment }: FinishedTrial): TrialOutcome['responses'] {
   const { services, commands } = experiment;
   const all = [...(services?.context.dependencies ?? [])].flatMap(([name, { responses }]) =>

@@ -19,6 +19,6 @@ export interface InjectionState {
   readonly kind: string;
   readonly target: string;
   readonly durationMs: number;
-  /** The other end of a link. */
+  /** For a fault on a network link, the machine at the other end from `target`. */
   readonly to?: string;
 }

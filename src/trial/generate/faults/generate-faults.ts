@@ -40,7 +40,8 @@ export function generateFaults(
   const generate = (stream: string): Generation =>
     new Generation(others, guarantees, random.stream(stream));
   const faults = [...generate('faults').all(), ...errors];
-  // A scenario that is not a swarm sets the durations and targets of its faults itself.
+  // Only `swarm` scenarios, whose configuration is random, get their faults adjusted below. Any
+  // other scenario sets the durations and targets of its faults itself.
   if (!scenario.swarm) return faults;
   const { chaosMs } = scenario.phases;
   const isOutage = (fault: Fault): boolean =>

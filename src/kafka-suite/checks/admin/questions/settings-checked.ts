@@ -7,7 +7,10 @@ import { differences, ordinaryTopic, type Question } from './question.ts';
 
 const { none, invalidConfig, invalidRequest, unknownTopicOrPartition } = errorCode;
 
-/** The index is the operation's code in IncrementalAlterConfigs (KIP-339). `shuffle` is invalid. */
+/**
+ * The operations of IncrementalAlterConfigs (KIP-339), indexed by their protocol code. `shuffle` is
+ * made up, to test an invalid code.
+ */
 const operations = ['set', 'delete', 'append', 'subtract', 'shuffle'] as const;
 
 type Change = readonly [operation: (typeof operations)[number], name: string, value: string | null];
@@ -33,7 +36,10 @@ const casesOf = (topic: string): Case[] => [
   [invalidRequest, 'broker', 'somebody', ofBroker],
 ];
 
-/** Sends the cases to the brokers in turn, which forward them to the controller for validation. */
+/**
+ * Sends valid and invalid config changes with `validateOnly`, and reports unexpected error codes.
+ * The requests are spread over the brokers, which forward them to the controller.
+ */
 export const whichSettingsAreTaken: Question = async ({ ask, brokers }, { view }) => {
   const topic = ordinaryTopic(view);
   if (topic === null) return [];
