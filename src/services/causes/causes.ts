@@ -1,8 +1,14 @@
-/** The causes that the story of a flow violation can name, and the message for each. */
+/**
+ * The causes that can explain a lost, repeated, reordered or unexpected output, with their
+ * messages.
+ */
 
 import type { Ending } from '../context/messaging.ts';
 
-/** How a service acknowledged a record. `row`: the service itself stored the flow's input. */
+/**
+ * How a service acknowledged a record: by an offset commit, by a successful response, by reading it
+ * from a table or queue, or (`row`) by storing the flow's input itself.
+ */
 export type Release = 'commit' | 'response' | 'read' | 'row';
 
 const released: Readonly<Record<Release | Ending, string>> = {
@@ -17,7 +23,10 @@ const released: Readonly<Record<Release | Ending, string>> = {
 
 const unexplained = 'is involved, but Ordeal failed to explain how';
 
-/** The messages of proven loss causes. `%` is replaced with a phrase from `released`. */
+/**
+ * The message for each proven cause of a lost record. It follows the service's name. `%` is
+ * replaced with how the service acknowledged the record, such as "committed the offset".
+ */
 const lostBecause = {
   'commit-before-output': 'commits an offset before it sends the output',
   'commit-before-ack': 'commits an offset without waiting for the output to be acknowledged',
@@ -66,7 +75,7 @@ const lostBecause = {
   'row-lost': 'committed the row, but the database had not synced it and lost it',
 } as const;
 
-/** These phrases say where the record was last seen, and name no cause. */
+/** The messages for a lost record with no proven cause. They only say where it was last seen. */
 const lastSeen = {
   dropped: 'was the last to have it, and %',
   skipped: 'began to read after the record, which it was never delivered',
@@ -86,7 +95,10 @@ export const isProvenLoss = (cause: string): boolean => Object.hasOwn(lostBecaus
 export const followsFailure = (cause: unknown): boolean =>
   cause === 'send-failed' || cause === 'call-failed';
 
-/** The message for a loss. `cause` is any string, because a custom end can define its own. */
+/**
+ * Returns the message that says why a record was lost. `cause` can be any string, because a
+ * user-defined source or destination of a flow can name its own cause.
+ */
 export function lossInWords(cause: string, release: Release | Ending = 'commit'): string {
   const words = new Map<string, string>(Object.entries({ ...lostBecause, ...lastSeen }));
   const text = words.get(cause)?.replace('%', released[release]);

@@ -1,4 +1,7 @@
-/** The story of an output with the wrong value. Any hop on its path may have changed the value. */
+/**
+ * Explains an output with the wrong value. It shows every service that the record passed through,
+ * because any of them may have changed the value.
+ */
 
 import type { Item } from '../context/end.ts';
 import { StoryBuilder } from '../journey/builder.ts';

@@ -1,4 +1,4 @@
-/** The story of an input with two outputs. It traces both back to where their paths diverge. */
+/** Explains why one input has two outputs, by tracing both back to where their paths diverge. */
 
 import { mentions } from '../effects/table/words.ts';
 import { positionOf } from '../journey/arrivals.ts';
@@ -10,10 +10,13 @@ import { isRetry, outcomeOf } from '../journey/outcome.ts';
 import type { RepeatCause } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
 
-/** The first hops in which two paths differ. They stem from one copy, or from two inputs. */
+/**
+ * The point where a record was duplicated: the first write on the path to each of its two outputs
+ * that the other path lacks. Both writes stem from one copy of the record, or from two inputs.
+ */
 type Fork = readonly [Hop & { parent: Attempt }, Hop & { parent: Attempt }];
 
-/** The first rule that applies gives the cause. */
+/** The possible causes of a duplicate, each with its test. The first that matches is reported. */
 const repeatRules: readonly [RepeatCause, (fork: Fork, given: FlowCase) => boolean][] = [
   ['repeated-input', ([a, b]) => a.parent.hop !== b.parent.hop],
   ['two-services', ([a, b]) => a.parent.service !== b.parent.service],
@@ -52,7 +55,8 @@ function forkOf(journey: Journey, first: Hop, second: Hop): Fork | undefined {
   const fork = [a[at], b[at]].sort(
     (x, y) => x.effect.origin.atUs - y.effect.origin.atUs,
   ) as unknown as Fork;
-  // Two rows with one id cannot be told apart when they are read.
+  // If a table has two rows with this id, a read does not show which one it returned. In that case,
+  // look for the duplication earlier, where the two rows were written.
   const { hop, by } = fork[0].parent;
   const twin = journey.hops.find(
     (one) => one !== hop && one.effect.place === hop.effect.place && !one.effect.isFailed,
@@ -61,8 +65,9 @@ function forkOf(journey: Journey, first: Hop, second: Hop): Fork | undefined {
 }
 
 /**
- * Assigns the two copies to different attempts if the service made several, and a copy is linked to
- * its attempt only by id. An id match does not prove that one attempt wrote both.
+ * Corrects a pair of duplicate writes that were attributed to one delivery of the record. If a
+ * write was matched only by the record's id, that does not prove which delivery caused it. So if
+ * the service got the record more than once, that write is attributed to another delivery.
  */
 function apart(fork: Fork | undefined): Fork | undefined {
   if (fork === undefined) return undefined;
@@ -90,7 +95,8 @@ export function duplicateStory(given: FlowCase, id: string): FlowStory<RepeatCau
   const fork = apart(forkOf(journey, first, second));
   if (fork === undefined) {
     builder.path(second);
-    // A reader of uncommitted records gets both an aborted copy and the one that replaces it.
+    // Show an aborted transaction's copy of the record, if the service reads its topic. A
+    // `read_uncommitted` consumer gets both that copy and the one that replaces it.
     const read = context.messaging.topicsReadBy(serviceOf(context, second.effect.origin));
     context.messaging
       .sent()

@@ -1,4 +1,4 @@
-/** The story of a violation of a flow. No verdict depends on it. */
+/** The step-by-step explanation (story) of a flow's violation. It never affects pass or fail. */
 
 import { oncePer } from '../context/end.ts';
 import type { FlowCase } from '../journey/effects.ts';
@@ -11,7 +11,10 @@ export interface FlowStory<Cause extends string> {
   readonly cause: Cause;
 }
 
-/** The case with `usesCode` set, if any instrumented process has recorded a handling. */
+/**
+ * Returns the flow's data with `usesCode` turned on, so that explanations can use the handler runs
+ * that code instrumentation recorded. Returns it unchanged if no process recorded any.
+ */
 export const withCode = oncePer(
   (given: FlowCase): FlowCase =>
     given.context.processes.all.some((one) => handlingsOf(one).length > 0)

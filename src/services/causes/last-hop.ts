@@ -1,4 +1,4 @@
-/** What the last service that received a lost record did with it. */
+/** Explains a lost record from what the last service to receive it did with it. */
 
 import type { Ending } from '../context/messaging.ts';
 import { positionOf, seesMessages } from '../journey/arrivals.ts';
@@ -41,7 +41,8 @@ function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
       commit.tell(story),
       work && !work.isWeak && !isOwn ? { isOfOther: true } : {},
     )!;
-    // Instrumented code records the line of each request that it makes.
+    // Instrumentation records the source line of each request that the service's code makes. So a
+    // commit without a line was made by the client library.
     if (attempt.handling && step.did === 'commit' && !commit.origin.site)
       story.note(step, { isOfLibrary: true, by: 'library' });
     return { kind: 'commit', step, isOwn };
@@ -50,7 +51,8 @@ function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
     const removal = attempt.effects.find(
       ({ effect: { call } }) => call?.isWrite && effect.call && isReadOf(effect.call, call),
     );
-    // An entry of a stream stays pending until it is acknowledged.
+    // Decide whether the read itself removed the record. Redis's XREADGROUP does not: the entry
+    // stays pending until it is acknowledged.
     const { isWrite = true, operation = '' } = attempt.read ?? {};
     const removes = isWrite && !operation.startsWith('XREADGROUP');
     const step = removal ? builder.hop(removal) : builder.arrival(attempt);
@@ -60,7 +62,11 @@ function releaseOf(builder: StoryBuilder, attempt: Attempt): Loss['release'] {
   return step && { kind: attempt.by === 'row' ? 'row' : 'response', step, isOwn: true };
 }
 
-/** `isOnRoute`: other records have reached the destination from the place of this copy. */
+/**
+ * Finds out why a service lost a record that it had received, and adds the evidence to the story.
+ * `stop` is the record's last copy, and `attempts` are its deliveries to the service. `isOnRoute`:
+ * other records did reach the destination from the topic, store or service that had this copy.
+ */
 export function lostIn(
   builder: StoryBuilder,
   stop: Hop,
@@ -119,9 +125,9 @@ export function lostIn(
     : isHidden && release && !failed
       ? undefined
       : (written ?? proofOf(loss) ?? proofForProcess(loss));
-  // A read that does not remove the record from its store is no acknowledgement.
+  // Drop the cause "taken from a table or queue too early" if the read left the record there.
   const proof = found?.cause === tooEarly.read && !release!.isOwn ? undefined : found;
-  // The client's settings decide when it commits on its own.
+  // If the client library committed too early, show the consumer settings that control it.
   const client = release?.kind === 'commit' && !release.isOwn && proof?.cause.startsWith('commit');
   if (client) story.clients(holder, 'consumer');
   if (proof && /acks|client|kafkajs|output-lost/.test(proof.cause))
@@ -136,7 +142,8 @@ export function lostIn(
     builder.attempt(one.attempt, one.outcome, one.attempt === marked ? fact : undefined);
     tellInterruption(context, story, one.attempt.origin, attempt.origin.atUs);
   }
-  // Show the caller's steps too: it continues after the response, and may have to retry.
+  // If the record came in a request, also show what the calling service did. It continues after the
+  // response, and may have to retry.
   const caller = attempt.by === 'request' ? stop.parent : null;
   const rest = caller && outcomeOf(given, caller);
   if (rest) builder.attempt(caller, rest, rest.last && { ...rest.last, order: Infinity });
@@ -158,10 +165,12 @@ export function lostIn(
   const isOpen = proof === undefined || proof.isUntested === true;
   const isUnsynced = isOpen && release !== undefined && tellLostFileWrite(loss);
   const known = written?.state ?? (isArchived ? 'stored' : isUnsynced ? 'unsynced' : undefined);
-  // A file with the record may be a spool, the output or only a log, so nothing is proven then.
+  // If no cause is confirmed, check whether a real process wrote the record to a file that still
+  // has it. That file may be a spool, the output or only a log, so no cause is claimed then.
   const isInFile = isOpen && known === undefined && holder.log !== null && tellKeptFileWrite(loss);
   const write = uncommittedWriteOf(loss);
-  // After a rollback, the end of the process can destroy only a copy in its memory.
+  // If the record's database write was rolled back before the process ended, then the end of the
+  // process can only have destroyed a copy in memory, not the uncommitted write.
   const isAfterRollback = (write?.rolledBackUs ?? Infinity) < (holder.end?.atUs ?? Infinity);
   const isCopyLost = isAfterRollback && !isOpen && endsMemory(proof.endedBy);
   const held = write && !isCopyLost ? 'uncommitted' : 'in-memory';
@@ -172,7 +181,8 @@ export function lostIn(
       releasedBy: holder.incarnation,
       ...(isAfterRollback && { isAfterRollback }),
     });
-  // Only a control run can tell whether the unsynced file or an early acknowledgement lost it.
+  // Report the cause only if the record was not written to a file. With an unsynced file, only a
+  // rerun with other faults can tell whether the file or an early acknowledgement lost the record.
   if (proof !== undefined && !isUnsynced && !isInFile) {
     const { cause, endedBy, isUntested } = proof;
     story.blame(step);
@@ -194,18 +204,22 @@ export function lostIn(
   return { cause: 'dropped', ...released, ...state };
 }
 
-/** The step to mark if no cause is proven: the handler's last line, or the step on that line. */
+/**
+ * Returns the step to highlight when the cause of a loss is unknown: the last line that the handler
+ * ran, or the acknowledgement or early exit on that line.
+ */
 function endOf({ outcome: { facts, last }, release }: Loss): Mark | undefined {
   const isThere = ({ site }: Pick<Fact, 'site'> | StoryStep): boolean =>
     site?.line === last?.site?.line && site?.file === last?.site?.file;
   if (last === undefined) return undefined;
   if (release?.isOwn && isThere(release.step)) return release.step;
-  // The `return` under a condition is one step with that condition.
+  // If the last statement was the condition of an early `return`, `continue` or `break`, highlight
+  // that early exit, so that the two appear as one step.
   const branch = facts.findLast(({ did, order }) => did === 'branch' && order === last.order + 1);
   return branch ?? { ...last, order: Infinity };
 }
 
-/** Adds the end of the process to the story, if that end may have interrupted the work. */
+/** Adds the process's exit or crash to the story, if it may have interrupted work on the record. */
 function tellEnd({ story }: StoryBuilder, loss: Loss, proof?: Proof): void {
   const { attempt, outcome, holder, release } = loss;
   const { context } = loss.given;
@@ -219,7 +233,8 @@ function tellEnd({ story }: StoryBuilder, loss: Loss, proof?: Proof): void {
   const wasOpen = outcome.open.length > 0 || proof?.cause === 'ended-before-output';
   if (proof?.cause === 'delivery-limit')
     tellInterruption(context, story, attempt.origin, release!.step.atUs);
-  // Without a recorded handling, only a later output shows that the process kept working.
+  // Show the process's exit if work on the record was unfinished, or may have been. If the handler
+  // was not instrumented, only the output of a later record shows that the process kept working.
   if (wasOpen || (isUnknown && !isFinal && !hasGoneOn(loss))) {
     story.end(holder);
     const position = positionOf(attempt.hop.effect);

@@ -1,7 +1,7 @@
 /**
- * The rules that explain how a service lost a record from its memory. A rule names its cause only
- * if the record's own steps prove it, and no record that arrived had those steps. The first rule
- * that applies gives the cause and the step to mark.
+ * The rules that explain how a service lost a record that it held in memory. A rule applies only if
+ * the code that ran for this record proves its cause, and records that reached their output did not
+ * run the same way. The first rule that applies gives the cause, and the step to highlight.
  */
 
 import { isSameCall } from '../../node-runtime/probe/call-chain.ts';
@@ -23,19 +23,28 @@ export interface Handled {
   readonly outcome: Outcome;
 }
 
-/** The last attempt of the service that should have passed the record on. */
+/**
+ * What is known about a lost record: its last delivery to the service that should have passed it
+ * on, and what that service did with it.
+ */
 export interface Loss extends Handled {
   readonly given: FlowCase;
   readonly builder: StoryBuilder;
   readonly holder: ServiceProcess;
   readonly earlier: readonly Handled[];
-  /** The record's acknowledgement, if any. `isOwn`: the record's own handling sent it. */
+  /**
+   * How the service acknowledged the record, such as by an offset commit. Undefined if it did not.
+   * `isOwn` is true if the code that handled this record sent the acknowledgement.
+   */
   readonly release:
     | { readonly kind: Release; readonly step: StoryStep; readonly isOwn: boolean }
     | undefined;
-  /** The attempt's last write towards the destination that failed or was lost. */
+  /** The last failed or lost write that would have moved the record towards its destination. */
   readonly failed: Hop | undefined;
-  /** A successful request without a record id, sent after the record's last request failed. */
+  /**
+   * A request that may be a retry of the record's last, failed request: it came later and
+   * succeeded, but contains no record id.
+   */
   readonly possibleRetry: Effect | undefined;
   /** The process has a handler for the record's topic, but the handler never got this record. */
   readonly isUnhandled: boolean;
@@ -46,10 +55,10 @@ export type Mark = Fact | Hop | StoryStep;
 export interface Proof {
   readonly cause: ProvenLoss;
   readonly endedBy: StateEnd | undefined;
-  /** Only a control run can confirm this cause. */
+  /** True if the cause is only a suspicion, which a rerun without the faults has to confirm. */
   readonly isUntested?: true;
   readonly mark?: Mark | undefined;
-  /** The attempt that has the marked step, if that is not the last attempt. */
+  /** The delivery of the record in which the step `mark` happened, if it was not the last one. */
   readonly attempt?: Attempt;
 }
 
@@ -65,7 +74,10 @@ export const tooEarly: Readonly<Record<Release, ProvenLoss>> = {
 const ownRelease = ({ release }: Loss): StoryStep | undefined =>
   release?.isOwn && release.step.site ? release.step : undefined;
 
-/** The last promise that was never awaited and is unfulfilled, or that preceded the error. */
+/**
+ * Finds the last promise that the code never awaited and that may explain the loss: it was never
+ * fulfilled, or it was created before the handler's error.
+ */
 const detached = ({ facts, error }: Outcome): Fact | undefined =>
   facts.findLast(
     (one) =>
@@ -74,7 +86,10 @@ const detached = ({ facts, error }: Outcome): Fact | undefined =>
         (error !== undefined && one.order < error.order && one.batch === error.batch)),
   );
 
-/** The last successful `await` or returned promise of a call whose site matches `isIt`. */
+/**
+ * Finds the last async call that succeeded, among those whose source location satisfies `isIt`. The
+ * code must have awaited or returned its promise.
+ */
 const succeeded = ({ facts }: Outcome, isIt: (call: string) => boolean): Fact | undefined =>
   facts.findLast(
     (one) =>
@@ -88,7 +103,7 @@ const isRefusal = ({ effect: { call } }: Hop): boolean =>
   call !== undefined && !/^(404|409|23505|23000)\b/.test(call.reply ?? '');
 
 const rules = {
-  /** A write of the record asked for no acknowledgement, and no broker has it. */
+  /** Matches if the record was sent with acks=0, and no broker has it. */
   unconfirmedWrite({ given, builder, failed, attempt, outcome, holder }) {
     if (failed?.effect.message?.isConfirmable === false)
       return { cause: 'acks-zero', endedBy: 'send-failed', mark: failed };
@@ -131,7 +146,10 @@ const rules = {
   neverHandled: ({ isUnhandled, release }) =>
     isUnhandled && release !== undefined && { cause: 'committed-unhandled', endedBy: 'commit' },
 
-  /** The last attempt stopped after it read data that an earlier, unfinished attempt had stored. */
+  /**
+   * Matches if the service skipped a redelivered record as already done: it stopped after reading
+   * data that an earlier, unfinished attempt at the record had stored, such as a "seen" flag.
+   */
   skippedOnRedelivery({ earlier, attempt: last, outcome, release, given, builder }) {
     if (!release || !outcome.last || outcome.open.length > 0) return false;
     const skip = { cause: 'skipped-on-redelivery', endedBy: 'skip' } as const;
@@ -143,7 +161,8 @@ const rules = {
       const work = 'did' in read ? read.written?.work : seen && workOf(given, seen.origin);
       const { attempt } = unfinished.find((one) => one.attempt.works.has(work!)) ?? {};
       if (attempt === undefined) continue;
-      // It is no skip if the attempt continued as for other records, or had an error of its own.
+      // The service did not skip the record if, after this read, it went on as it does for other
+      // records, or ran into a new error.
       const { atUs } = 'did' in read ? read : read.origin;
       const later = effects.filter((one) => one !== read && one.origin.atUs >= atUs);
       if (later.some((one) => one.isFailed || isHarmless(given, one))) return false;
@@ -151,7 +170,8 @@ const rules = {
       const write = attempt.effects.find(({ effect }) => effect === seen);
       return { ...skip, mark: write ?? builder.writerOf(last, read), attempt };
     }
-    // File reads are not recorded. So blame the dead process's write, if it made only one.
+    // The service may have read its "already done" flag from a file, and file reads are not
+    // recorded. So if an earlier attempt died after exactly one write, blame that write.
     const { attempt } = unfinished.find((one) => one.outcome.open.length > 0) ?? {};
     const [mark, another] = attempt?.effects.filter(({ effect }) => effect.isWrite) ?? [];
     return (
@@ -159,7 +179,7 @@ const rules = {
     );
   },
 
-  /** A line removed the record from a buffer before any code had used the buffered record. */
+  /** Matches if the code put the record in a buffer, and later removed it without using it. */
   discarded: ({ outcome: { discard } }) =>
     discard && { cause: 'discarded', endedBy: 'discard', mark: discard },
 

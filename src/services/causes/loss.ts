@@ -1,4 +1,4 @@
-/** The story of an input that has no output. */
+/** Explains step by step how a record was lost: why an input of a flow has no output. */
 
 import type { Item } from '../context/end.ts';
 import type { Ending, Missed } from '../context/messaging.ts';
@@ -26,7 +26,10 @@ const removals: Readonly<Record<string, LastState>> = {
 
 const dropped: LastState = { state: 'stored', endedBy: 'truncation' };
 
-/** For each reason why a message was never delivered: its last state, and what ended that state. */
+/**
+ * For each reason why a message was never delivered to a service: the state that the message was
+ * last in, and the event that ended that state.
+ */
 const misses: Readonly<Record<Missed, LastState>> = {
   unread: {},
   retention: dropped,
@@ -41,7 +44,10 @@ const misses: Readonly<Record<Missed, LastState>> = {
   'delivery-limit': { state: 'stored', endedBy: 'archive' },
 };
 
-/** `cause` can be any string, because a custom end can define its own. */
+/**
+ * The explanation of a lost record. `cause` can be any string, because a user-defined source or
+ * destination of a flow can name its own cause.
+ */
 export type LossStory = FlowStory<LossCause | (string & {})> & {
   readonly release?: Release | Ending;
 } & LastState;
@@ -101,7 +107,8 @@ function notReceived(
     const fault = context
       .disturbances(insert.origin.atUs, context.now())
       .find(({ kind, machines }) => machines.includes(insert.server) && destroysStore.test(kind));
-    // A poll before the store's loss may have skipped the record. Only a control run can tell.
+    // If the service polled the table or queue before the fault destroyed the record, that poll may
+    // have missed the record anyway. Only a rerun without the fault can tell which one lost it.
     const hasPolled = poll !== undefined && poll.origin.atUs < (fault?.fromUs ?? Infinity);
     if (hasPolled) poll.tell(story, id);
     if (fault !== undefined) story.fault(fault, insert.server);
@@ -121,15 +128,17 @@ function notReceived(
 }
 
 /**
- * Picks the loss to report: fewest faults first, then the most common proven cause. A loss without
- * a fault occurs in every seed, so a loss whose proven cause occurs only with a fault replaces it.
+ * Explains each lost record, and returns the one to report. It prefers the fewest faults, then the
+ * most common proven cause. One exception: a loss that needs no fault shows up in every seed, so a
+ * loss whose proven cause occurs only with a fault is reported in its place.
  */
 export function bestLossStory(
   given: FlowCase,
   losses: readonly { readonly id: string; readonly item: Item }[],
 ): LossStory & { readonly id: string; readonly otherLoss?: string } {
   const all = losses.map(({ id, item }) => ({ id, ...lossStory(given, item, id) }));
-  // Only a recorded run of the handler can show that no fault hit the record.
+  // Counts the faults in a story. A story without steps of the handler's code counts one more,
+  // because only those steps can show that no fault hit the record.
   const faults = ({ story }: LossStory): number =>
     story.count(/^(fault|killed|sigterm)$/) +
     Number(story.count(/^(branch|last-line|catch|defer|await)$/) === 0);

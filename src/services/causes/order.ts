@@ -1,4 +1,4 @@
-/** The story of outputs in the wrong order. It names the first hop that changed their order. */
+/** Explains two outputs in the wrong order, by finding the first write that changed their order. */
 
 import type { Inversion } from '../flow/match.ts';
 import { positionOf } from '../journey/arrivals.ts';
@@ -17,7 +17,8 @@ import { rejectionOf } from './process-rules.ts';
 function isBefore(one: Effect, other: Effect): boolean {
   const [a, b] = [positionOf(one), positionOf(other)];
   if (a && b) return a.sequence === b.sequence && a.offset < b.offset;
-  // A server may handle requests that overlap in any order.
+  // A server may handle overlapping requests in any order, so `one` must have completed before
+  // `other` began. Inserts are compared by the times at which they were sent.
   return (one.call?.addsTo ? one.origin.atUs : one.doneUs) <= other.origin.atUs;
 }
 
@@ -54,7 +55,7 @@ export function orderStory(
   const [attempt, other] = [output.parent, overtaker.parent];
   const outcome = outcomeOf(given, attempt);
   slow.attempt(attempt, outcome);
-  // A fault can also hold the write back without failing it.
+  // Also show the faults that only delayed the write, without making it fail.
   const sent = output.effect.origin;
   for (const one of context.disturbances(attempt.origin.atUs, sent.atUs)) {
     const hasHeld = /^(late-request|delay)$/.test(one.kind) && one.toUs <= sent.atUs;
@@ -108,7 +109,7 @@ export function orderStory(
   return told('concurrent');
 }
 
-/** The story of two outputs of one key that are in different partitions. */
+/** Explains a violation in which two outputs with the same key went to different partitions. */
 export function scatteredStory(
   given: FlowCase,
   { earlier, later }: Inversion,

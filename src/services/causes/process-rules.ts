@@ -1,7 +1,7 @@
 /**
- * The rules that explain how a real process lost a record from its memory. Its code is not
- * instrumented, so they use only the table of effects. A control run decides whether the end of the
- * process caused the loss: see explain/fault-control.ts.
+ * The rules that explain how a real OS process (not a simulated service) lost a record from its
+ * memory. Its code is not instrumented, so they use only its recorded sends, calls and writes. A
+ * rerun without the faults decides whether its exit caused the loss: see explain/fault-control.ts.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -31,7 +31,7 @@ export function hasGoneOn({ given, builder, attempt }: Loss): boolean {
   );
 }
 
-/** The first send of the record by this attempt's process that a fault has rejected. */
+/** Finds the first send of the record, by this attempt's process, that a fault rejected. */
 export const rejectionOf = ({ given, id }: Journey, attempt: Attempt): EffectRow | undefined =>
   tableOf(given.context).find(
     ({ rejection, origin, text }) =>
@@ -39,9 +39,10 @@ export const rejectionOf = ({ given, id }: Journey, attempt: Attempt): EffectRow
   );
 
 /**
- * Finds a request without a record id that succeeded after the record's last request failed with
- * the same operation. It may be a retry that lost its body, so the service may not have ignored the
- * failure. If requests without an id outnumber the failures, they are routine, like heartbeats.
+ * Finds a request that may be a retry of the record's last request, which failed: a later,
+ * successful request with the same operation but no record id. A retry can lose its body, so the
+ * service may not have ignored the failure. Returns undefined if such requests outnumber the failed
+ * ones, because they are then routine traffic, like heartbeats.
  */
 export function possibleRetryOf(
   given: FlowCase,
@@ -83,7 +84,10 @@ function rejectedSends({ given, builder, attempt, release }: Loss): Proof | unde
   return { cause, endedBy: 'send-failed', mark: release!.step };
 }
 
-/** An earlier attempt wrote to a store. The last attempt's only call got an unusual reply there. */
+/**
+ * Matches if the service skipped a redelivered record as already done. An earlier attempt wrote to
+ * a store, and the last attempt made only one call, to that store, which gave an unusual reply.
+ */
 function skippedOnRedelivery({ given, attempt: last, earlier }: Loss): Proof | undefined {
   const asked = last.effects[0]?.effect.call;
   if (asked === undefined || asked.reply === null || last.effects.length > 1) return undefined;
@@ -105,7 +109,10 @@ function skippedOnRedelivery({ given, attempt: last, earlier }: Loss): Proof | u
   return undefined;
 }
 
-/** The process ended before it passed on a later record, and no earlier fault had reached it. */
+/**
+ * Matches if the process seems to have died while it still held the acknowledged record: it ended
+ * without passing on any later record, and no earlier fault had reached it.
+ */
 function endedBeforeOutput(loss: Loss): Proof | undefined {
   const { given, holder, attempt, earlier, failed } = loss;
   const [{ context }, { step }, { end, sigtermUs, machine }] = [given, loss.release!, holder];
@@ -117,7 +124,10 @@ function endedBeforeOutput(loss: Loss): Proof | undefined {
   return { cause: 'ended-before-output', endedBy, isUntested: true, mark: step };
 }
 
-/** Whether a real process acknowledged the record. A read counts only if it removed the record. */
+/**
+ * Whether the lost record was held by a real OS process (not a simulated service) that acknowledged
+ * it. Reading it from a table or queue counts only if the process also removed it.
+ */
 export const isReleasedByProcess = ({ holder, release }: Loss): boolean =>
   holder.log !== null && release !== undefined && (release.kind !== 'read' || release.isOwn);
 
@@ -126,7 +136,10 @@ export const proofForProcess = (loss: Loss): Proof | undefined =>
     ? (rejectedSends(loss) ?? skippedOnRedelivery(loss) ?? endedBeforeOutput(loss))
     : undefined;
 
-/** Adds the calls without a record id that may be for this record, and the last related fault. */
+/**
+ * Adds hints to the story of a real process's unexplained loss: requests that contain no record id
+ * but may have been for this record, and the last fault that hit the process or its peers.
+ */
 export function tellUnmatched({
   given,
   builder: { story },

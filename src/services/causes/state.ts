@@ -40,18 +40,22 @@ const ends = {
 export type RecordState = keyof typeof states;
 export type StateEnd = keyof typeof ends;
 
-/** All fields are missing in results of earlier releases, and if a record cannot be followed. */
+/**
+ * The state that a lost record was last in (such as held in memory), and the event that ended it
+ * (such as a crash). Empty if the record could not be traced, and in results of older versions.
+ */
 export type LastState = {
   readonly state?: RecordState;
   /** Missing if nothing is known to have ended that state. */
   readonly endedBy?: StateEnd;
-  /** True if only the order of events suggests `endedBy`, and no control run has confirmed it. */
+  /** True if only the order of events points to `endedBy`, and no rerun has confirmed it. */
   readonly isUntested?: boolean;
 };
 
 /**
- * Describes the last state in a sentence that starts with ". ". Returns '' without a state.
- * `hasCopy`: a table, key or file still has the record, or at least its id.
+ * Returns text to append to a loss's message, such as ". It was lost while it was held in memory,
+ * when the process crashed". Returns '' if the record's last state is unknown. `hasCopy`: a table,
+ * key or file still has the record, or at least its id.
  */
 export function stateInWords({ state, endedBy, isUntested }: LastState, hasCopy: boolean): string {
   if (state === undefined) return '';

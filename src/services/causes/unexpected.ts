@@ -1,4 +1,4 @@
-/** The story of an output without an input. */
+/** Explains step by step why a flow has an output that matches no input. */
 
 import type { FailedWrite, Item } from '../context/end.ts';
 import { type FlowCase, serviceOf, tellItem } from '../journey/effects.ts';
@@ -7,7 +7,10 @@ import { Story } from '../story/story.ts';
 import type { UnexpectedCause } from './causes.ts';
 import type { FlowStory } from './flow-story.ts';
 
-/** `filtered`: the input that the filter excludes. `uncommitted`: an input's failed write. */
+/**
+ * Explains an output whose `id` matches no valid input. `filtered` is the input with that id, if
+ * the flow's filter excludes it. `uncommitted` is a write of such an input that never committed.
+ */
 export function unexpectedStory(
   { context, outputs }: FlowCase,
   id: string,

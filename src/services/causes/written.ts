@@ -1,4 +1,4 @@
-/** The states of a lost record that its service had written somewhere. */
+/** Explains the loss of a record that its service had already written to a topic, store or file. */
 
 import type { EffectRow, ServiceCall } from '../effects/table/row.ts';
 import { tableOf } from '../effects/table/table.ts';
@@ -19,7 +19,8 @@ export function writtenState({ failed: mark }: Loss): (Proof & { state: RecordSt
     return { state: 'uncommitted', endedBy: undefined, cause: 'output-open', mark };
   if (fate === 'aborted')
     return { state: 'uncommitted', endedBy: 'abort', cause: 'output-aborted', mark };
-  // A service that got an error, or asked for no acknowledgement, never knew that it was written.
+  // Blame the cluster only if it acknowledged the write. A service that got an error, or sent with
+  // acks=0, had no reason to believe that the record was stored.
   if (fate !== 'lost' || hasFailed || message?.isConfirmable === false) return undefined;
   return { state: 'not-durable', endedBy: 'truncation', cause: 'output-lost', mark };
 }

@@ -1,4 +1,7 @@
-/** What a trial can do with its real processes. It has none of these abilities in real time. */
+/**
+ * What Ordeal can do with the real OS processes of a trial. It has none of these abilities if the
+ * processes run on the wall clock instead of the virtual clock.
+ */
 
 export interface Abilities {
   /** A seed repeats exactly, so a trial can run again to explain a failure. */
@@ -29,6 +32,9 @@ export const noAbilities: Abilities = {
   takesSnapshots: false,
 };
 
-/** The abilities of an engine or a runner. A trial without real processes has all abilities. */
+/**
+ * Returns what Ordeal can do with a trial's real OS processes. A trial that has none is fully
+ * simulated, so it has every ability.
+ */
 export const abilitiesOf = (processes?: { readonly can: Abilities } | null): Abilities =>
   processes?.can ?? allAbilities;

@@ -1,4 +1,7 @@
-/** How the real processes of a trial run. `processes/engine.ts` chooses an engine, once. */
+/**
+ * The interface of an engine, which runs a trial's real OS processes on virtual or on real time.
+ * `processes/engine.ts` chooses the engine, once.
+ */
 
 import type { World } from '../../sim/world.ts';
 import type { Abilities } from './abilities.ts';
@@ -9,9 +12,15 @@ export interface ProcessEngine {
   readonly can: Abilities;
   /** Why the engine cannot replay a seed exactly; null if it can. */
   readonly whyInexact: string | null;
-  /** A counter that grows while a run waits for a host port, so the run does not look stalled. */
+  /**
+   * A counter that grows while a run waits for a TCP port of the host. The watchdog counts that as
+   * progress, so that it does not take the run for stalled.
+   */
   readonly waits: number;
-  /** Starts to watch the scenario's own functions, which may use real drivers beside a process. */
+  /**
+   * Starts to watch the scenario's callbacks for calls that would break exact replay. The callbacks
+   * may use real client libraries to talk to a real process.
+   */
   guard(): TrialGuard;
   /**
    * Creates the runner for one run of a plan, and starts no process yet. `wantedStacks` asks for

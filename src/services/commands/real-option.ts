@@ -1,4 +1,7 @@
-/** The `real` option of a built-in dependency. It runs the installed server, not the stand-in. */
+/**
+ * The `real` option of a built-in dependency, such as a database. It runs the server that is
+ * installed on the host, instead of Ordeal's simulation of it.
+ */
 
 import * as z from 'zod';
 import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';
@@ -11,7 +14,7 @@ export interface RealOptions {
   readonly settings?: Readonly<Record<string, string | number>> | undefined;
 }
 
-/** An entry of a scenario's `machines`. */
+/** The entry of a scenario's `machines` that runs a dependency's installed server program. */
 export interface RealServerMachine {
   readonly command: string[];
   readonly cwd: string;
@@ -32,7 +35,7 @@ const schema = z.strictObject({
   ),
 });
 
-/** Throws InvalidInputError. */
+/** Validates the `real` option of the dependency `kind`. Throws InvalidInputError if invalid. */
 export function realOptionsOf(kind: string, real: unknown): RealOptions {
   const { data, error } = schema.safeParse({ real: real === true ? {} : real });
   if (error) throw new InvalidInputError(`${kind}(): ${error.issues.map(issueInWords).join('; ')}`);

@@ -1,4 +1,7 @@
-/** The excuses that apply to every service. A result counts each use in `warnings`. */
+/**
+ * Excuses are named reasons why something that looks like a violation is not one. These apply to
+ * every service. A trial's result counts each use of one in `warnings`.
+ */
 
 import type { Excuse } from '../../harness/check/excuse.ts';
 

@@ -8,18 +8,18 @@ import { Warnings } from './warnings.ts';
 
 type Relaxed = Readonly<Record<string, { readonly mayBreak: readonly string[] }>>;
 
-/** Something that ran in place of a real part. */
+/** A substitute that ran in place of a real server or package, such as a simulated database. */
 export interface StandIn {
-  /** The machine or the package. */
+  /** The name of the machine or package that was replaced. */
   readonly name: string;
-  /** How it differs, and which bugs a trial therefore cannot find. */
+  /** How the substitute differs from the real thing, and which bugs a trial therefore misses. */
   readonly message: string;
 }
 
 export interface FlowFailure {
   /** The ids of all records that fail in this way. */
   readonly ids: readonly string[];
-  /** The service that had the record, and the machines that it passed. */
+  /** The service that had the record. `machines` are those that received the record on its way. */
   readonly service: string;
   readonly machines: readonly string[];
   readonly cause: string;
@@ -28,14 +28,20 @@ export interface FlowFailure {
 export const keyOfFlow = (property: string, { flow, to }: About): string =>
   JSON.stringify([property, flow, to]);
 
-/** Builds the story of a violation, with the details that only the story knows. It may throw. */
+/**
+ * A function that builds a violation's step-by-step explanation (story). Its `about` adds the
+ * details that are found only while explaining, such as the cause. It may throw.
+ */
 export type Tell<Case = About> = () => Narrated & { readonly about?: Partial<Case> };
 
 export interface Narrated {
   readonly story: Story;
 }
 
-/** Runs `tell` now, before the process stops. The result returns that story or throws its error. */
+/**
+ * Builds a violation's explanation now, while the process that it describes still runs. Returns a
+ * function that later returns that explanation, or rethrows the error from building it.
+ */
 export function captured<Case>(tell: Tell<Case>): Tell<Case> {
   try {
     const told = tell();
@@ -51,12 +57,21 @@ export class Findings {
   readonly warnings = new Warnings();
   /** Why the trial checked too little to pass. */
   readonly inconclusive: string[] = [];
-  /** By service, what its environment did not provide. It matters only if the service fails. */
+  /**
+   * For each service, a message about something it needs that the scenario did not provide. It
+   * matters only if the service fails.
+   */
   readonly lacks = new Map<string, string>();
   readonly standIns: StandIn[] = [];
-  /** What the history alone shows about each violation of a flow, by `keyOfFlow`. */
+  /**
+   * The records, service and cause of each flow violation, as far as they are known without code
+   * instrumentation. The keys come from `keyOfFlow`.
+   */
   readonly flows = new Map<string, FlowFailure>();
-  /** By the `about` of each violation, the function that builds its story after the verdict. */
+  /**
+   * For each violation, the function that builds its explanation once the verdict is known. The key
+   * is the object with the violation's details.
+   */
   readonly stories = new Map<About, Tell>();
   /** The violations that the scenario's `mayBreak` allows. */
   readonly tolerated: { readonly name: string; readonly service: string }[] = [];
@@ -78,7 +93,7 @@ export class Findings {
     this.#mayBreak = mayBreak;
   }
 
-  /** States in the result that something ran in place of a real part, and how it differs. */
+  /** Notes in the result that a real server or package had a substitute, and how that differs. */
   standIn(name: string, message: string): void {
     if (!this.standIns.some((one) => one.name === name)) this.standIns.push({ name, message });
   }
@@ -92,8 +107,9 @@ export class Findings {
   }
 
   /**
-   * Reports a violation, or a warning if the service's own `mayBreak` lists the property. Returns
-   * whether the violation fails the trial. Only then may a check omit follow-on violations.
+   * Reports a violation, or only a warning if the service's `mayBreak` setting lists the property.
+   * Returns whether the violation fails the trial. Only if it does may the caller skip reporting
+   * the violations that follow from it.
    */
   violation<Case extends About & { service: string }>(
     property: BaseProperty<Case>,

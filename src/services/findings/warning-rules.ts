@@ -1,14 +1,24 @@
 /**
- * The built-in warning rules, grouped by outcome. A rule names what a check observed. The outcome
- * decides how the warning affects the verdict, and where it is printed.
+ * The built-in kinds of warning, called rules. A rule names what a check observed. Rules are
+ * grouped by outcome: a category that decides how the warning affects the verdict, and where it is
+ * printed.
  */
 
 export interface GapRule {
-  /** How to close the gap. `subject` is what `acceptGaps` names. */
+  /**
+   * Returns advice on how to get the unchecked part of a trial (the gap) checked. `subject` is what
+   * went unchecked, such as a service, as the scenario's `acceptGaps` would name it.
+   */
   remedy(subject: string): string;
-  /** The field of the warning that has the subject. Null if the gap concerns the whole trial. */
+  /**
+   * Which field of the warning names the thing that went unchecked. Null if the warning concerns
+   * the whole trial.
+   */
   readonly by: 'subject' | 'detail' | null;
-  /** The name to suggest for `acceptGaps`, if one cause triggers different rules in other seeds. */
+  /**
+   * The name to suggest for the scenario's `acceptGaps` in place of this rule's own. It is shared
+   * by rules that one cause can trigger in different seeds, so that one entry accepts them all.
+   */
   readonly acceptedAs?: string;
 }
 
@@ -21,7 +31,7 @@ const missingWrite: GapRule = {
   acceptedAs: 'write-unexplained',
 };
 
-/** By outcome, the rules that make a trial inconclusive. */
+/** The warnings that something went unchecked, by category. They make a trial inconclusive. */
 export const gapRules = {
   'write-unexplained': {
     'secondary-write': missingWrite,
@@ -93,7 +103,7 @@ export const gapRules = {
   },
 } as const satisfies Record<string, Record<string, GapRule>>;
 
-/** By outcome, the rules under which a trial passes with an anomaly. */
+/** The warnings about anomalies that are allowed, so the trial still passes. Grouped by reason. */
 export const allowedRules = {
   declared: [
     'duplicate-at-least-once',
@@ -120,7 +130,7 @@ export const allowedRules = {
     'table-update-race',
     'partitions-interleaved',
   ],
-  /** Cases in which no required input is lost. Losing a required input is a violation. */
+  /** Records were skipped or lost, but none that needs an output: that would be a violation. */
   'no-required-input': [
     'lost-by-setting',
     'delivery-limit-reached',
@@ -130,7 +140,7 @@ export const allowedRules = {
     'before-first-start',
     'group-replaced',
   ],
-  /** Ordinary behaviour, and no anomaly. Only `--coverage` prints it. */
+  /** Warnings about ordinary behaviour, not anomalies. They are printed only with `--coverage`. */
   coverage: [
     'still-starting',
     'once-per-process',
@@ -146,7 +156,7 @@ export const allowedRules = {
   ],
 } as const;
 
-/** By outcome, the rules that do not affect the verdict. */
+/** The informational warnings, by category. They do not affect whether a trial passes. */
 export const adviceRules = {
   inexact: ['host-counter', 'responses-not-used', 'server-not-deterministic'],
   advice: [
@@ -157,7 +167,7 @@ export const adviceRules = {
     'late-error',
     'setting-without-effect',
   ],
-  /** Printed with the story or the reason of a trial that did not pass. */
+  /** Warnings that help to explain a failed or inconclusive trial, and are printed with it. */
   explanation: [
     'host-file-hidden',
     'directory-not-synced',

@@ -5,22 +5,31 @@ import { builtInWarnings, type WarningRule } from './warning-rules.ts';
 
 export interface Warning {
   readonly rule: string;
-  /** `allowed` by a setting or a declaration, `excused` by an earlier event, or neither. */
+  /**
+   * Why this is no violation. `allowed`: a setting or a declaration permits it. `excused`: an
+   * earlier event, such as a fault, explains it. `warning`: neither.
+   */
   readonly kind: 'allowed' | 'excused' | 'warning';
-  /** `not-checked` marks a gap in the trial's checks. Missing in results of earlier releases. */
+  /**
+   * The effect on the verdict. `not-checked` means that part of the trial went unchecked; the
+   * others have none. Missing in results that older versions of Ordeal stored.
+   */
   readonly class?: 'allowed' | 'advice' | 'not-checked';
-  /** What its rule means, such as `set-aside`. Missing for a user's own rule. */
+  /** The category of `rule`, such as `set-aside` for dead letters. Missing for a user's rule. */
   readonly outcome?: string;
-  /** The entry of `machines`, or the flow, that it is about. */
+  /** The name of the flow, or of the scenario's machine, that the warning is about. */
   readonly subject: string;
   /** Distinguishes the warnings of one rule, such as by a setting or a topic. Often empty. */
   readonly detail: string;
   readonly count: number;
-  /** The first case, in one sentence. */
+  /** One sentence that describes the first occurrence. */
   readonly message: string;
 }
 
-/** Classifies a warning. A user-defined excuse is `allowed`; a user-defined rule is `advice`. */
+/**
+ * Looks up how a warning is classified. One that is not built in gets the class `allowed` if it is
+ * an `Excuse`, and `advice` otherwise.
+ */
 function definitionOf(why: WarningRule | Excuse): Pick<Warning, 'kind' | 'class' | 'outcome'> {
   const isExcuse = typeof why !== 'string';
   const known = builtInWarnings.get(isExcuse ? why.name : why);
@@ -32,7 +41,7 @@ function definitionOf(why: WarningRule | Excuse): Pick<Warning, 'kind' | 'class'
 export class Warnings {
   readonly #cases = new Map<string, Warning>();
 
-  /** Cases with the same rule, subject and `detail` are counted together. */
+  /** Records a warning. Those with the same rule, subject and `detail` are merged and counted. */
   add(why: WarningRule | Excuse, subject: string, message: string, count = 1, detail = ''): void {
     const rule = typeof why === 'string' ? why : why.name;
     const key = JSON.stringify([rule, subject, detail]);

@@ -1,7 +1,8 @@
 /**
- * Decides whether a `read` or `file` end has records from before the trial. An old record looks
- * like an output, so it could hide a loss. Its origin is not recorded, so Ordeal makes control runs
- * with other inputs. A record is old if it is present in a run that lacks its input.
+ * Decides whether a destination that is a file, or that the scenario's `read` function reads, has
+ * records from before the trial. An old record looks like an output, so it could hide a loss. Who
+ * wrote it is not recorded, so Ordeal reruns the scenario with other inputs (control runs). A
+ * record is old if it is present in a run that lacks its input.
  */
 
 import { acceptLine } from '../../harness/run/accepted-gaps.ts';
@@ -10,28 +11,40 @@ import type { HasMachines } from '../context/machines.ts';
 
 export const oldRecords = 'old-records';
 
-/** The ids that one run has left in a `read` or `file` end. For an aggregate or join, its keys. */
+/**
+ * The ids of one run's inputs, and the ids found afterwards in one destination (a file, or the
+ * result of a `read` function). For an aggregate or a join, they are keys instead of ids.
+ */
 export interface ReadIds {
   readonly inputs: ReadonlySet<string>;
   readonly outputs: ReadonlySet<string>;
 }
 
-/** Whether an end needs control runs. Write times prove little: a service may rewrite old files. */
+/**
+ * Whether extra runs are needed to rule out old records in this destination: true for files and
+ * `read` functions. Write times would prove little, because a service may rewrite old files.
+ */
 export const needsControl = ({ read, kind }: End): boolean => read !== undefined || kind === 'file';
 
-/** A `read` or `file` end of a flow, an aggregate or a join. */
+/**
+ * A destination of a flow, aggregate or join that may hold records from before the trial: a file,
+ * or whatever the scenario's `read` function returns.
+ */
 export interface CheckedRead {
   readonly end: End;
-  /** Whether the check of this end has reported the violation. */
+  /** Whether `violation` was reported by the check that reads this destination. */
   isAbout(violation: Readonly<Record<string, unknown>>): boolean;
-  /** Throws CallbackError. */
+  /** Returns this run's input and output ids. Throws CallbackError if a user's callback throws. */
   ids(): ReadIds;
 }
 
-/** The ids that a control run found, or its error message if it failed. */
+/** The result of a control run (a rerun with other inputs): its ids, or its error message. */
 export type ControlIds = ReadIds | string;
 
-/** The first id that was among a control run's outputs but not among its inputs. */
+/**
+ * Returns the first of `ids` that is proven to be left over from before the trial: a rerun with
+ * other inputs (a control run) had an output with that id, but no such input.
+ */
 export const oldId = (
   ids: readonly string[],
   controls: readonly ControlIds[],
@@ -40,11 +53,17 @@ export const oldId = (
     controls.some((one) => typeof one !== 'string' && one.outputs.has(id) && !one.inputs.has(id)),
   );
 
-/** Whether a control run found an output of its own input. If not, it may miss old records too. */
+/**
+ * Whether a control run (a rerun with other inputs) found the output of one of its own inputs. A
+ * run that did not may be unable to see old records too, so it proves nothing.
+ */
 const hasStored = (one: ControlIds): one is ReadIds =>
   typeof one !== 'string' && !one.inputs.isDisjointFrom(one.outputs);
 
-/** The first id that no control run has shown to be absent. */
+/**
+ * Returns the first of `ids` that may still be a record from before the trial, because no rerun
+ * with other inputs (a control run) has shown the destination without it.
+ */
 export const undecidedId = (
   ids: readonly string[],
   controls: readonly ControlIds[],
@@ -75,6 +94,9 @@ export const hasHostFiles = ({ machines }: HasMachines): boolean =>
 export const acceptsOldRecords = (subject: string, accepted: readonly string[]): boolean =>
   accepted.includes(oldRecords) || accepted.includes(`${oldRecords}:${subject}`);
 
-/** Builds the message. `doubt` must end with an "If …" clause that says when to accept the gap. */
+/**
+ * Builds the message that a destination may hold records from before the trial. `doubt` gives the
+ * reason, and must end with an "If …" clause: advice to set `acceptGaps` is appended to it.
+ */
 export const whyMayBeOld = (doubt: string, subject: string, accepted: readonly string[]): string =>
   `may have records from before the trial, which could hide a loss. ${doubt}, give the scenario ${acceptLine([...accepted, `${oldRecords}:${subject}`])}`;

@@ -16,7 +16,10 @@ import { type Effect, effectsIn, type FlowCase, workOf } from './effects.ts';
 /** One delivery of the record to one process. */
 export interface Arrival {
   readonly origin: EventOrigin;
-  /** `row`: the process has written the input itself, as a row or a report. */
+  /**
+   * How the process got the record: as a message, in a request, or by reading a table or queue.
+   * `row` means that the process wrote the flow's input itself, as a database row or a report.
+   */
   readonly by: 'message' | 'request' | 'read' | 'row';
   /** The run of the handler. Undefined unless instrumented code has recorded it. */
   readonly handling?: Handling | undefined;
@@ -63,8 +66,8 @@ function recorded(given: FlowCase, origin: EventOrigin): readonly Handling[] {
 }
 
 /**
- * Whether instrumentation records that process's handling of the partition's messages. False if the
- * process has passed on a message for which no handling is recorded.
+ * Whether instrumentation reliably records the handler runs of the process at `origin` for this
+ * partition. False if it recorded none, or if the process passed on a message without one.
  */
 export function seesMessages(
   given: FlowCase,
@@ -130,7 +133,8 @@ function keyOf({ context }: FlowCase, insert: ServiceCall, id: string): string |
       .filter(({ addsTo }) => addsTo === insert.addsTo).length;
   const values = (insert.request.match(/[\w-]{4,}/g) ?? []).filter((one) => /\d/.test(one));
   const counted = values.slice(0, mostParts).map((value) => ({ value, count: inserts(value) }));
-  // A number may also be the generated key of another row.
+  // Pick the value that the fewest inserts mention. Skip numbers of under seven digits, because
+  // they may also be the generated key of another row.
   const [best] = counted
     .filter(({ value, count }) => count > 0 && wordsOf(value).some((word) => /\D|\d{7}/.test(word)))
     .sort((a, b) => a.count - b.count || b.value.length - a.value.length);
@@ -148,7 +152,8 @@ function reads(given: FlowCase, insert: ServiceCall, id: string): Arrival[] {
   const again = calls.find(
     (one) => one.addsTo === insert.addsTo && one.origin.atUs > insert.origin.atUs,
   );
-  // A read whose request names the key is no delivery: that reader already had the record.
+  // Find the reads that returned the row. Skip lookups by the row's key: they are no delivery,
+  // because that reader already had the record.
   const found = calls
     .filter((one) => isReadOf(insert, one) && !mentions(one.request, key))
     .filter(({ doneUs }) => doneUs >= insert.origin.atUs)

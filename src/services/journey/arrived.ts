@@ -1,11 +1,17 @@
-/** Collects the steps of records that reached their output. These steps cannot explain a loss. */
+/**
+ * Collects what the code did for records that did reach their output. If it did the same for a lost
+ * record, that step is harmless: it cannot explain the loss.
+ */
 import { isSameCall } from '../../node-runtime/probe/call-chain.ts';
 import type { Handling, WorkStep } from '../../node-runtime/probe/work.ts';
 import { oncePer } from '../context/end.ts';
 import { type Effect, effectsIn, type FlowCase, keyOfSite, workOf } from './effects.ts';
 import { routesOf } from './routes.ts';
 
-/** The line of a step, with the class of its error or the form of its reply. */
+/**
+ * Returns a key for comparing the steps of different records: the source location, plus the error's
+ * class or the start of the server's reply (with ids masked, if the call succeeded).
+ */
 function keyOf(step: WorkStep | Effect): string {
   if ('did' in step) return `${keyOfSite(step.site)} ${step.did} ${step.text?.split(':')[0]}`;
   const reply = step.call?.reply?.split('\n')[0]?.slice(0, step.isFailed ? 5 : 30);
@@ -13,7 +19,7 @@ function keyOf(step: WorkStep | Effect): string {
   return `${keyOfSite(step.origin.site)} ${form}`;
 }
 
-/** Returns a function that maps a handling to the id of its flow input. */
+/** Returns a function that gives the id of the flow input that a handler run was processing. */
 export const idsOfHandlings = oncePer((given: FlowCase) => {
   const ids = new Map<unknown, string>();
   for (const [id, items] of given.inputs)
@@ -37,7 +43,7 @@ const stepsOfArrived = oncePer((given: FlowCase): Set<string> => {
   }
   const steps = [...passedUs].flatMap(([{ works }, untilUs]) => [
     ...works[0]!.steps.filter(({ atUs }) => atUs <= untilUs),
-    // A failed call is not harmless if it had to be repeated.
+    // Count the record's calls as harmless too, except a failed one that was then retried.
     ...(byWork.get(works[0]!) ?? []).filter(
       (one, at, own) => !one.isFailed || !isSameCall(own[at + 1]?.origin.site, one.origin.site),
     ),

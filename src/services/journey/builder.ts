@@ -1,4 +1,4 @@
-/** Turns parts of a journey into the steps of a story. */
+/** Turns a record's traced path (its journey) into the steps of a failure report (a story). */
 
 import type { Micros } from '../../base/ids.ts';
 import type { Work } from '../../node-runtime/probe/work.ts';
@@ -19,7 +19,10 @@ import { nameOfWork, writersOf } from './sources.ts';
 const mostEffects = 8;
 const mostAside = 2;
 const mostRejected = 6;
-/** A request's assumed transit time. For a real process, only the arrival time is recorded. */
+/**
+ * How long a request is assumed to take to reach its server. It is used to estimate when a real
+ * process sent one, because only the arrival time is recorded.
+ */
 const arrivesWithinUs = 20_000;
 
 /** Keeps only the first and the last element of each kind, to shorten a series of retries. */
@@ -74,7 +77,10 @@ export class StoryBuilder {
     return tell?.(this.story, entered?.site);
   }
 
-  /** Adds each copy of the record up to `to`, its delivery, and what other services did with it. */
+  /**
+   * Adds to the story each write and delivery that took the record from the input to `to`, and what
+   * other services did with the same copies.
+   */
   path(to: Hop): void {
     for (const hop of this.journey.pathTo(to)) {
       if (hop.parent) {
@@ -85,7 +91,10 @@ export class StoryBuilder {
     }
   }
 
-  /** Adds the first attempt of each service other than `service`. */
+  /**
+   * Adds to the story what services other than `service` did when they first got this copy of the
+   * record: the delivery, and their first few calls or writes.
+   */
   aside({ attempts }: Hop, service: string): void {
     const others = attempts.filter((one) => one.service !== service);
     for (const [attempt] of Map.groupBy(others, (one) => one.service).values()) {
@@ -96,13 +105,16 @@ export class StoryBuilder {
 
   fact({ origin: { machine } }: Attempt, fact: Fact): StoryStep {
     const { atUs, site, batch, did, isDropped } = fact;
-    // A returned promise is awaited by the caller.
+    // Show a promise that the code returned as an `await`, because the caller awaits it.
     const facts = factsOf(did === 'promise' && !isDropped ? { ...fact, did: 'await' } : fact);
     const step = this.story.add({ machine, atUs, site }, facts);
     return this.story.note(step, batch > 1 ? { batch } : {})!;
   }
 
-  /** Adds the arrival, effects and outcome of an attempt, and the faults that made it fail. */
+  /**
+   * Adds to the story one delivery of the record to a process: its arrival, the calls and writes
+   * that it caused, the notable lines of code, and the faults that made it fail.
+   */
   attempt(attempt: Attempt, outcome: Outcome, marked?: Fact): void {
     this.arrival(attempt);
     const kindOf = ({ effect }: Hop): string =>
@@ -127,7 +139,10 @@ export class StoryBuilder {
     for (const { effect } of effects) this.writerOf(attempt, effect);
   }
 
-  /** Adds the writes behind the value that `read` got. Returns the step of the write it saw. */
+  /**
+   * Adds to the story the writes for other records that affected `read`: the one whose value it
+   * got, and one that it just missed. Returns the story's step for the write whose value it got.
+   */
   writerOf(attempt: Attempt, read: Fact | Effect): StoryStep | undefined {
     const [{ story }, { given }] = [this, this.journey];
     const add = (work: Work | undefined, tell: () => StoryStep | undefined) =>
@@ -173,7 +188,10 @@ export class StoryBuilder {
     return facts.filter((one) => shown.has(one));
   }
 
-  /** Adds the rejected sends. They are numbered, because a long series omits its middle. */
+  /**
+   * Adds to the story the sends of the record that a fault rejected. Each is numbered ("3 of 9"),
+   * because the middle of a long series is left out.
+   */
   #rejectedSends({ origin }: Attempt): void {
     const [{ story }, { given, id }] = [this, this.journey];
     const own = tableOf(given.context).filter(
@@ -197,7 +215,8 @@ export class StoryBuilder {
     if (failed !== undefined && !failed.failure?.isInStore) {
       const { origin: sent, doneUs, server, failure } = failed;
       const isServer = (machine: string): boolean => machine === server;
-      // A fault at an effect acts before the request reaches its server.
+      // Search for faults from the time when the code made the call, because a fault that targets a
+      // request acts before the request reaches its server.
       const asked = facts.findLast(
         ({ call, atUs }) => call && call === sent.site && atUs <= sent.atUs,
       );
@@ -219,7 +238,10 @@ export class StoryBuilder {
     }
   }
 
-  /** Adds the server's first fault after `storedUs`, which is taken to have lost the write. */
+  /**
+   * Adds to the story the fault that presumably destroyed a stored write: the first one that hit
+   * `server` after `storedUs`.
+   */
   #truncation(storedUs: Micros, server: string): void {
     const { disturbances, now } = this.journey.given.context;
     const fault = disturbances(storedUs, now()).find(({ machines }) => machines.includes(server));

@@ -1,4 +1,4 @@
-/** Queries for stories about the calls of services to databases, caches and HTTP servers. */
+/** Searches the recorded calls to databases, caches and HTTP servers, to explain failures. */
 
 import type { Micros } from '../../base/ids.ts';
 import type { ServiceContext } from '../context/context.ts';
@@ -11,7 +11,10 @@ import type { ServiceProcess } from '../observed/processes.ts';
 
 const leastRepeats = 8;
 
-/** The calls in `rows`. Empty if the recording is incomplete: an absence would prove nothing. */
+/**
+ * Returns the calls among `rows`, or none if some calls of the trial were not recorded. With an
+ * incomplete list, the absence of a call would prove nothing.
+ */
 const callsAmong = (context: ServiceContext, rows: readonly EffectRow[]): ServiceCall[] =>
   hasAllCalls(context) ? rows.flatMap(({ call }) => call ?? []) : [];
 
@@ -42,13 +45,15 @@ export function callsOfStuck(
   const recent = own.filter(({ origin, reply }) => origin.atUs >= sinceUs && reply !== null);
   const last = recent.at(-1);
   const same = recent.filter((one) => one.request === last!.request && one.reply === last!.reply);
-  // The operation must once have had another reply: a routine lookup or poll never changes.
+  // A series of identical calls suggests a stuck loop only if the same operation once got another
+  // reply. Otherwise it is a routine lookup or poll, whose reply never changes.
   const isRepeated =
     same.length > leastRepeats &&
     own.some(
       (one) => one.operation === last!.operation && !one.isFailed && one.reply !== last!.reply,
     );
-  // Polling a counter gets changing replies, so it counts only if the process did nothing else.
+  // A process may also be stuck repeating one request whose replies change, as when it polls a
+  // counter. That counts only if it made no other call and produced nothing meanwhile.
   const run = recent.slice(recent.findLastIndex((one) => one.request !== last!.request) + 1);
   const sentUs =
     context.effects.of('produce').findLast((one) => context.processes.of(one) === stuck)?.atUs ?? 0;

@@ -1,4 +1,7 @@
-/** Converts rows of the table of effects, and items of a flow, to hops of a record's journey. */
+/**
+ * Converts the recorded sends, calls and file writes of services, and a flow's inputs and outputs,
+ * to one type, `Effect`, so that a record can be traced through all of them.
+ */
 
 import { appendTo } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
@@ -19,7 +22,10 @@ import type { Story } from '../story/story.ts';
 
 export interface FlowCase extends Matching {
   readonly context: ServiceContext;
-  /** Whether to use what instrumented code has recorded. It must be false for a verdict. */
+  /**
+   * Whether to use the handler runs that code instrumentation recorded. Only explanations may: it
+   * must be false while deciding whether a trial passes.
+   */
   readonly usesCode: boolean;
 }
 
@@ -32,14 +38,14 @@ export interface Effect {
   readonly isWrite: boolean;
   readonly isFailed: boolean;
   readonly doneUs: Micros;
-  /** For a row of the table, the ids that it carries. */
+  /** The ids of the flow's inputs that this recorded send, call or file write contains. */
   readonly carries?: readonly string[];
   readonly server?: string;
   readonly message?: SentMessage;
   readonly call?: ServiceCall;
   /** Set for an input or output of the flow. */
   readonly item?: Item;
-  /** Set for an input that is known only by its handling. */
+  /** The handler run that got this input. Set only if nothing else is recorded about the input. */
   readonly handling?: Handling;
   readonly failure?: Pick<FailedWrite, 'fate' | 'hasFailed' | 'isInStore'>;
   tell(story: Story, id: string): StoryStep | undefined;
@@ -57,7 +63,7 @@ export const serviceOf = ({ processes }: ServiceContext, origin: EventOrigin): s
 export const workOf = ({ usesCode }: FlowCase, origin: EventOrigin): Work | undefined =>
   usesCode ? origin[doneFor] : undefined;
 
-/** A key for the line, column and file of a site. It ignores the site's caller. */
+/** Returns a map key for a source location: its line, column and file, but not its caller. */
 export const keyOfSite = (site: SourceSite | null | undefined): string =>
   site ? `${site.line}:${site.column}:${site.file}` : '';
 
@@ -70,7 +76,10 @@ export const failedWrites = (ends: Matching['destination'], id: string): FailedW
     .flatMap(({ source }) => source.failedWrites?.(id) ?? [])
     .sort((a, b) => a.origin.atUs - b.origin.atUs);
 
-/** Builds the INSERT call for a row of the load. The table of effects has only services' calls. */
+/**
+ * Makes up the INSERT call for an input row that the load generator wrote, because only the calls
+ * of services are recorded. Returns undefined for any other item.
+ */
 function insertOf(item: Item): ServiceCall | undefined {
   const { origin, end, record } = item;
   const place = end.isInput ? end.source.insertedAt?.(item) : undefined;
@@ -144,7 +153,10 @@ export function effectOfRow(
   return { ...write, ...failed, place: row.to, doneUs: untilUs, server, message };
 }
 
-/** The indexed effects of a flow. The result is cached, so call this only after the trial ends. */
+/**
+ * The sends, calls and file writes of the services, indexed by record id and by handler run. The
+ * result is cached, so call this only after the trial has ended.
+ */
 export const effectsIn = oncePer((given: FlowCase) => {
   const { context, inputs, ends } = given;
   const idsIn = idFinder([...inputs.keys()]);
@@ -161,7 +173,8 @@ export const effectsIn = oncePer((given: FlowCase) => {
     },
     byText: (text, _, withHeaders) => (withHeaders ? [] : idsIn(text)),
   };
-  // A journey follows what the process saw: its calls, and not what their servers stored.
+  // Keep what a process itself did: calls, sent messages and file writes. Leave out what a server
+  // stored as the result of a call.
   const isFollowed = ({ message, call, stored }: EffectRow): boolean =>
     call ? hasAllCalls(context) : message !== undefined || stored?.store.kind === 'files';
   const all = tableOf(context)

@@ -8,7 +8,10 @@ import type { Story } from '../story/story.ts';
 
 export const endsProcess = /crash|restart|power-loss|sigterm/;
 
-/** Adds the last fault up to `toUs` that hit the caller without ending it, or else a server. */
+/**
+ * Adds to the story the fault that probably made a call fail: the last one up to `toUs` that hit
+ * the calling process without killing it, or else the last that hit a server matching `isServer`.
+ */
 export function tellFault(
   context: ServiceContext,
   story: Story,
@@ -17,7 +20,8 @@ export function tellFault(
   isServer: (machine: string) => boolean,
 ): StoryStep | undefined {
   const faults = context.disturbances(atUs, toUs);
-  // A fault at an effect acts at one instant, and on one line.
+  // Look for a fault on the caller first. One that was injected at a specific call lasts only an
+  // instant and has a source line, so it counts only if that is this call's line.
   const own = faults.findLast(
     (one) =>
       one.machines.includes(caller) &&
@@ -29,7 +33,10 @@ export function tellFault(
   return other && story.fault(other, other.machines.find(isServer));
 }
 
-/** Adds the end of `event`'s process if it ended by `toUs`, or else its eviction or SIGTERM. */
+/**
+ * Adds to the story what interrupted a process between `event` and `toUs`: its exit or crash, or
+ * else its eviction from its consumer group, a SIGTERM or another fault.
+ */
 export function tellInterruption(
   context: ServiceContext,
   story: Story,

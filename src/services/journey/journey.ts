@@ -1,7 +1,7 @@
 /**
- * The journey of one id: its copies, the processes that received each copy, and their effects. An
- * effect belongs to the handling that was recorded for it. If none was, the id in its text links
- * it.
+ * Traces one record through the system: its copies, the processes that received each copy, and the
+ * sends, calls and writes (effects) that they made for it. An effect is attributed to the handler
+ * run that instrumentation recorded for it, or else matched by the record's id in its text.
  */
 
 import type { Handling, Work } from '../../node-runtime/probe/work.ts';
@@ -20,12 +20,15 @@ import {
   workOf,
 } from './effects.ts';
 
-/** An effect as a part of the journey. */
+/** One send, call or write made for the traced record, linked to what caused and received it. */
 export interface Hop {
   readonly effect: Effect;
-  /** The attempt that caused the effect. Null for an input, and if no delivery was observed. */
+  /**
+   * The delivery of the record that caused this write or call. Null for the flow's input, and if no
+   * delivery was observed.
+   */
   readonly parent: Attempt | null;
-  /** True if only the record's id links this hop to its parent, not a recorded handler run. */
+  /** True if `parent` was inferred from the record's id, not from a recorded handler run. */
   readonly isMatch: boolean;
   /** The number of records in the batch that caused this effect. */
   readonly batch: number;
@@ -35,17 +38,23 @@ export interface Hop {
 export interface Attempt extends Arrival {
   readonly hop: Hop;
   readonly service: string;
-  /** Its handling's units of work (its own, and batches), each with its number of records. */
+  /**
+   * The recorded runs of code that worked on this record, alone or in a batch. Each maps to the
+   * number of records that it ran for.
+   */
   readonly works: ReadonlyMap<Work, number>;
-  /** In order of time. */
+  /** The sends, calls and writes that the process made for the record, in order of time. */
   readonly effects: Hop[];
-  /** The attempt's batch effects that name no id, so they may or may not include this record. */
+  /** Writes and calls made for a whole batch that name no id, so may not include this record. */
   readonly unclear: Effect[];
 }
 
 const mostHops = 400;
 
-/** The units of work of a handling, including those for rows that it read, as in a lookup. */
+/**
+ * Returns the recorded runs of code for one handled input, each with its batch size. They include
+ * code that ran for rows which the handler read, as in a lookup.
+ */
 function worksOf(handling: Handling | undefined): Map<Work, number> {
   const works = new Map(handling?.works.map((work) => [work, work.handlings.length]));
   for (const [{ reads }, batch] of works)
@@ -57,13 +66,13 @@ function worksOf(handling: Handling | undefined): Map<Work, number> {
 export class Journey {
   readonly given: FlowCase;
   readonly id: string;
-  /** In order of time. */
+  /** Every send, call and write made for the record, in order of time. */
   readonly hops: Hop[] = [];
   readonly attempts: Attempt[] = [];
   readonly #pending: Effect[] = [];
   readonly #seen = new Set<Effect | string>();
 
-  /** Without a flow, the journey begins at `start`. */
+  /** Traces the record `id` of a flow. For a record outside any flow, pass its input as `start`. */
   constructor(given: FlowCase, id: string, start?: Effect) {
     this.given = given;
     this.id = id;
@@ -90,7 +99,8 @@ export class Journey {
   }
 
   #queue(effect: Effect): void {
-    // Deduplicate by offset: a message that is an input or an output is already queued as an item.
+    // Identify a stored message by partition and offset. A flow's input or output is also recorded
+    // as a send, and must be queued only once.
     const position = effect.isFailed ? undefined : positionOf(effect);
     const key = position ? `${position.sequence} ${position.offset}` : effect;
     if (this.#seen.has(key)) return;
@@ -107,7 +117,8 @@ export class Journey {
     const before = earlier.filter((one) => one.origin.atUs <= origin.atUs);
     const service = serviceOf(given.context, origin);
     const own = before.filter((one) => isSameProcess(one.origin, origin));
-    // Two copies with one id can arrive together. Each copy then gets one of the matching effects.
+    // Find the latest delivery of each copy of the record to this process. Two copies with one id
+    // can arrive together, and each must then be credited with one of the resulting writes.
     const latest = [...new Map(own.map((one) => [one.hop, one])).values()].filter(
       ({ hop }) => hop.effect.place === own.at(-1)!.hop.effect.place,
     );
@@ -121,7 +132,8 @@ export class Journey {
     const hop: Hop = { effect, parent, isMatch: !owner, batch, attempts: [] };
     this.hops.push(hop);
     parent?.effects.push(hop);
-    // A request that failed may still have arrived.
+    // Follow the record to its receivers, unless it has reached the destination or was never
+    // stored. A failed call is followed too, because its request may still have arrived.
     if (place === null || place === destination || (isFailed && !call && this.hops.length > 1))
       return;
     for (const arrival of arrivalsOf(given, effect, this.id)) this.#attempt(hop, arrival);
@@ -145,7 +157,8 @@ export class Journey {
         else attempt.unclear.push(effect);
       }
     }
-    // A row is an input only from its commit on, so adopt the earlier effects of its writer.
+    // If the input is a row that the process wrote itself, it exists only from its commit on. So
+    // also attribute the process's earlier writes and calls for this record to this attempt.
     if (arrival.by !== 'row') return;
     for (const one of this.hops)
       if (one !== hop && one.parent === null && isSameProcess(one.effect.origin, arrival.origin))

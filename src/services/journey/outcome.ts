@@ -1,4 +1,7 @@
-/** The outcome of one attempt at a record, derived from the steps of its instrumented code. */
+/**
+ * Works out how one delivery of a record to a process ended (with an error, unfinished work or a
+ * discarded buffer), from the steps that code instrumentation recorded.
+ */
 
 import { isSameCall } from '../../node-runtime/probe/call-chain.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
@@ -14,29 +17,36 @@ import type { Attempt } from './journey.ts';
 export interface Fact extends WorkStep {
   /** The number of records in the batch for which this step ran. */
   readonly batch: number;
-  /** A `store` whose value was never taken out, and is no longer there. */
+  /** For a step that put a value in a collection: the value was removed without being used. */
   isGone?: boolean;
 }
 
 export interface Outcome {
-  /** The steps of the attempt, in order of time. */
+  /** What the code did for this delivery of the record (awaits, branches, errors), in order. */
   readonly facts: readonly Fact[];
-  /** Its timer and buffer steps, on lines that have led to a write for some record. */
+  /**
+   * The steps that postponed work with a timer or a buffer. A line counts only if, for at least one
+   * record, a write followed once that delay had ended.
+   */
   readonly deferred: readonly Fact[];
-  /** What had not finished when the process ended. */
+  /** The awaits, promises, timers and buffered values still pending when the process ended. */
   readonly open: readonly Fact[];
   readonly release: SourceSite | undefined;
   /** The line that removed the record from a buffer without using it. */
   readonly discard: Fact | undefined;
-  /** The last `throw` or `catch`, unless this or another handling recovered from it. */
+  /**
+   * The last `throw` or `catch` for the record. Errors that the code recovered from, here or for a
+   * record that reached its output, do not count.
+   */
   readonly error: Fact | undefined;
   /** The last statement that ran for the record. */
   readonly last: Fact | undefined;
 }
 
 /**
- * The lines that defer a write with a timer or a buffer. A timeout or a set of seen ids also
- * outlives a handling, but never leads to a write, so its line is excluded.
+ * The source lines that postpone a write with a timer or a buffer: for some record, a write
+ * followed once the timer had fired or the value was taken out. That excludes timeouts and sets of
+ * seen ids, which also outlive a handler run but never lead to a write.
  */
 const deferringSites = oncePer((given: FlowCase): Set<string> => {
   const { byWork, outputs } = effectsIn(given);
@@ -63,7 +73,10 @@ const deferringSites = oncePer((given: FlowCase): Set<string> => {
   return sites;
 });
 
-/** `release` is the line that acknowledged the record, for example by a commit. */
+/**
+ * Summarises what the code did with one delivery of a record, and what it left unfinished.
+ * `release` is the source line that acknowledged the record, for example by a commit.
+ */
 export function outcomeOf(given: FlowCase, attempt: Attempt, release?: SourceSite): Outcome {
   const byOrder = (a: Fact, b: Fact): number => a.order - b.order;
   const works = [...attempt.works];
@@ -73,7 +86,7 @@ export function outcomeOf(given: FlowCase, attempt: Attempt, release?: SourceSit
   const lasts = works.flatMap(([{ last }, batch]): Fact[] => (last ? [{ ...last, batch }] : []));
   const last = lasts.sort(byOrder).findLast(({ batch }) => batch === 1) ?? lasts.at(-1);
   const isReached = facts.some(({ batch }) => batch === 1);
-  // `await sleep()` also sets a timer.
+  // Whether a timer only belongs to an `await sleep()`, and so postpones no work.
   const isSlept = (timer: Fact): boolean =>
     facts.some(
       ({ did, atUs, endUs }) => did === 'await' && atUs === timer.atUs && endUs === timer.endUs,
@@ -92,7 +105,10 @@ export function outcomeOf(given: FlowCase, attempt: Attempt, release?: SourceSit
     one.isGone =
       discard !== undefined ||
       (one.held !== undefined && !elementsOf(one.held[0]).includes(one.held[1]));
-  /** Whether a wait is for this record. A batch's later waits, such as the next poll, are not. */
+  /**
+   * Whether an `await` or a promise is part of this record's work. What its batch waits for
+   * afterwards, such as the next poll, is not.
+   */
   const isForIt = ({ batch, isForOther, call }: Fact): boolean =>
     batch === 1 ||
     !isReached ||
@@ -131,13 +147,14 @@ function errorOf(given: FlowCase, { effects }: Attempt, facts: readonly Fact[]):
   if (error === undefined) return undefined;
   const isChoice = ({ did, batch, isInHelper }: Fact): boolean =>
     did === 'branch' && batch === 1 && !isInHelper;
-  // A batch's error does not apply to a record whose handling had already branched off.
+  // Ignore an error of the whole batch if this record had already taken an early exit before it.
   if (error.batch > 1 && facts.some((one) => isChoice(one) && one.order < error.order))
     return undefined;
   const later = facts.filter(({ order }) => order > error.order);
   const failed = facts.findLast(({ did, isOk }) => did === 'await' && isOk === false);
   if (later.some(({ site, isOk }) => isOk && site === failed?.site)) return undefined;
-  // If the code branched after a fallback (a query in place of a cache), it handled the error.
+  // The code handled the error if a later call succeeded (say, a query after a cache error), and
+  // the code then took an early exit.
   const fallback = effects.find(
     ({ effect }) => !effect.isFailed && effect.origin.atUs >= error.atUs,
   );
@@ -146,7 +163,7 @@ function errorOf(given: FlowCase, { effects }: Attempt, facts: readonly Fact[]):
   return hasDecided ? undefined : error;
 }
 
-/** Whether the line that caused `origin` had failed before, in this attempt. */
+/** Whether a write or call is a retry: the same line had already failed for this delivery. */
 export const isRetry = (given: FlowCase, attempt: Attempt, { site, atUs }: EventOrigin): boolean =>
   attempt.effects.some(
     ({ effect }) =>

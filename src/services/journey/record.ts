@@ -1,4 +1,4 @@
-/** Adds to a story what happened to the record that a property names. */
+/** Adds the history of one record to the explanation (story) of a violation that involves it. */
 
 import type { ServiceContext } from '../context/context.ts';
 import { oncePer } from '../context/end.ts';
@@ -52,7 +52,10 @@ function inputOf(context: ServiceContext, subject: Subject): Effect | undefined 
   };
 }
 
-/** Adds the record's steps, after the trial has ended. Returns the last attempt's error, if any. */
+/**
+ * Adds to the story how a service received and handled one record. Call it after the trial has
+ * ended. Returns the step that shows the error of the last delivery, if it had one.
+ */
 export function addRecord(
   context: ServiceContext,
   story: Story,
@@ -66,12 +69,13 @@ export function addRecord(
     builder.journey.hops[0]?.attempts.filter(
       (one) => one.service === service && one.origin.atUs <= untilUs,
     ) ?? [];
-  // A client can fetch a record that its code never gets.
+  // Prefer the deliveries that reached a handler: a client can fetch a record that the service's
+  // code never gets.
   const handled = all.some(({ handling }) => handling)
     ? all.filter(({ handling }) => handling)
     : all;
   const own = 'machine' in subject && handled.find(({ works }) => works.has(subject[doneFor]!));
-  // What followed the event cannot have caused it.
+  // Stop at the delivery that caused the event being explained. Later ones cannot have caused it.
   const last = own || handled.at(-1);
   const shown = handled.filter((one, at) => at === 0 || one === last);
   const tell = (): StoryStep | undefined => {

@@ -1,6 +1,7 @@
 /**
- * Finds the topics, stores and HTTP services that lead to a flow's destination, and through which
- * service. An audit log does not lead there, so a copy in it is not where a record stopped.
+ * Finds the topics, stores and HTTP services from which records go on to a flow's destination, and
+ * the services that move them. This tells where a lost record got stuck: a copy in an audit log,
+ * for example, leads nowhere and is ignored.
  */
 
 import { appendTo } from '../../base/collections.ts';
@@ -23,7 +24,7 @@ import {
   workOf,
 } from './effects.ts';
 
-/** By service, the tables and queues from which it gets records that it did not ask for by id. */
+/** For each service, the tables and queues that it polls for records, not just looks up by id. */
 function polledBy(given: FlowCase, inputs: readonly Effect[]): Map<string, string[]> {
   const { idsIn } = effectsIn(given);
   const { all } = callsIn(given.context);
@@ -52,7 +53,10 @@ function polledBy(given: FlowCase, inputs: readonly Effect[]): Map<string, strin
   return polled;
 }
 
-/** By place, the services through which records get from there to the destination. */
+/**
+ * Maps each topic, store or HTTP service on the way to the flow's destination to the services that
+ * move records onward from it.
+ */
 export const routesOf = oncePer((given: FlowCase): ReadonlyMap<string, ReadonlySet<string>> => {
   const { context } = given;
   const { all, outputs } = effectsIn(given);
@@ -78,7 +82,7 @@ export const routesOf = oncePer((given: FlowCase): ReadonlyMap<string, ReadonlyS
   const writers = new Set(
     inputs.flatMap(({ place, origin }) => (place === 'input' ? serviceOf(context, origin) : [])),
   );
-  /** By place, the pairs of a place and a service that write to it. */
+  /** For each topic, store or service written to: which service writes it, from which source. */
   const links = new Map<string, Map<string, [from: string, service: string]>>();
   const link = (origin: EventOrigin, to: string): void => {
     const service = serviceOf(context, origin);

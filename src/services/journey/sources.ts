@@ -1,10 +1,13 @@
-/** Follows data backwards: who last wrote each key, row or cached value that a handling read. */
+/** Finds out who last wrote each key, row or cached value that a record's handler read. */
 import type { Work } from '../../node-runtime/probe/work.ts';
 import { idsOfHandlings, isHarmless } from './arrived.ts';
 import { type Effect, effectsIn, type FlowCase, workOf } from './effects.ts';
 import type { Attempt } from './journey.ts';
 
-/** Whether a write may affect a read, by table and values. The history lacks the written rows. */
+/**
+ * Whether a write may have changed what a read returned. The written rows are not recorded, so this
+ * guesses from the table and the values that both calls name.
+ */
 function overlaps({ call: read }: Effect, { call: write }: Effect): boolean {
   const { place, values } = read!.access!;
   if (!write?.isWrite || write.access?.place !== place || write.server !== read!.server)
@@ -14,8 +17,9 @@ function overlaps({ call: read }: Effect, { call: write }: Effect): boolean {
 }
 
 /**
- * Finds writes by other handlings. `seen` is the last that `read` could see. `missed` is the first
- * that became visible after `read`, and before this attempt's own write to the same data.
+ * Finds the writes that were made for other records to the data that `read` read. `seen` is the
+ * last one that the read could see. `missed` is the first that became visible after the read, but
+ * before this record's own write to the same data.
  */
 export function writersOf(
   given: FlowCase,

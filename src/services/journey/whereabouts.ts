@@ -1,7 +1,7 @@
 /**
- * Where a record of a flow has been, from the observed history alone. The verdict needs these
- * facts. A slow host can delay only a record that was not yet acknowledged. A missing dependency
- * excuses only the service that had the record.
+ * Finds where a lost or wrong record has been, without code instrumentation, so that the verdict
+ * can rely on it. The verdict needs two facts. Was the record acknowledged? If not, a slow host may
+ * only have delayed it. Which service had it? A missing dependency excuses only that service.
  */
 
 import type { Item } from '../context/end.ts';
@@ -17,11 +17,17 @@ import { routesOf } from './routes.ts';
 export interface Whereabouts extends Omit<FlowFailure, 'ids'> {
   /** The services that can have caused the violation. */
   readonly services: readonly string[];
-  /** The service acknowledged the lost record, and then had enough time to finish its work. */
+  /**
+   * True if waiting longer could not have helped: the service acknowledged the lost record, and
+   * then had enough time to finish its work.
+   */
   readonly isFinal: boolean;
 }
 
-/** `item` is an input that has no output, or an output that is wrong. */
+/**
+ * Finds the services and machines that handled a record, and a rough cause if it was lost. `item`
+ * is an input that has no output, or an output that is wrong.
+ */
 export function whereaboutsOf(given: FlowCase, id: string, item: Item): Whereabouts {
   const { context } = given;
   const writer = serviceOf(context, item.origin);
@@ -33,13 +39,17 @@ export function whereaboutsOf(given: FlowCase, id: string, item: Item): Whereabo
     const services = new Set([writer, ...journey.attempts.map(({ service }) => service)]);
     return { ...unknown, machines, services: [...services] };
   } catch {
-    // The violation stands. The story follows the same journey, and reports the error.
+    // Tracing the record failed, but the violation still counts, so suspect every service. The
+    // error is reported later, when the explanation traces the record again.
     const services = Object.keys(context.machines);
     return { ...unknown, service: item.end.isInput ? services[0]! : writer, services };
   }
 }
 
-/** Whether a timer may still write the output of an input, from a process's memory or a store. */
+/**
+ * Whether a missing output may still come, because a process that has the record, or can read it
+ * from a store, has a pending timer. If so, it also makes the trial inconclusive.
+ */
 export function mayBeRetried(
   given: FlowCase,
   id: string,
@@ -80,7 +90,10 @@ function ofLoss(journey: Journey, input: Item): Omit<Whereabouts, 'machines'> {
   };
 }
 
-/** Whether the trial deleted the last copy of a lost input before its service had finished it. */
+/**
+ * Whether an input was lost because the test itself deleted its last copy from a topic, before the
+ * service had finished processing it.
+ */
 export function wasDeleted(given: FlowCase, id: string, input: Item): boolean {
   const { messaging } = given.context;
   if (!messaging.hasDeleted()) return false;
@@ -91,10 +104,13 @@ export function wasDeleted(given: FlowCase, id: string, input: Item): boolean {
 
 interface LastHop {
   readonly stop: Hop;
-  /** The service that should have passed on the copy at `stop`. `attempts` are its deliveries. */
+  /**
+   * The service that should have passed on the record's last copy, `stop`. `attempts` are the
+   * deliveries of that copy to this service.
+   */
   readonly service: string;
   readonly attempts: readonly Attempt[];
-  /** Whether other records have reached the destination from the place of that copy. */
+  /** Whether other records did reach the destination from where this record got stuck. */
   readonly isOnRoute: boolean;
 }
 
@@ -110,7 +126,10 @@ function leadsOn(given: FlowCase, { effect: { place, isFailed } }: Hop): boolean
   return !isFailed && place !== null && place !== destination && routesOf(given).has(place);
 }
 
-/** The record's last copy on a route to the destination, unless it became another id's output. */
+/**
+ * Returns where a lost record got stuck: its last copy in a topic, store or service that leads to
+ * the destination. A copy is skipped if it lacks this id and did lead to an output, for another id.
+ */
 function stopOf(journey: Journey, input: Item): Hop {
   const { given, id, hops, attempts } = journey;
   const { outputWorks, idsOf } = effectsIn(given);
@@ -125,7 +144,8 @@ function stopOf(journey: Journey, input: Item): Hop {
     leadsOn(given, hop) &&
     !hop.effect.item?.isOptional &&
     (!spent.has(hop) || idsOf(hop.effect).includes(id));
-  // A row is an input from its commit on, which is later than the other writes of its transaction.
+  // Take the last copy that led to no further copy. The latest by time would be wrong for an input
+  // row, which dates from its commit, after the other writes of its transaction.
   const last = hops.findLast(
     (hop) => isOpen(hop) && !hop.attempts.some(({ effects }) => effects.some(isOpen)),
   );

@@ -1,4 +1,7 @@
-/** Connects the faults at effects to the processes and the phases of a trial. */
+/**
+ * Connects a trial's processes and phases to the faults that wait for a service to do something,
+ * such as a crash right after a commit.
+ */
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
@@ -46,7 +49,10 @@ export function pointsOf(
   });
 }
 
-/** Returns a test of whether all faults are over, so chaos can end before their waits run out. */
+/**
+ * Returns a function that says whether all planned faults are over, so that the fault phase can end
+ * early. Returns undefined unless some fault waits for a service's action, such as a commit.
+ */
 export function chaosEndOf(trial: ServiceTrial): ((plannedUs?: Micros) => boolean) | undefined {
   const { plan, faultContext, times } = trial;
   const { length } = plan.faults.filter(waitsForEffect);

@@ -32,7 +32,10 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   snapshotDelayUs = 0;
   readonly context: Context;
   readonly runs: RunsCheck;
-  /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
+  /**
+   * Null until the services get their final SIGTERM. Then `checked` if the cluster is healthy, so
+   * that their shutdown is checked, and otherwise `unchecked`.
+   */
   finalStop: 'checked' | 'unchecked' | null = null;
   readonly load = new LoadState();
   readonly readEnds: ReadEnd[] = [];
@@ -40,17 +43,20 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   readonly completed = new Set<string>();
   /** Services with a reported failure to make progress. */
   readonly stuck = new Set<string>();
-  /** A service keeps exiting: the trial has its verdict and can end. */
+  /** True if the trial can end early because its result is settled, as in a crash loop. */
   isHopeless = false;
   /** Called when all dependencies are first ready. */
   readonly onServersReady: (() => void)[] = [];
-  /** The real servers that have opened a connection, and their peers. */
+  /** The real servers that have opened a connection, and the hosts that they connected to. */
   readonly connectedServers = new Set<string>();
   /** The servers that have not started yet, because of their `dependsOn`. */
   readonly waitingServers = new Set<string>();
-  /** The paths of the `file` ends. */
+  /** The paths of the files that flows name as a source or destination. */
   readonly fileEnds: string[] = [];
-  /** Only `init` sets it, to learn what the processes of a machine serve, read and print. */
+  /**
+   * Returns an observer of what a machine's processes serve, read and print. Only `ordeal init`
+   * sets it, to learn about the project.
+   */
   watcherOf?: (machine: string) => ProcessWatcher;
 
   constructor(context: Context) {
@@ -59,7 +65,10 @@ export class Services<Context extends ServiceContext = ServiceContext> {
     context.effects.writes.onWrite = (store, write) => addWrite(context, store, write);
   }
 
-  /** The source of a `report`, `read`, `file` or `dependency` end. Throws InvalidInputError. */
+  /**
+   * Returns the reader for a flow's source or destination of the kind `report`, `read`, `file` or
+   * `dependency`. Throws InvalidInputError if the dependency's records cannot be read.
+   */
   sourceOf(end: DeclaredEnd, commands: CommandRunner | null): EndSource {
     const { reports, dependencies, declared } = this.context;
     if (end.read !== undefined) {
@@ -89,7 +98,10 @@ export class Services<Context extends ServiceContext = ServiceContext> {
     );
   }
 
-  /** Whether a service has exited repeatedly and recently. Only a fault-free period shows why. */
+  /**
+   * Whether a service has failed more than once, the last time recently. The trial then runs on,
+   * because only a period without faults shows whether a fault or the service is to blame.
+   */
   get keepsExiting(): boolean {
     const { processes, now } = this.context;
     const failed = processes.all.filter(({ hasFailed }) => hasFailed);
@@ -111,7 +123,10 @@ export class Services<Context extends ServiceContext = ServiceContext> {
       this.isHopeless = true;
   }
 
-  /** Reports a process that outlived its grace period. `isFinal`: at the end of the trial. */
+  /**
+   * Reports a process that still ran when its grace period after SIGTERM ended. `isFinal` is true
+   * for the SIGTERM at the end of the trial.
+   */
   notStopped(hung: ServiceProcess, isFinal: boolean): void {
     atRisk(serviceStops);
     if (!this.stuck.has(hung.service))

@@ -23,28 +23,40 @@ export interface FrontParts {
   readonly trial: DependencyTrial;
   readonly reader: ServerReader;
   readonly port: number;
-  /** The commits whose changes have not been read yet. They outlast the server's process. */
+  /** The commits whose changes Ordeal has not read yet. Kept across restarts of the server. */
   readonly commits: Commit[];
   initialize(): Promise<void>;
 }
 
 const probesEveryUs = 100_000;
-/** The wait for requests in flight before a read, so their commits are known, and its poll step. */
+/**
+ * Before Ordeal reads the server's data, it waits up to `settlesWithinUs` for requests in flight,
+ * so that it knows of their commits. It checks on them every `stepUs`.
+ */
 const [settlesWithinUs, stepUs] = [5_000, 250];
-/** The longest hold of traffic. A read may be waiting for a lock that a held client owns. */
+/**
+ * The longest time that the proxy pauses client traffic while Ordeal reads the server's data.
+ * Without a limit, that read could wait forever for a lock that a paused client holds.
+ */
 const holdsForUs = 1_000_000;
-/** Periodic reads find changes that no request shows, such as by a function or by replication. */
+/**
+ * How often Ordeal reads the server's data even without a commit. This finds changes that no
+ * request shows, such as those made by a stored function or by replication.
+ */
 const readsEveryUs = 2_000_000;
 
 export class Front {
-  /** The host that the server's program gets. */
+  /**
+   * The network, disk and timer APIs to run the server with. They route the connections to its port
+   * through this proxy.
+   */
   readonly host: Host;
   whyNotReady: string | null = 'it does not listen';
   readonly #parts: FrontParts;
   readonly #lines = new Map<string, LocalLine>();
   readonly #sessions = new Set<WireSession>();
   #accept: ((connection: Connection) => ConnectionHandler) | undefined;
-  /** The traffic that is held during a read. Null while traffic flows. */
+  /** The traffic that is paused while Ordeal reads the server's data. Null at other times. */
   #held: (() => void)[] | null = null;
   #reading = Promise.resolve();
   #isStopping = false;
@@ -82,7 +94,7 @@ export class Front {
     for (const line of this.#lines.values()) line.close();
   }
 
-  /** Reads the server's changes. Calls are queued, and run one at a time. */
+  /** Reads the server's changed data for the trial's checks. Calls queue, and run one at a time. */
   read(isRecovery = false): Promise<void> {
     const { reader, commits } = this.#parts;
     const done = this.#reading.then(async () => {
@@ -156,7 +168,7 @@ export class Front {
       return { onData() {}, write: () => true };
     }
     const onSent: (() => void)[] = [];
-    /** Requests behind a commit that a fault delays. */
+    /** The requests queued while an injected fault delays a commit. Null if none is delayed. */
     let delayed: Uint8Array[] | null = null;
     let isOpen = true;
     const respond = (bytes: Uint8Array): void => {
@@ -189,7 +201,8 @@ export class Front {
       },
     });
     this.#sessions.add(session);
-    // Delay the close until the server responds: that shows whether the departed client committed.
+    // Passes on a client's disconnect, but first waits a while for the response to a pending write.
+    // That response shows whether the client's last transaction committed.
     const end = (act: () => void, leftUs = holdsForUs): void => {
       if (session.isBusy && leftUs > 0)
         timers.after(settlesWithinUs, () => end(act, leftUs - settlesWithinUs));

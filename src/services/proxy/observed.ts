@@ -5,7 +5,10 @@ import type { OwnMachine } from '../context/machines.ts';
 import { LoginError } from '../servers/login.ts';
 import { Front, type FrontParts } from './front.ts';
 
-/** The pause after a rejected login, which is slow. A script may still create the account. */
+/**
+ * How long Ordeal waits before it logs in to the server again after a rejection. A rejected login
+ * is slow, but worth retrying, because a start-up script may still create the account.
+ */
 const retryUs = 3_000_000;
 
 export async function observed(
@@ -30,7 +33,8 @@ export async function observed(
     return initialized;
   };
   const parts: FrontParts = { trial, reader, port, commits: [], initialize };
-  // The calls of a protocol find what its reader has recorded here.
+  // Extend the reader itself instead of wrapping it: code that lists the calls to this server looks
+  // up what the reader has recorded on the returned object.
   return Object.assign(reader, {
     program(host) {
       const own = new Front(host, parts);

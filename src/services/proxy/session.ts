@@ -6,14 +6,20 @@ import { type Read, Reading } from '../effects/decoding/reading.ts';
 import { noteUnread } from '../effects/decoding/unread.ts';
 import type { ServerClient, WireSession } from '../servers/reader.ts';
 
-/** A proxy's handlers for one connection. The decoder splits the frames and pairs them. */
+/**
+ * A proxy's handlers for one connection to a real server. `decoder` splits the bytes into protocol
+ * frames, and matches each response to its request.
+ */
 export interface ServerProxy<Request extends DecodedRequest, Response extends DecodedFrame> {
   readonly decoder: Decoder<Request, Response>;
-  /** The directions that are buffered into whole frames. Other bytes pass at once, unchanged. */
+  /**
+   * Which traffic the handlers may change: none, requests, or requests and responses. That traffic
+   * is buffered into whole frames. Other bytes pass at once, unchanged.
+   */
   readonly rewrites: 'nothing' | 'requests' | 'both';
-  /** A request that may write has no response yet. */
+  /** True while a request that may write data is waiting for its response. */
   readonly isBusy: boolean;
-  /** Each returns the bytes to pass on, or null for none. */
+  /** Both handlers get one decoded frame, and return the bytes to forward, or null for none. */
   onRequest(frame: Request, bytes: Buffer): Uint8Array | null;
   onResponse(frame: Response, bytes: Buffer): Uint8Array | null;
 }

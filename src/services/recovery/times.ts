@@ -1,23 +1,26 @@
-/** The durations of every wait for a service. docs/reference/recovery.md has the rule. */
+/** How long Ordeal waits for a service to recover or catch up. See docs/reference/recovery.md. */
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { usualCatchUpMs } from '../context/machines.ts';
 
-/** A working service handles an input within this time. Progress must last longer to count. */
+/**
+ * The time within which a working service handles one input. A service counts as making progress
+ * only if its activity goes on for longer than this.
+ */
 export const momentUs = secondsToMicros(5);
-/** The usual timeout of a request. The HTTP load has it too. */
+/** A typical request timeout. It is also the default of Ordeal's HTTP load generator. */
 export const timeoutUs = secondsToMicros(30);
-/** The longest usual interval of commits, flushes, polls and retries. */
+/** The longest that a typical service waits between its commits, flushes, polls or retries. */
 export const intervalUs = secondsToMicros(60);
-/** The default of `catchUpWithinMs`. */
+/** How long a service may take to catch up if the scenario does not set `catchUpWithinMs`. */
 export const usualUs = msToMicros(usualCatchUpMs);
-/** Longer than the usual leases and back-offs. */
+/** The long wait for a service that may still recover. It outlasts usual leases and back-offs. */
 export const longUs = secondsToMicros(900);
 
 /**
- * Whether progress at these times, in any order, went on for longer than `forUs`. One late output,
- * commit or write may only finish work from before a fault.
+ * Whether a service kept making progress: the times in `timesUs`, in any order, span more than
+ * `forUs`. A single late output, commit or write may only be finishing work from before a fault.
  */
 export function isSustained(timesUs: readonly Micros[], forUs: Micros = momentUs): boolean {
   const firstUs = timesUs.reduce((least, one) => Math.min(least, one), Infinity);

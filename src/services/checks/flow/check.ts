@@ -30,10 +30,10 @@ import { type Checking, report } from './report.ts';
 export class FlowCheck {
   readonly name: string;
   readonly properties = flowProperties;
-  /** `conclude` sets `outputs` and `deadLetters`. The outputs include the dead letters. */
+  /** The records found at the flow's destinations, including dead letters. Set by `conclude`. */
   outputs: readonly Item[] = [];
   deadLetters: readonly Item[] = [];
-  /** Set by `conclude` if an end cannot be read, or if a callback has thrown. */
+  /** Why a source or destination could not be read, or the error of a user's callback. */
   error: string | null = null;
   readonly #context: ServiceContext;
   readonly #flow: Flow;
@@ -71,7 +71,10 @@ export class FlowCheck {
     }));
   }
 
-  /** Makes the lanes leave out the inputs up to `untilUs` that the filter rejects. */
+  /**
+   * From now on, applies the flow's `filter` to the inputs written up to `untilUs`, so that the
+   * wait for recovery does not expect outputs for inputs that the filter rejects.
+   */
   askFilterUntil(untilUs: Micros): void {
     this.#filter.earlyUntilUs = Math.max(this.#filter.earlyUntilUs, untilUs);
   }
@@ -107,8 +110,9 @@ export class FlowCheck {
   }
 
   /**
-   * `isBlocked`: another violation already explains why this service has no output for a record.
-   * `loadUs` is a time before which the load had sent nothing.
+   * Runs the flow's checks at the end of the trial, and reports what they find. `isBlocked` says
+   * whether another violation already explains a service's missing output. `loadUs` is a time
+   * before which the load generator had sent nothing.
    */
   conclude(isBlocked: (service: string, cause: string) => boolean, loadUs: Micros): void {
     this.#problem ??= this.#unreadable;
@@ -163,7 +167,8 @@ export class FlowCheck {
       }
       checkMissing(check, of(destination, found), byId(allDead), isBlocked);
       const doubt = checkAges(check, ages, outcomes);
-      // With one destination, an output and a dead letter are two outcomes of one input.
+      // Check for duplicates. If the flow has only one destination, an input that has both an
+      // output and a dead letter counts as a duplicate too.
       checkRepeated(check, of(destination, ages.copies(ends.to.length === 1 ? outcomes : found)));
       const unordered = checkOrder(this.#flow, caused, (...found) =>
         report(check, flowOrder, caused, ...found),
@@ -193,7 +198,7 @@ export class FlowCheck {
     this.#problem = `${nameOfEnds(ends.from)} ${why}, so nothing was checked`;
   }
 
-  /** Why an end cannot be read; null if all can. */
+  /** Why one of the flow's sources or destinations cannot be read; null if all can. */
   get #unreadable(): string | null {
     const { from, to, deadLetter } = this.#ends;
     const end = [...from, ...to.flat(), ...deadLetter].find(({ source }) => source.problem);

@@ -1,4 +1,7 @@
-/** The lanes of a flow. A lane pairs one input sequence (a partition, say) with one destination. */
+/**
+ * Splits a flow into lanes, so that recovery from a fault can be checked for each. A lane is the
+ * inputs of one ordered source (such as a partition), with their outputs at one destination.
+ */
 
 import type { End } from '../../context/end.ts';
 import { type Ends, nameOfEnds } from '../../declared/ends.ts';
@@ -9,8 +12,10 @@ import { tellItem } from '../../journey/effects.ts';
 import type { Lane } from '../../recovery/lane.ts';
 
 /**
- * A dead letter does not count as served, because it does not show that the service works. A `read`
- * destination gets no lane, because its records are known only when the trial ends.
+ * Returns a lane for each pair of an input partition (or other ordered source) and a destination. A
+ * lane lists the inputs, and the output of each so far. A dead letter does not count as an output,
+ * because it does not show that the service works. A destination that the scenario reads with its
+ * own `read` function gets no lane, because its records are known only when the trial ends.
  */
 export function lanesOfFlow(
   flow: Flow,
@@ -50,7 +55,7 @@ export function lanesOfFlow(
       );
     });
   } catch {
-    // The flow's own check reads the same ends, and reports the error.
+    // Ignore the error here: `FlowCheck` reads the same records, and reports it.
     return [];
   }
 }

@@ -63,7 +63,8 @@ export function checkMissing(
       return { id, item, ...whereaboutsOf(given, id, item) };
     })
     .filter((one) => !isBlocked(one.service, one.cause) && !mayBeRetried(given, one.id, one));
-  // Report the losses that are hardest to excuse: an excuse for one does not cover the others.
+  // Report the lost records that are hardest to excuse, because an excuse for one does not cover
+  // the others. Prefer services that lacked nothing they need, then losses that no wait could fix.
   const lacks = lacksOfServices(check.context);
   const rank = (one: Whereabouts): number => (lacks.has(one.service) ? 0 : 2) + Number(one.isFinal);
   const firmest = losses.filter((one) => losses.every((other) => rank(other) <= rank(one)));
@@ -76,7 +77,10 @@ export function checkMissing(
   });
 }
 
-/** Reports a gap for inputs whose only outputs may be old records. Returns the gap's message. */
+/**
+ * Warns about inputs whose only outputs may be older than the input, such as fixture rows. Such an
+ * output could hide a loss. Returns the warning's message, or undefined if there is none.
+ */
 export function checkAges(check: Checking, ages: Ages, outcomes: ById): string | undefined {
   if (check.flow.delivery === 'at-most-once') return undefined;
   const required = byId(check.required.filter((one) => ages.isNewInput(one)));

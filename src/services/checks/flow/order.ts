@@ -1,4 +1,4 @@
-/** Verifies the order of a flow's destination: no inversion, and one partition for each key. */
+/** Verifies that a flow's outputs keep their inputs' order, and each key stays in one partition. */
 
 import { atRisk } from '../../../base/mark.ts';
 import { holds } from '../../../harness/check/exit.ts';
@@ -39,14 +39,15 @@ export function checkOrder(flow: Flow, given: FlowCase, report: Report): string 
   const intact = new Map([...inputs].filter(([, all]) => !all.some((one) => one.spoiled)));
   const { inversions, compared, scattered, inPartitions } = orderingOf(flow, intact, outputs);
   if (compared > 0) atRisk(flowOrder);
-  // Every partitioner moves keys when their topic grows.
+  // Warn about keys whose outputs are in several partitions, except those that moved when the topic
+  // got more partitions. Every partitioner moves keys then.
   const { afterGrowth } = scatteringOf(inPartitions);
   const spread = scattered.filter((key) => !afterGrowth.includes(key));
   if (spread.length > 0) {
     const message = `the outputs of ${spread[0]} are in several partitions of ${nameOfEnds(destination)}, so a consumer can read them in any order`;
     context.findings.warnings.add('key-in-several-partitions', ends.name, message, spread.length);
   }
-  // An inversion that needs no fault has the simplest story.
+  // Prefer to report a pair that was reordered while no fault was active: it is easiest to explain.
   const shown =
     inversions.find(
       ({ earlier: { input, output } }) =>

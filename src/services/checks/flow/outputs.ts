@@ -67,7 +67,8 @@ export function checkUnexpected(
   const allowed = allowedWithoutInput(check, given, all, unfiltered);
   const candidates = [...given.outputs.keys()].filter((id) => !known.has(id) && !allowed.has(id));
   const writeOf = (id: string): FailedWrite | undefined => failedWrites(check.ends.from, id)[0];
-  // An input that was lost after it was read did exist. That loss is reported as such.
+  // Skip outputs whose input was stored and later lost: that input did exist when the service read
+  // it. Its loss is reported separately.
   const unexpected = candidates.filter((id) => unfiltered.has(id) || writeOf(id)?.fate !== 'lost');
   const [id] = unexpected;
   if (id === undefined) return holds;

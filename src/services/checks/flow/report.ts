@@ -11,18 +11,24 @@ import { keyOfFlow, type Tell } from '../../findings/findings.ts';
 import type { FlowCase } from '../../journey/effects.ts';
 import { whereaboutsOf } from '../../journey/whereabouts.ts';
 
-/** One flow at the end of its trial. */
+/** The data that all checks of one flow get at the end of a trial. */
 export interface Checking {
   readonly context: ServiceContext;
   readonly flow: Flow;
   readonly ends: Ends<End>;
   /** The inputs that must have their outputs. */
   readonly required: readonly Item[];
-  /** Makes the flow inconclusive. The first reason is kept. */
+  /**
+   * Records why the flow could not be checked, which makes the trial inconclusive. Only the first
+   * reason is kept.
+   */
   noteProblem(reason: string): void;
 }
 
-/** Reports a violation. `item`: the input or output of `facts.id`. `ids`: all affected ids. */
+/**
+ * Reports a violation of a flow. `facts.id` is the record to show as the example, and `item` is its
+ * input or output. `ids` lists all affected records. `tell` builds the explanation later.
+ */
 export function report<Case extends About & { service: string; cause: string; id: string }>(
   check: Checking,
   property: BaseProperty<Case>,
@@ -43,7 +49,10 @@ export function report<Case extends About & { service: string; cause: string; id
   findings.violation(property, about, told, null, service, excusable);
 }
 
-/** Whether an end had traffic that Ordeal could not decode. If so, marks the flow inconclusive. */
+/**
+ * Whether records may be missing from a source or destination only because Ordeal could not decode
+ * some of its traffic. If so, it also makes the flow's check inconclusive.
+ */
 export function mayLackEntries(check: Checking, ends: readonly End[]): boolean {
   const end = ends.find(({ source }) => source.unread);
   if (end !== undefined)

@@ -1,4 +1,7 @@
-/** Warns if a power loss on a real process tested less than it seems to. */
+/**
+ * Warns if a simulated power loss of a real process tested less than it seems to: its unsynced
+ * writes could not be dropped, or no check would notice that they were.
+ */
 
 import type { Services } from '../services.ts';
 import type { ServiceTrial } from '../trial.ts';

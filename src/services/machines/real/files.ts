@@ -1,4 +1,4 @@
-/** Treats the file operations of a real service as effects, which are recorded and can fail. */
+/** Records the file operations of a service that is a real process, and injects faults there. */
 
 import type { FileWatcher } from '../../commands/runner.ts';
 import type { FileRecorder } from '../../effects/file-writes.ts';
@@ -8,12 +8,15 @@ import type { ProcessPoints } from '../../faults/engine/process-points.ts';
 const temporary = /^\/(tmp|run|var\/tmp|ordeal\/tmp)(\/|$)|\/(\.cache|__pycache__)(\/|$)/;
 
 export class ServiceFiles implements FileWatcher {
-  /** The fault points of the current process. */
+  /** Injects faults before the file operations of the service's current process. */
   points: ProcessPoints | undefined;
   recorder: FileRecorder | undefined;
   readonly #folders: readonly string[];
 
-  /** `ends` are the paths at which flows end. Their folders count even if they are temporary. */
+  /**
+   * `ends` are the paths of the files that flows name. Operations in their folders are watched even
+   * if those are temporary folders, which are otherwise ignored.
+   */
   constructor(ends: readonly string[]) {
     this.#folders = ends
       .filter((one) => temporary.test(one))

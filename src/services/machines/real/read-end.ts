@@ -1,6 +1,7 @@
 /**
- * A flow end whose records come from the scenario's `read` function. Their write times are unknown,
- * so a story uses the requests to real servers that contain the records' ids.
+ * A flow's source or destination whose records come from the scenario's own `read` function. When
+ * they were written is unknown, so an explanation shows the requests to real servers that contain
+ * their ids.
  */
 
 import { secondsToMicros } from '../../../base/time.ts';
@@ -52,12 +53,15 @@ export class ReadEnd implements EndSource {
     this.#commands = commands;
   }
 
-  /** False if the trial has ended before its last call of `read`. */
+  /** Whether the final call of `read` was made. False if the trial ended before that. */
   get isFinal(): boolean {
     return this.#state === 'final' || this.#state === 'located';
   }
 
-  /** Starts a read. Until `finish`, it returns the records of the previous read. */
+  /**
+   * Returns the records of the last completed call of `read`. Until `finish` is called, it also
+   * starts the next call in the background.
+   */
   entries(itemOf: (entry: Entry) => Item): readonly Entry[] {
     if (this.#state === 'idle') {
       this.#state = 'reading';
@@ -73,7 +77,7 @@ export class ReadEnd implements EndSource {
     return this.#entries;
   }
 
-  /** Call it when the services have stopped. */
+  /** Calls `read` one last time, for the records to check. The services must have stopped. */
   async finish(trial: ServiceTrial): Promise<void> {
     const results: (Entry[] | string)[] = [];
     this.#state = 'final';
@@ -86,7 +90,11 @@ export class ReadEnd implements EndSource {
     this.#checkFiles(trial.scenario);
   }
 
-  /** Reports a gap if `read` may see host files. They outlive a trial, so records may be old. */
+  /**
+   * Warns if `read` may have read the host's own files instead of the trial's. Those outlive a
+   * trial, so they may hold records of an earlier one. Unless the scenario accepts that risk, this
+   * makes the check inconclusive.
+   */
   #checkFiles(scenario: ServiceTrial['scenario']): void {
     const { hasRead, hasMissed } = this.#files;
     const seesTrial = hasRead || this.#hasUsedMachine || (hasMissed && this.#entries.length === 0);
@@ -102,13 +110,19 @@ export class ReadEnd implements EndSource {
       this.problem ??= `it ${whyMayBeOld(doubt, subject, accepted)}`;
   }
 
-  /** Stores a read's result. A `problem` is never cleared, because it ends the wait for outputs. */
+  /**
+   * Stores the records that `read` returned, or counts its error. A final or repeated error sets
+   * `problem`, which is never cleared, because the trial stops waiting for outputs once it is set.
+   */
   #take(result: Entry[] | string, isFinal = false): void {
     if (typeof result !== 'string') [this.#entries, this.#failures] = [result, 0];
     else if (isFinal || ++this.#failures >= mostFailures) this.problem ??= result;
   }
 
-  /** The lost file writes of `id`. Without a real server, `read` must be reading files. */
+  /**
+   * The file writes of record `id`, if all of them were lost. Empty if the scenario has a real
+   * server: only without one is it certain that `read` gets its records from files.
+   */
   failedWrites(id: string): FailedWrite[] {
     const { effects, declared } = this.#context;
     if ([...declared.values()].some(({ isCommand }) => isCommand)) return [];
@@ -147,8 +161,9 @@ export class ReadEnd implements EndSource {
   }
 
   /**
-   * Sets each record's origin to the first request that mentions its id, the earliest that can have
-   * written it. Copies of an id get origins only if there is exactly one request for each copy.
+   * Returns the records, each with a guess at who wrote it and when (`origin`): the first request
+   * to a real server that mentions its id, since no earlier one can have written it. Records that
+   * share an id get a guess only if there is exactly one such request for each.
    */
   #located(itemOf: (entry: Entry) => Item): Entry[] {
     const { effects, declared } = this.#context;

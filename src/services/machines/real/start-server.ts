@@ -1,4 +1,4 @@
-/** A `command` with `server` as a dependency. */
+/** Starts a real server, such as a database: a machine that has both `command` and `server`. */
 
 import type { Address } from '../../../host/network.ts';
 import type { DependencyTrial, RunningDependency } from '../../context/dependency.ts';
@@ -49,7 +49,8 @@ export async function startServer(
   const run = settings.dependsOn?.length ? 'runLater' : 'run';
   if (run === 'runLater') services.waitingServers.add(name);
   trial.faultContext.supervisor[run](machine, running.program, (_, reason) => {
-    // A server may exit when its disk fails.
+    // Give up on a server that keeps exiting. Exits after a disk error are expected, and not
+    // counted.
     const before = diskErrors;
     diskErrors = effects.writesRefused + effects.syncsRefused + effects.readsFailed;
     if (reason === 'SIGTERM' || diskErrors > before || ++failures < mostFailures) return;

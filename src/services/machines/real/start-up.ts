@@ -10,20 +10,29 @@ import type { ServiceProcess } from '../../observed/processes.ts';
 import { pollWhile } from '../poll.ts';
 import type { ServiceTrial } from '../trial.ts';
 
-/** A JVM on a busy host takes minutes. */
+/** How long a real process may take to start. A JVM on a busy host takes minutes. */
 export const startsWithinUs = secondsToMicros(130);
-/** A client may log the default broker address before it applies its settings, so allow time. */
+/**
+ * How long a process may stay unconnected after it logs `localhost:9092`, before it counts as
+ * misconfigured. A client may log that default address before it applies its settings.
+ */
 const connectsWithinUs = secondsToMicros(10);
 const usualBroker = /(localhost|127\.0\.0\.1|\[::1\]):9092\b/;
 
-/** Whether a process is still starting. A producer is never ready, so its first effect counts. */
+/**
+ * Whether any service process is still starting. One that only produces never signals that it is
+ * ready, so its first send, call or write counts as having started.
+ */
 export const isAnyStarting = ({ processes, machines }: ServiceContext): boolean =>
   processes.all.some(
     ({ end, isReady, hasEffect, service }) =>
       end === null && !isReady && !hasEffect && !machines[service]!.mayIdle,
   );
 
-/** Waits until the machines of services can start, if one of them starts from a snapshot. */
+/**
+ * If the scenario uses JVM snapshots, delays the start of the services to a fixed time boundary, so
+ * that their start-up sees the same times in every seed. Returns the time waited.
+ */
 export async function awaitSnapshotTime(trial: ServiceTrial): Promise<Micros> {
   const { scenario, world } = trial;
   if (!scenario.snapshots || scenario.sharedFiles) return 0;
@@ -32,7 +41,10 @@ export async function awaitSnapshotTime(trial: ServiceTrial): Promise<Micros> {
   return waitUs;
 }
 
-/** Waits for the first start-ups with snapshots, which take longer. Returns the time waited. */
+/**
+ * Waits until each JVM that uses snapshots has finished its first start-up, which takes longer than
+ * later ones. Returns the time waited.
+ */
 export async function awaitFirstSnapshots(trial: ServiceTrial): Promise<Micros> {
   const { commands, world } = trial;
   const fromUs = world.now;
@@ -42,7 +54,10 @@ export async function awaitFirstSnapshots(trial: ServiceTrial): Promise<Micros> 
   return world.now - fromUs;
 }
 
-/** Waits for real processes to connect, before the load and after faults. Throws Inconclusive. */
+/**
+ * Waits until each real process has opened a connection or a port. It is called before the load
+ * starts and after faults. Throws Inconclusive if one never does.
+ */
 export async function awaitCommands(trial: ServiceTrial, context: ServiceContext): Promise<void> {
   if (trial.commands === null) return;
   const { processes, machines, now } = context;
@@ -50,7 +65,8 @@ export async function awaitCommands(trial: ServiceTrial, context: ServiceContext
     processes.all.filter(
       (one) => one.end === null && isUnconnected(one) && !machines[one.service]!.mayIdle,
     );
-  // A process that hangs only after a restart is left to the checks.
+  // Give up only on machines that have never connected. A process that hangs only after a restart
+  // may show a bug, which the trial's checks should report.
   const neverConnected = (): ServiceProcess[] =>
     starting().filter(({ machine }) => processes.on(machine).every(isUnconnected));
   const misled = (): ServiceProcess | undefined =>

@@ -1,10 +1,16 @@
-/** The time limit of a scenario's `read` or `ready`. It excludes Ordeal's round-trip overhead. */
+/**
+ * The time limit for a scenario's `read` or `ready` callback. The virtual time that Ordeal adds to
+ * each of the callback's network round trips does not count against it.
+ */
 
 import type { Micros } from '../../../base/ids.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import type { ServiceTrial } from '../trial.ts';
 
-/** Caps the excluded overhead at 30,000 round trips, so an endless function still times out. */
+/**
+ * The most that a time limit is extended to make up for the delay that Ordeal adds to round trips.
+ * It covers 30,000 of them. Without this cap, an endless callback would never time out.
+ */
 const mostOverheadUs = secondsToMicros(300);
 
 /** Starts the limit, and returns a function that says whether time is left. */

@@ -1,4 +1,7 @@
-/** Simulated TLS is a plain connection, so a real process cannot use it. */
+/**
+ * Detects a real process that tries TLS with a simulated machine. That cannot work, because the
+ * simulation replaces TLS with a plain connection.
+ */
 
 import type { ServiceContext } from '../../context/context.ts';
 import type { HostSubscriber } from '../../effects/intercept.ts';
@@ -20,7 +23,8 @@ export const refusingTls = (services: Services, client: string): HostSubscriber 
     let writes = 0;
     return {
       write(bytes) {
-        // An unknown host is reported by its name.
+        // Pass on everything but a TLS handshake with a simulated machine that is ready. A
+        // connection to an unknown host is reported elsewhere, with the host's name.
         if (
           writes++ > 0 ||
           !isHandshake(bytes) ||
