@@ -1,4 +1,7 @@
-/** Helpers for stored JSON that has not been validated yet. Other shapes pass through unchanged. */
+/**
+ * Combinators that convert stored JSON before it is validated. Each returns a value unchanged if it
+ * does not have the expected type.
+ */
 
 export type Json = Record<string, unknown>;
 export type Convert = (value: unknown) => unknown;
@@ -6,7 +9,9 @@ export type Convert = (value: unknown) => unknown;
 export const isObject = (value: unknown): value is Json =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Converts the fields that an object has. */
+/**
+ * Returns a converter that applies to each field of an object the converter of that name, if any.
+ */
 export const fields =
   (converters: Readonly<Record<string, Convert>>): Convert =>
   (value) =>
@@ -19,7 +24,7 @@ export const fields =
         )
       : value;
 
-/** Gives the keys of an object their new names, in the same order. */
+/** Returns a converter that renames each key of an object with `nameOf`, and keeps their order. */
 export const keys =
   (nameOf: (key: string) => string): Convert =>
   (value) =>

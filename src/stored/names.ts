@@ -1,6 +1,9 @@
-/** The names that earlier releases stored, each with today's name. No other folder has them. */
+/**
+ * Maps the names that earlier releases stored to today's names. Old names may appear only in this
+ * folder of the source code.
+ */
 
-/** Fault kinds, targets and trigger events. */
+/** The old and new names of fault kinds, fault targets and trigger events. */
 const faultNames = new Map([
   ['lost-answer', 'lost-response'],
   ['cut-link', 'link-partition'],
@@ -46,7 +49,7 @@ const propertyNames = new Map([
   ['unclean-return-noticed', 'unclean-restart-detected'],
 ]);
 
-/** Any other text is returned unchanged. */
+/** Returns today's name of a fault kind, target or trigger event. Other text stays unchanged. */
 export const faultNameOf = (stored: string): string => faultNames.get(stored) ?? stored;
 
 export const propertyNameOf = (stored: string): string => propertyNames.get(stored) ?? stored;
@@ -56,11 +59,17 @@ const anyName = new RegExp(
   'g',
 );
 
-/** Converts each name in a text that Ordeal has composed, such as `lost-answer on who asked`. */
+/**
+ * Replaces every old name with today's in a text that Ordeal has composed, such as
+ * `lost-answer on who asked`.
+ */
 export const namesIn = (stored: string): string =>
   stored.replace(anyName, (name) => propertyNameOf(faultNameOf(name)));
 
-/** Fields and values of scenarios, faults and checks. Programs had them, and no stored file. */
+/**
+ * The old and new names of fields and values in scenarios, faults and checks. These appeared only
+ * in users' code, never in stored files.
+ */
 const programNames = new Map([
   ['judge', 'checks'],
   ['drawn', 'random'],
@@ -83,7 +92,7 @@ const programNames = new Map([
 
 const upgradeStep = (old: string, name: string): string => `write "${name}" in place of "${old}"`;
 
-/** Adds the upgrade step to an error that rejects an old name. */
+/** If the error message `problem` rejects a name that has been renamed, appends the new name. */
 export function withUpgradeStep(problem: string): string {
   const rejected = /(?:, not |keys?: |^|: )"([\w -]+)"(?=$|[,;]| is not| matches nothing)/.exec(
     problem,
@@ -99,7 +108,10 @@ const oldMembers = {
   'a fault kind': ['strike', 'draw', 'words', 'does', 'seen', 'notDrawn'],
 };
 
-/** Throws a TypeError for an old member, which would otherwise be ignored. */
+/**
+ * Throws a TypeError that gives the new name if `given` has a member with an old name. That member
+ * would otherwise be silently ignored.
+ */
 export function refuseOldMembers(given: object, of: keyof typeof oldMembers): void {
   const old = oldMembers[of].find((name) => name in given);
   if (old === undefined) return;

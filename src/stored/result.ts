@@ -13,12 +13,15 @@ import {
 } from './json.ts';
 import { faultNameOf, namesIn, propertyNameOf } from './names.ts';
 
-/** The format of `result.json`, `results.json` and the JSON reporter. */
+/** The current format version of `result.json`, `results.json` and the JSON reporter's output. */
 export const resultVersion = 4;
 
 const [faultName, property] = [text(faultNameOf), text(propertyNameOf)];
 
-/** Format 1 has the effect only as text. Its target is `b1` or `controller (b1)`. */
+/**
+ * Converts a fault from a result of format 1 to the structured form. Format 1 gave the fault's
+ * effect only as text, and its target as `b1` or `controller (b1)`.
+ */
 function faultOfFormat1(fault: unknown, id: number): unknown {
   if (!isObject(fault) || 'struck' in fault || typeof fault.effect !== 'string') return fault;
   const [, target = fault.target, machine = target] =
@@ -45,7 +48,10 @@ const violations = each(
   fields({ property, brokeWith: each(property), evidence: each(fields({ kind: faultName })) }),
 );
 
-/** One run could have a kind under both of its names. */
+/**
+ * Renames the fault kinds in a run's injection counts. Counts are added up, because one run could
+ * have a kind under both its old and its new name.
+ */
 function injections(byKind: unknown): unknown {
   if (!isObject(byKind)) return byKind;
   const sums: Record<string, Record<string, number>> = {};
@@ -60,7 +66,7 @@ function injections(byKind: unknown): unknown {
 
 const counts = { exercised: keys(propertyNameOf), anomalies: each(fields({ property })) };
 
-/** The record of one trial in a format before 4. */
+/** Converts the result of one trial from a format before 4 to the current format. */
 export const upgradedRecord: Convert = inTurn(
   renamed({ strikes: 'injections' }),
   fields({
@@ -76,7 +82,10 @@ export const upgradedRecord: Convert = inTurn(
   }),
 );
 
-/** The kinds and roles of a shrunk plan, in alphabetical order. */
+/**
+ * Converts the summary of a shrunk plan: its fault kinds and target roles, joined by ` + `. The
+ * parts are sorted again after renaming, to stay in alphabetical order.
+ */
 export const story: Convert = text((parts) => namesIn(parts).split(' + ').sort().join(' + '));
 
 export const failures: Convert = each(fields({ property, story }));
@@ -91,7 +100,10 @@ const coverageRows = each(
   }),
 );
 
-/** The `results.json` of a sweep, or the end of a blob, in a format before 4. */
+/**
+ * Converts the results of a run of many seeds from a format before 4: a `results.json`, or the
+ * `end` field of a blob.
+ */
 export const upgradedSweep: Convert = fields({
   runs: each(upgradedRecord),
   records: each(upgradedRecord),
@@ -104,7 +116,7 @@ export const upgradedSweep: Convert = fields({
   }),
 });
 
-/** A line of the journal of an interrupted sweep, in a format before 2. */
+/** Converts a line of the journal from which an interrupted run resumes, from a format before 2. */
 export const upgradedResponse: Convert = fields({
   record: upgradedRecord,
   counts: fields(counts),

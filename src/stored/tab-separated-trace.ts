@@ -14,14 +14,20 @@ export class TabSeparatedTrace {
   /** The machine on which the current event runs. */
   #machine = '';
   #faults = 0;
-  /** Faults in force, by `<kind> on <machines>`: the line of a fault's end has nothing else. */
+  /**
+   * The active faults, keyed by `<kind> on <machines>`, because the trace line for the end of a
+   * fault identifies it only by that text.
+   */
   readonly #inForce = new Map<string, { id: number; target: string }[]>();
 
-  /** Null if the line has another shape. Throws a SyntaxError for a damaged observation. */
+  /**
+   * Converts one line to a trace record. Returns null if the line does not have the expected
+   * format. Throws a SyntaxError if the JSON of an `observed` line is damaged.
+   */
   recordOf(line: string): Json | null {
     const last = this.#last;
     const parts = lineShape.exec(line);
-    // Line breaks in a log message were written as they were.
+    // A line without the usual columns continues a log message, whose line breaks were not escaped.
     if (parts === null)
       return last?.is === 'log' && line !== '' ? { ...last, message: line } : null;
     const [event, machine, text] = [Number(parts[1]), parts[4]!, parts[5]!];
@@ -51,7 +57,10 @@ export class TabSeparatedTrace {
     return { is: 'note', label, detail };
   }
 
-  /** Faults are numbered in the order in which they started. */
+  /**
+   * Parses a line about a fault that starts, ends or is skipped; null for any other line. Faults
+   * get their ids in the order in which they first appear.
+   */
   #faultOf(label: string, detail: string): Json | null {
     if (!label.startsWith('fault') || detail.length > 1_000) return null;
     const started = label === 'fault' && /^(\S+) on (.+) \((.*)\) for (\d+) ms$/.exec(detail);

@@ -3,7 +3,7 @@
 import { fields, inTurn, isObject, renamed, text } from './json.ts';
 import { faultNameOf } from './names.ts';
 
-/** A change that an earlier reader would misread raises it. */
+/** The current format version of traces. Raise it for any change that older code would misread. */
 export const traceVersion = 2;
 
 const steps: Readonly<Record<string, string>> = { strikes: 'begins', withheld: 'skipped' };
@@ -17,7 +17,7 @@ const fault = inTurn(
   }),
 );
 
-/** A record of version 1, as a line of JSON. */
+/** Converts one JSON line of a version 1 trace to the current format. */
 export function upgradedTraceLine(line: string): string {
   if (!line.includes('"fault"')) return line;
   const record: unknown = JSON.parse(line);

@@ -1,4 +1,4 @@
-/** Stored data that a later release wrote. It must be left as it is. */
+/** Thrown for stored data that a later release of Ordeal wrote. Such data must not be changed. */
 export class NewerFormatError extends Error {
   constructor(what: string, found: number, supported: number) {
     super(

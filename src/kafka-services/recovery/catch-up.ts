@@ -22,31 +22,46 @@ const nameOfTransaction = ({ begin }: ObservedTransaction): string =>
   `transaction ${begin.transactionalId}`;
 
 export class CatchUp {
-  /** A fingerprint of the work. Two rounds have the same goal if nothing was written in between. */
+  /**
+   * A fingerprint of what this round of catching up must process. Two rounds have the same
+   * fingerprint if nothing was written in between.
+   */
   readonly goal: string;
   readonly #services: KafkaServices;
   readonly #isShort: boolean;
   readonly #targets: Targets;
   readonly #open: readonly ObservedTransaction[];
-  /** The readers that were already excused or reported as stuck. All rounds share this set. */
+  /**
+   * The consumers that are no longer waited for, because they stopped deliberately or were already
+   * reported as stuck. All rounds of catching up share this set.
+   */
   readonly #settled: Set<string>;
   /** The names of the transactions and process starts that have passed their deadline. */
   readonly #givenUp = new Set<string>();
   readonly #beganUs: Micros;
-  /** `catchUpWithinMs` counts from this time, which is in the future during a wait for a timer. */
+  /**
+   * The time from which `catchUpWithinMs` counts. While the trial waits for a service's timer to
+   * fire, this time is in the future.
+   */
   #sinceUs: Micros;
   /** The last time that any work other than a missing output was unfinished. */
   #busyUs: Micros;
   #nextLookUs: Micros = 0;
-  /** When each wait for timers began. */
+  /** The start time of each wait for a service's pending timers to fire. */
   readonly #timerWaitsUs: Micros[] = [];
   /** Whether a missing output can still come. Computed once, when its normal deadline passes. */
   #mayStillArrive: boolean | undefined;
-  /** The first service that passed its normal deadline, or `expect` if an output was late. */
+  /**
+   * The first service that passed its normal deadline, to be named in a warning. It is the string
+   * `expect` if an output was late, because that cannot be attributed to a service.
+   */
   #slow: string | undefined;
   #hasRunOut = false;
 
-  /** With `isShort`, the round stops waiting for outputs once the services are idle. */
+  /**
+   * Starts a round of catching up. With `isShort`, it stops waiting for outputs as soon as the
+   * services are idle.
+   */
   constructor(services: KafkaServices, settled: Set<string>, isShort: boolean) {
     const { context, flows, readers } = services;
     const { processes, transactions } = context.observer;
@@ -111,7 +126,7 @@ export class CatchUp {
     };
     const others = unfinishedWork(state, ({ name }) => !this.#givenUp.has(name));
     if (others.length > 0) return others;
-    // Matching the outputs reads every record, so it comes last.
+    // Look for missing outputs only when no other work is left, because that reads every record.
     for (const one of handled) context.isolated(one, () => one.observe());
     const flow = flows.find((one) => context.isolated(one, () => one.isWaiting()));
     const missingOutput = flow
@@ -121,8 +136,8 @@ export class CatchUp {
   }
 
   /**
-   * Returns the partitions of a reader that is behind. A reader that deliberately stopped after
-   * reading its topic once is excused with a warning instead.
+   * Returns the state of a consumer's partitions if it still has records to read, or else none. A
+   * consumer that deliberately stopped after reading its topic once only gets a warning.
    */
   #settleOrRead(reader: Reader): PartitionState[] {
     const { context } = this.#services;
@@ -152,13 +167,13 @@ export class CatchUp {
   }
 
   /**
-   * Waits for a missing output. After the normal deadline, `mayStillArrive` and then a pending
-   * timer can extend the wait.
+   * Decides whether to keep waiting for a missing output. The wait goes past the normal deadline if
+   * the output may still arrive (`mayStillArrive`), or else if a service has a pending timer.
    */
   #awaitOutput(output: Work): WaitStatus {
     const { context } = this.#services;
     const nowUs = context.now();
-    // A member that is about to get its partitions may read a record again.
+    // Count a rebalance as unfinished work: a member that gets partitions may read a record again.
     const running = context.observer.processes.all.filter(({ end }) => end === null);
     if (running.some(({ groups }) => groups.values().some((one) => one.isSyncing)))
       this.#busyUs = nowUs;
@@ -193,7 +208,7 @@ export class CatchUp {
     }
   }
 
-  /** The time that a reader has had to catch up. */
+  /** Returns how long a consumer was allowed to catch up, for the report that it is stuck. */
   #givenMs({ service }: Reader): number {
     const { context, recovery } = this.#services;
     const hadFault = context.disturbances(0, context.now()).length > 0;
@@ -204,8 +219,9 @@ export class CatchUp {
 }
 
 /**
- * Returns the missing instances if waiting for any of them would give a required output more time
- * than their service's `catchUpWithinMs`. Otherwise returns an empty list.
+ * Returns the service instances that have not come back, if the trial must not wait for them: for
+ * each, waiting would give a required output more time than the service's `catchUpWithinMs`.
+ * Otherwise returns an empty list.
  */
 export function instancesPastLimit({ context, flows, recovery }: KafkaServices): Work[] {
   const { findings, isolated, now } = context;

@@ -48,7 +48,11 @@ export class RecoveryCheck {
   #suspects: readonly Suspect[] = [];
   /** By name, what still did not work after its service's stated `catchUpWithinMs`. */
   readonly #late = new Map<string, Suspect>();
-  /** The last look at each late flow with a filter, by flow and fault. `conclude` decides these. */
+  /**
+   * The latest observation of overdue work in flows that have a `filter`, keyed by input stream
+   * (such as `orders-0 to payments`) and the fault's start time. The filter may yet exclude the
+   * waiting inputs, so `conclude` decides later whether the service was too slow.
+   */
   readonly #lateUnlessFiltered = new Map<string, Look>();
   /** The state before the final SIGTERM, at which a service may still flush its records. */
   #final: { readonly atUs: Micros; readonly absent: readonly string[] } | null = null;

@@ -5,11 +5,11 @@ import { unservedIn } from '../../services/recovery/lane.ts';
 import { intervalUs, momentUs, timeoutUs, usualUs } from '../../services/recovery/times.ts';
 import type { Work } from './work.ts';
 
-/** What the scenario and Kafka allow one service. */
+/** The settings and Kafka timeouts that determine how long one service may take to catch up. */
 export interface Allowance {
   /** The service's `catchUpWithinMs`, if it sets one. */
   readonly limitUs?: Micros | undefined;
-  /** Whether the service's `mayBreak` lists `service-makes-progress`. */
+  /** Whether the scenario allows the service to stall: `mayBreak` has `service-makes-progress`. */
   readonly isRelaxed?: boolean;
   /** The share group's lock duration. A record that a fault left locked is redelivered after it. */
   readonly lockUs?: Micros;
@@ -21,7 +21,7 @@ export type Terms = {
   readonly beganUs: Micros;
   /** When the last fault or the load ended, or when the last awaited timer fires. */
   readonly sinceUs: Micros;
-  /** The length of the long wait, which is the most that this trial allows for a recovery. */
+  /** The longest time that this trial waits for a service to recover from a fault. */
   readonly longUs: Micros;
 } & (
   | { readonly after: 'fault' }
@@ -30,7 +30,10 @@ export type Terms = {
       readonly services: ReadonlyMap<string, Allowance>;
       /** The last time that any work other than a missing output was unfinished. */
       readonly busyUs: Micros;
-      /** When the services were last active. Set only for a short wait. */
+      /**
+       * When the services were last active. Set only if the wait is to end as soon as they are
+       * idle.
+       */
       readonly activeUs?: Micros | undefined;
     }
 );
@@ -42,7 +45,8 @@ export function deadlineOf(work: Work, terms: Terms): Micros {
   // The wait continues past `catchUpWithinMs`, to distinguish a slow service from a stuck one.
   if (terms.after === 'fault') return Math.max(sinceUs + longUs, beganUs + timeoutUs);
   const { services, busyUs, activeUs = Infinity } = terms;
-  // Once every partition is read, record locks and dead members' sessions cannot delay an output.
+  // For a missing output, the time since which all partitions have been read. From then on, share
+  // group locks and the sessions of dead members cannot delay it, so no time is added for them.
   const readUs = work.kind === 'output' ? Math.max(busyUs, sinceUs) : Infinity;
   const deadlineFor = (service: Allowance): Micros => {
     const usualEndUs = Math.min(
@@ -55,7 +59,10 @@ export function deadlineOf(work: Work, terms: Terms): Micros {
   return Math.min(Math.max(0, ...services.values().map(deadlineFor)), activeUs + momentUs);
 }
 
-/** Whether the service may get the long wait (`longUs`) after the load. */
+/**
+ * Whether the service may get the extended wait (`longUs`) after the load: only if it sets no
+ * `catchUpWithinMs`, and is not allowed to stall.
+ */
 export const isPatientWith = ({ limitUs, isRelaxed }: Allowance): boolean =>
   limitUs === undefined && !isRelaxed;
 
@@ -80,15 +87,22 @@ export function tooSlow(
     if (allowance?.limitUs === undefined || one.partition?.mayBeUnknown) return false;
     return nowUs >= endOfLimit(allowance, sinceUs);
   });
-  // A late output or response may be waiting on another service that is still within its limit.
+  // While some work is still within its time limit, report only late partitions and instances. A
+  // late output or response may just be waiting for another service.
   const isOwn = ({ kind }: Work): boolean => kind === 'partition' || kind === 'instance';
   return late.length === known.length ? late : late.filter(isOwn);
 }
 
-/** Whether late work means that its service is slow. Commits and writes may just be rare. */
+/**
+ * Whether a delay of this work shows that its service is slow. That is not so for offset commits
+ * and for writes to a destination, which may just be rare.
+ */
 export const showsSlowness = ({ kind }: Work): boolean =>
   kind !== 'commit' && kind !== 'destination';
 
-/** Whether the flow's oldest waiting input has not been filtered yet, so may need no output. */
+/**
+ * Whether the flow's `filter` has yet to be called for the oldest input that lacks an output. If
+ * so, that input may turn out to need none.
+ */
 export const awaitsFilter = ({ lane }: Work): boolean =>
   lane !== undefined && unservedIn(lane)[0]?.awaitsFilter === true;

@@ -40,7 +40,10 @@ export interface Subjects {
   readonly completed: ReadonlySet<string>;
 }
 
-/** The allowance of each service. A member that exited before `sinceUs` may hold partitions. */
+/**
+ * Returns, for each service, the limits and timeouts that determine how long it may take to catch
+ * up. They allow for group members that exited before `sinceUs` and may still hold partitions.
+ */
 export function allowancesOf(context: KafkaContext, sinceUs: Micros): Map<string, Allowance> {
   const { machines, observer, findings } = context;
   const allowanceOf = (service: string, limitMs: number | undefined): Allowance => {
@@ -85,7 +88,7 @@ export function partitionsOf(
       reader: nameOfReader(reader),
       unpassedUs: unpassed?.write.atUs ?? Infinity,
       unfetchedUs: writtenUs(ownerOf(reader, name)?.positionOf(name)?.offset ?? -1),
-      // Some services commit the offset of the last record, and not of the next one.
+      // Add 1, because some services commit the offset of the last record, not of the next one.
       uncommittedUs: committed < 0 ? Infinity : writtenUs(committed + 1),
       lastInputUs: records.at(-1)?.write.atUs ?? -Infinity,
       commits: commits.filter(({ partition }) => partition === name),
@@ -125,8 +128,9 @@ function staleResultsOf({ flows, context }: Subjects, cutoffUs: Micros): Subject
 }
 
 /**
- * The destinations that services write to. Empty unless the scenario has a `handled` check or a
- * `read` end, because the other checks know which outputs are missing.
+ * Returns the places that services write to, so that the trial can wait for writes to resume. Empty
+ * unless the scenario has a `handled` check or a flow with a `read` callback, because all other
+ * checks know which outputs are missing.
  */
 function watchedDestinations(subjects: Subjects): DestinationState[] {
   const { handled, readEnds, context } = subjects;
@@ -142,7 +146,10 @@ function watchedDestinations(subjects: Subjects): DestinationState[] {
   }));
 }
 
-/** When the load sent each input. A request that ended after `cutoffUs` counts from its end. */
+/**
+ * Returns when the load sent each input. For an HTTP request that ended after `cutoffUs`, it
+ * returns the time of its end instead.
+ */
 function inputsUsOf({ context, load }: Subjects, cutoffUs: Micros): Micros[] {
   const sentUs = context.history.observed.events.flatMap((one) => {
     if (one.is === 'request') return one.atUs > cutoffUs ? one.atUs : one.sentUs;
@@ -165,7 +172,10 @@ export function firstInputUs({ context, load }: Subjects, sinceUs: Micros): Micr
   return (sent ?? load.rows.find(({ sentUs }) => sentUs > sinceUs))?.atUs;
 }
 
-/** The state of each instance. `sharedRoles` accumulates from `earlier`, the previous result. */
+/**
+ * Returns the roles (server, or group member) of each service instance. `earlier` is the previous
+ * result, whose `sharedRoles` are carried over.
+ */
 export function instanceStatesOf(
   { context, completed }: Subjects,
   earlier: readonly InstanceState[],

@@ -29,70 +29,97 @@ export interface Work extends Subject {
   readonly partition?: PartitionState;
   /** Whether the consumer has stopped fetching the partition, so more input cannot wake it. */
   readonly isBlocked?: boolean;
-  /** Since when a commit or write is missing. Set only if a correct service may never make it. */
+  /**
+   * The time from which the trial has awaited a commit or write. It is set only if that commit or
+   * write is optional, meaning that a correct service may never make it.
+   */
   readonly optionalSinceUs?: Micros;
-  /** After the load: whether a fault, stored data or a pending call can explain a long delay. */
+  /**
+   * Whether a fault, stored data or a pending call could explain a long delay of this work, so that
+   * the trial may wait longer. Set only once the load has ended.
+   */
   readonly mayBeLate?: boolean;
 }
 
 /** One partition of one consumer group, or of a consumer without a group. */
 export interface PartitionState extends Subject {
-  /** Such as `group billing`. */
+  /** The name of the consumer group or standalone consumer, such as `group billing`. */
   readonly reader: string;
   /** When the oldest record that the reader has not consumed was written. Infinity if none. */
   readonly unpassedUs: Micros;
   /** When the oldest unfetched record was written. Infinity if there is none. */
   readonly unfetchedUs: Micros;
-  /** When the oldest uncommitted record was written. Infinity if none, or before any commit. */
+  /**
+   * When the oldest record past the committed offset was written. Infinity if there is no such
+   * record, or if no offset has been committed yet.
+   */
   readonly uncommittedUs: Micros;
   readonly lastInputUs: Micros;
-  /** In order of time. */
+  /** The offset commits for this partition, oldest first. */
   readonly commits: readonly { readonly atUs: Micros; readonly offset: Offset }[];
   /** The partition is so new that the client may not know it. */
   readonly mayBeUnknown: boolean;
 }
 
 export interface InstanceState extends Omit<Subject, 'name'> {
-  /** The instance's current roles, such as `a server`, and when it was last seen in each. */
+  /**
+   * What the instance currently acts as (`a server`, or `a member of group <id>`), mapped to the
+   * time when it was last seen doing so.
+   */
   readonly roles: ReadonlyMap<string, Micros>;
-  /** The roles that all instances of its service once had at the same time. */
+  /** The keys of `roles` that all instances of the service have had at once, at some time. */
   readonly sharedRoles: readonly string[];
 }
 
 export interface DestinationState extends Subject {
-  /** In order of time. */
+  /** When the service wrote to this destination, oldest first. */
   readonly writesUs: readonly Micros[];
   readonly isRegular: boolean;
 }
 
-/** Between faults, the services must make progress with the inputs up to `cutoffUs`. */
+/**
+ * The state from which to decide whether the services have recovered from a fault. They must make
+ * progress with the inputs that were sent up to `cutoffUs`.
+ */
 export interface AfterFault {
   readonly after: 'fault';
   readonly nowUs: Micros;
   readonly faultEndUs: Micros;
   readonly cutoffUs: Micros;
-  /** Whether the next fault is scripted. Only work that is known to be missing delays it. */
+  /**
+   * Whether the next fault is scripted in the scenario. Such a fault is postponed only for work
+   * that is known to be missing, so a single write counts as proof that writing has resumed.
+   */
   readonly isScripted: boolean;
   readonly routes: readonly Lane[];
   readonly instances: readonly InstanceState[];
-  /** Null if this wait ignores records, which are then checked at the end of the trial. */
+  /**
+   * The services' progress with Kafka records. Null if this wait for recovery covers only HTTP
+   * routes and instances; records are then checked at the end of the trial.
+   */
   readonly records: RecordsState | null;
   serviceOf(origin: EventOrigin): string | undefined;
 }
 
-/** The function members are expensive to compute, so they are called only when needed. */
+/**
+ * The services' progress in consuming records and writing outputs. The members that are expensive
+ * to compute are functions, so that they run only when needed.
+ */
 export interface RecordsState {
   readonly partitions: readonly PartitionState[];
   readonly flows: readonly Lane[];
   lastWriteUs(service: string): Micros;
-  /** The aggregates and joins that do not reflect an input up to the cutoff, and have stalled. */
+  /**
+   * Returns the aggregates and joins that have stalled without reflecting some input that was sent
+   * up to `AfterFault.cutoffUs`.
+   */
   staleResults(): readonly Subject[];
   destinations(): readonly DestinationState[];
   /** When the load sent each input, in order. */
   inputsUs(): readonly Micros[];
 }
 
-/** After the load, the services must finish everything. */
+/** The state from which to decide whether the services have finished all work after the load. */
 export interface AfterLoad {
   readonly after: 'load';
   readonly nowUs: Micros;
@@ -101,9 +128,12 @@ export interface AfterLoad {
   readonly hasOpenHang: boolean;
   readonly partitions: readonly PartitionState[];
   readonly openTransactions: readonly Subject[];
-  /** The processes that are joining a group, and those that exited with an error at `failedUs`. */
+  /**
+   * The processes whose start-up may be unfinished: those still joining a consumer group, and those
+   * that exited with an error (at `failedUs`).
+   */
   readonly starts: readonly (Subject & { readonly failedUs?: Micros })[];
-  /** The expectation that lacks an output, if there is one. */
+  /** The entry of the scenario's `expect` that is still waiting for an output, or null. */
   readonly missingOutput: { readonly name: string; readonly mayStillArrive: boolean } | null;
 }
 
@@ -115,8 +145,8 @@ export function unfinishedWork(
   if (state.after === 'load') return workAfterLoad(state).filter(counts);
   const { records } = state;
   const serving = [...downRoutes(state), ...absentInstances(state.instances, state.faultEndUs)];
-  // Only the first stage that finds work counts: a stalled consumer explains missing commits, and
-  // missing commits explain missing results.
+  // Three searches for unfinished work, of which only the first with a result is used: a stalled
+  // consumer explains missing commits, and missing commits explain missing results.
   const stages = records && [
     () => [...stalledPartitions(state, records), ...stalledFlows(state, records)],
     () => missingCommits(state, records),
@@ -160,7 +190,10 @@ function ofPartition(partition: PartitionState): Work {
   return { kind: 'partition', name, service, machine, partition };
 }
 
-/** The work item for a lane. A lane that was never served has nothing to recover, so gets none. */
+/**
+ * Returns the work item for a stalled input stream (`lane`), attributed to the service that last
+ * handled one of its inputs. Returns none if no input was ever handled: nothing has to recover.
+ */
 function ofLane({ serviceOf }: AfterFault, lane: Lane): Work[] {
   const origin = lane.inputs.findLast(({ served }) => served)?.served;
   const service = origin && serviceOf(origin);
@@ -207,15 +240,16 @@ function stalledFlows(state: AfterFault, { flows }: RecordsState): Work[] {
   return flows.flatMap((lane) => {
     const waiting = unservedIn(lane);
     if ((waiting[0]?.atUs ?? Infinity) > cutoffUs || isCatchingUp(lane, cutoffUs)) return [];
-    // A lane with no required output pending and no recent input cannot show whether it works.
+    // Count these inputs as stalled only if one of those waiting requires an output or is recent.
+    // Otherwise, the lack of outputs does not show whether the service works.
     const canShow = waiting.some(({ atUs, isRequired }) => isRequired || nowUs - atUs < usualUs);
     return canShow ? ofLane(state, lane) : [];
   });
 }
 
 /**
- * The readers without a flow whose commits are overdue. Clients prefetch, so only a commit shows
- * that such a reader processes its records.
+ * Returns the consumers whose offset commits are overdue, except those whose outputs a declared
+ * `flow()` checks. For the rest, only a commit shows progress, because clients prefetch records.
  */
 function missingCommits(state: AfterFault, records: RecordsState): Work[] {
   const { cutoffUs, nowUs } = state;
@@ -227,7 +261,8 @@ function missingCommits(state: AfterFault, records: RecordsState): Work[] {
     const isOwn = (lane: Lane): boolean =>
       own.some((one) => isFedBy(lane, one)) || hasOutputSince(state, lane, service, -1);
     if (records.flows.some(isOwn)) return [];
-    // The commit is optional if the service still writes or gets no input, as it may commit rarely.
+    // A service may commit rarely, so a commit is required only if the service is idle: it has had
+    // recent input, but has written nothing recently.
     const isIdle =
       due.some(({ lastInputUs }) => nowUs - lastInputUs < usualUs) &&
       nowUs - records.lastWriteUs(service) >= usualUs;
@@ -239,14 +274,18 @@ function missingCommits(state: AfterFault, records: RecordsState): Work[] {
 const staleResults = (records: RecordsState): Work[] =>
   records.staleResults().map((one) => ({ ...one, kind: 'result' }));
 
-/** The destinations whose writes have not resumed. Optional: there may be nothing more to write. */
+/**
+ * Returns the destinations that a service wrote to regularly, but has not resumed writing to since
+ * the fault. This work is optional, because there may be nothing more to write.
+ */
 function silentDestinations({ cutoffUs, isScripted }: AfterFault, records: RecordsState): Work[] {
   const destinations = records.destinations();
   const inputsUs = destinations.length > 0 ? records.inputsUs() : [];
   const inputUs = inputsUs.findLast((one) => one <= cutoffUs);
   if (inputUs === undefined) return [];
-  // One write long after the input may only be backlog. It counts as resumed only if writes
-  // continue, or if the load had already ended.
+  // Whether the writes at `timesUs` show that writing has resumed. One write long after the input
+  // may only be backlog, so it counts only if more writes follow, the load had already ended, or
+  // the next fault is scripted.
   const hasResumed = (timesUs: readonly Micros[]): boolean =>
     timesUs[0] !== undefined &&
     (isScripted ||
@@ -261,7 +300,10 @@ function silentDestinations({ cutoffUs, isScripted }: AfterFault, records: Recor
     });
 }
 
-/** A path that was served fewer times than this may contain an id, and never be requested again. */
+/**
+ * The number of handled requests from which an HTTP path is expected to be requested again. A path
+ * with fewer may contain an id, and so never recur.
+ */
 const leastRequests = 3;
 
 function downRoutes(state: AfterFault): Work[] {
@@ -269,7 +311,8 @@ function downRoutes(state: AfterFault): Work[] {
   return state.routes.flatMap((lane) => {
     const [served, last] = [lane.inputs.filter((one) => one.served), lane.inputs.at(-1)!];
     const silentUs = nowUs - last.atUs;
-    // A hanging request is recorded only when it times out, so silence may hide a hang.
+    // A hanging request is recorded only when it times out. So a route with no recent request on
+    // record may have one hanging, until the request timeout has passed.
     const mayHang = silentUs < timeoutUs + momentUs && served.length >= leastRequests;
     const isDown = last.served
       ? last.atUs < faultEndUs && mayHang
@@ -278,7 +321,10 @@ function downRoutes(state: AfterFault): Work[] {
   });
 }
 
-/** The instances not seen in a shared role since `sinceUs`, while some instance has that role. */
+/**
+ * Returns the instances that have not resumed a role (server, or member of a consumer group) since
+ * `sinceUs`. A role counts only if all instances of the service once had it, and one has it now.
+ */
 export const absentInstances = (instances: readonly InstanceState[], sinceUs: Micros): Work[] =>
   instances.flatMap(({ service, machine, roles, sharedRoles }) =>
     sharedRoles

@@ -19,12 +19,15 @@ export interface ReportedFact extends EventOrigin {
 }
 
 export interface ServiceContext extends Scene {
-  /** The services, without the dependencies. */
+  /** The entries of the scenario's `machines` that are services under test, not dependencies. */
   readonly machines: OwnMachines;
   readonly declared: ReadonlyMap<string, Dependency>;
   /** The dependencies that have been started, by machine name. */
   readonly dependencies: Map<string, RunningDependency>;
-  /** Where each entry of `load` goes. `topic` is empty for requests and rows. */
+  /**
+   * The target of each entry of the scenario's `load`. `topic` is empty if the entry sends HTTP
+   * requests or inserts rows.
+   */
   readonly loads: readonly {
     readonly topic: string;
     readonly http?: string | undefined;
@@ -38,6 +41,9 @@ export interface ServiceContext extends Scene {
   readonly reports: ReportedFact[];
   /** The SQL queries of the flows. */
   readonly queries: WatchedQuery[];
-  /** Runs part of a check. A throw makes its properties inconclusive, and other checks continue. */
+  /**
+   * Runs part of a check and catches its errors. If it throws, the properties of that check become
+   * inconclusive, and the other checks continue.
+   */
   readonly isolated: TrialContext['isolated'];
 }

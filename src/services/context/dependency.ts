@@ -22,53 +22,83 @@ import type { EndSource } from './end.ts';
 import type { ServerProgram, ServerRunner } from './real-server.ts';
 import type { Responses } from './recording.ts';
 
-/** What a scenario declares. It is shared between trials, so it holds no state of a trial. */
+/**
+ * A dependency, such as a database, as a scenario declares it. The object is shared between trials,
+ * so it must hold no state of a trial.
+ */
 export interface Dependency<Context extends ServiceContext = ServiceContext> {
-  /** The name of the function that declares it, for messages. */
+  /** The name of the function that declares the dependency, such as `redis`. Used in messages. */
   readonly kind: string;
-  /** How the stand-in differs from the real system. Every trial result includes this text. */
+  /**
+   * Describes how the simulated dependency differs from the real system. Every trial result
+   * includes this text.
+   */
   readonly standIn: string;
-  /** The npm packages that it needs. A missing one is a usage error. */
+  /** The npm packages that the dependency needs. A missing one is a usage error. */
   readonly packages: readonly string[];
-  /** The port that its `addresses` lead to. */
+  /** The dependency's port, to which the scenario's `addresses` route connections. */
   readonly port?: number;
-  /** Its data survives a crash and a power loss, so the service mix injects both. */
+  /** Whether its data survives a crash and a power loss. If so, the default faults include both. */
   readonly isDurable?: boolean;
-  /** If false, the mix leaves out the power loss of a durable dependency. */
+  /** If false, the default faults include no power loss of this dependency, even if `isDurable`. */
   readonly survivesPowerLoss?: boolean;
-  /** More faults for the service mix, which sets their target and time. */
+  /** Extra faults to add to the default faults. Ordeal sets their target and time. */
   readonly faults?: readonly MixedFault[];
-  /** Like `faults`, but these only slow the dependency down, so the mix injects them more often. */
+  /** Like `faults`, but these only slow the dependency down, so they are injected more often. */
   readonly delays?: readonly MixedFault[];
-  /** Splits one connection into requests, which become fault points. Default: HTTP. */
+  /**
+   * Creates a parser that splits one connection's bytes into requests, so that faults can be
+   * injected at each request. The default parses HTTP.
+   */
   protocol?(): Protocol;
-  /** Masks per-connection values for starts from a snapshot. Only built-in dependencies set it. */
+  /**
+   * Creates a filter that masks the values that the server generates per connection, so that a
+   * process can be started from a snapshot. Only built-in dependencies set it.
+   */
   responseMask?(): ResponseMask;
   /**
-   * True if the dependency calls `trial.wrote`, so that a flow can end in it. Without this field
-   * and without `protocol`, the HTTP requests that it accepts count as its writes.
+   * True if the dependency reports its writes by calling `trial.wrote`, so that a flow can use them
+   * as outputs. Without this field and without `protocol`, the HTTP requests that it accepts count
+   * as its writes.
    */
   readonly reportsWrites?: boolean;
-  /** The kind of flow end that it serves through `trial.queries`. */
+  /**
+   * Which flow sources and destinations this database can evaluate: `{ sql }` or `{ collection }`.
+   * It gets their queries in `trial.queries`.
+   */
   readonly watches?: 'sql' | 'collection';
-  /** The real server that runs in lock-step with the trial. A missing program is a usage error. */
+  /**
+   * The real server program behind this dependency, which runs in lock-step with the simulation. It
+   * is a usage error if the program is not installed.
+   */
   readonly server?: ServerProgram;
-  /** The operations of a service that never succeeded. Called once per kind. */
+  /**
+   * Returns the operations of `service` on this kind of dependency that never succeeded. Called
+   * once per `kind`, not once per machine.
+   */
   failingOperations?(context: ServiceContext, service: string): FailingOperation[];
   /**
    * The environment variables that services get. `host` is the machine's name. `login` is the
    * account of a real server, and is set only if it has a password.
    */
   env(host: string, login?: ServerLogin): Readonly<Record<string, string>>;
-  /** More variables for real processes, such as Spring's. */
+  /** Extra environment variables for services that run as real processes, such as Spring's. */
   commandEnv?(host: string, login?: ServerLogin): Readonly<Record<string, string>>;
-  /** Set by Ordeal for a `command` with `server`. */
+  /** Whether this dependency is a machine with `command` and `server`. Only Ordeal sets it. */
   readonly isCommand?: boolean;
-  /** Called instead of `create` if this dependency is the `protocol` of a real server. */
+  /**
+   * Connects to a real server process in order to read its data. Called instead of `create` if this
+   * dependency is given as the `protocol` of a machine's `server`.
+   */
   attach?(trial: DependencyTrial<Context>, access: ServerAccess): Promise<ServerReader>;
-  /** Lets the load insert rows into a database that `watches`. Called outside simulated time. */
+  /**
+   * Creates the client with which the scenario's `load` inserts rows, for a database that sets
+   * `watches`. Called outside simulated time.
+   */
   rowClient?(): Promise<RowClient>;
-  /** Called once per trial, outside simulated time. It may load packages. */
+  /**
+   * Creates the dependency for one trial. Called outside simulated time, so it may load packages.
+   */
   create(trial: DependencyTrial<Context>): Promise<RunningDependency>;
 }
 
@@ -82,23 +112,23 @@ export interface FailingOperation {
 
 /** Something that a dependency has stored for a client. */
 export interface DependencyWrite {
-  /** The `name` of a flow end is matched against this key. */
+  /** The key that was written. A flow selects writes by matching its `name` pattern against it. */
   readonly key: string;
   readonly value: string;
-  /** The `type` of a flow end is matched against this. With `deleted`, the key was removed. */
+  /** The type of the data, by which a flow can select writes. `deleted`: the key was removed. */
   readonly type?: string | undefined;
 }
 
-/** What a dependency can do in its trial. */
+/** The interface through which a dependency reports to, and queries, the trial that runs it. */
 export interface DependencyTrial<Context extends ServiceContext = ServiceContext> {
   /** The name of the dependency's machine. */
   readonly name: string;
   readonly context: Context;
-  /** For a dependency with a `server`. */
+  /** Starts real server processes. Needed only by a dependency that sets `server`. */
   readonly servers?: ServerRunner | undefined;
-  /** The queries of flows that run on this dependency. */
+  /** The queries of the scenario's flows that this dependency must run and report the rows of. */
   readonly queries: readonly WatchedQuery[];
-  /** The process and source line that last wrote to an accepted connection. */
+  /** Returns the client process and source line that last wrote to the connection from `peer`. */
   originOf(peer: string): EventOrigin;
   /** Records a write when it has taken effect. `peer` is the `peer` of the accepted connection. */
   wrote(peer: string, write: DependencyWrite): void;
@@ -106,45 +136,64 @@ export interface DependencyTrial<Context extends ServiceContext = ServiceContext
   readonly startMs?: number;
   /** Converts the machine's wall time to the time that a database should store, in milliseconds. */
   storedMs?(wallMs: number): number;
-  /** Whether a fault drops the response to this commit of `client`. */
+  /**
+   * Whether an injected fault drops the response to the database commit that `client` is making.
+   */
   losesCommitResponse(client: string): boolean;
-  /** How long a fault delays this commit of `client`. */
+  /** How long an injected fault delays the database commit that `client` is making. */
   commitDelayMs?(client: string, random: RandomStream): number;
   /** Whether the chaos phase, in which faults are injected, is over. */
   haveFaultsEnded?(): boolean;
-  /** Ends the trial as inconclusive, before a limit of the stand-in causes a false alarm. */
+  /**
+   * Ends the trial as inconclusive. Call it when a limitation of the simulated dependency would
+   * otherwise cause a false alarm.
+   */
   giveUp(reason: string): void;
 }
 
-/** A dependency in one trial. */
+/** The running instance of a dependency in one trial. */
 export interface RunningDependency {
-  /** Runs again after each crash or exit. */
+  /** The program that runs on the dependency's machine. It restarts after each crash or exit. */
   readonly program: Program;
-  /** Whether it serves requests. Services and final checks wait for it. */
+  /** Whether the dependency accepts requests. Services and final checks wait until it does. */
   isReady(): boolean;
   /** Why the dependency is not ready. A trial that gives up waiting reports this text. */
   whyNotReady?(): string;
-  /** Serves a `{ dependency }` end of a flow. Called once for each, before `program` runs. */
+  /**
+   * Returns the reader of records for a flow's `{ dependency }` source or destination. Called once
+   * for each of them, before `program` runs.
+   */
   end?(declared: DeclaredEnd): EndSource;
-  /** The flow end that `ordeal init` suggests for writes to `key`, if not `{ dependency }`. */
+  /**
+   * Returns the flow destination that `ordeal init` should suggest for writes to `key`, in place of
+   * the default `{ dependency }`.
+   */
   endFor?(key: string): FlowEnd | undefined;
   /** The database names that clients have used. Set only if each name gets its own database. */
   readonly databasesInUse?: Iterable<string>;
   /** Called when a service has derived a key from a password, as a SCRAM client does. */
   onKeyDerived?(salt: Uint8Array, key: Uint8Array): void;
-  /** The recorded responses of its lock-step server. Null if they were too large to keep. */
+  /**
+   * The recorded responses of the dependency's real server, for replays. Null if they were too
+   * large to keep.
+   */
   readonly responses?: Responses | null;
-  /** Begins a `warm-restart`, which its `faults` must list. Returns the function that ends it. */
+  /**
+   * Injects a `warm-restart` fault, and returns the function that ends it. The dependency must list
+   * that fault in its `faults`.
+   */
   warmRestart?(): () => void;
   /** Frees the dependency's resources. Called when the trial has its result. */
   dispose?(): void;
   /** Runs its final checks. Called when the services have stopped and the dependency is ready. */
   finish?(done: () => void): void;
-  /** Set by a dependency that knows the schemas of records. */
+  /**
+   * Decodes Kafka records. Set by a dependency that knows their schemas, like a schema registry.
+   */
   readonly codec?: RecordCodec;
 }
 
-/** An entry of a scenario's `machines`. */
+/** An entry of a scenario's `machines` that runs a dependency. */
 export interface DependencyMachine {
   readonly dependency: Dependency;
 }
@@ -159,7 +208,7 @@ export const dependencySchema: z.ZodType<Dependency, Dependency> = z
     'a dependency has no member "calls" since 0.11.0: remove it, and report writes with trial.wrote',
   );
 
-/** One dependency of each kind. */
+/** Returns one of the scenario's dependencies for each distinct `kind`. */
 export const kindsOf = ({ declared }: ServiceContext): Dependency[] => [
   ...new Map([...declared.values()].map((one) => [one.kind, one])).values(),
 ];

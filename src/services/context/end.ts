@@ -1,4 +1,7 @@
-/** An end of a flow in a trial: a place where its inputs or outputs are found. */
+/**
+ * Types for reading the "ends" of a flow during a trial. An end is a source or a destination, such
+ * as a topic or a table, in which the flow's inputs or outputs are found.
+ */
 
 import type { Micros } from '../../base/ids.ts';
 import type { DeclaredEnd, Ends } from '../declared/ends.ts';
@@ -8,58 +11,76 @@ import type { Entry } from '../observed/entry.ts';
 import type { StoryStep } from '../story/steps.ts';
 import type { Story } from '../story/story.ts';
 
-/** An `Entry` with its defaults filled in, and with the ids that the flow's `id` returns for it. */
+/**
+ * One input or output of a flow: an `Entry` with its defaults filled in, plus the ids that the
+ * flow's `id` callback returns for it.
+ */
 export interface Item extends Entry {
   readonly ids: readonly string[];
   readonly record: FlowRecord;
   readonly sequence: string;
   readonly end: End;
-  /** Set for a record that `bad-record` has spoiled, and for a copy of it. */
+  /** Set if a `bad-record` fault corrupted this record, or the record that it was copied from. */
   readonly spoiled?: string;
 }
 
-/** An event that can add itself to a story as a step. */
+/** An event that can add itself to `story`, the timeline that explains a failure. */
 export interface Tellable {
   readonly origin: EventOrigin;
   tell(story: Story): StoryStep | undefined;
 }
 
 export interface FailedWrite extends Tellable {
-  /** `lost`: the write was stored, and later destroyed. */
+  /** What became of the write. `lost` means that it was stored, and later destroyed. */
   readonly fate: 'open' | 'aborted' | 'lost' | 'not-stored';
-  /** Its writer expected an acknowledgement, and got none. */
+  /** Whether the writer expected an acknowledgement of this write, and got none. */
   readonly hasFailed?: boolean;
-  /** The write went to a file or a dependency, and `tell` names the fault that destroyed it. */
+  /**
+   * Whether the write went to a file or a dependency. If so, `tell` adds the fault that destroyed
+   * it to the failure's timeline.
+   */
   readonly isInStore?: boolean;
   readonly untilUs: Micros;
 }
 
-/** Only `entries` is required. The other members add to stories. */
+/**
+ * Reads one source or destination of a flow (an "end"). Only `entries` is required. The other
+ * members add detail to the timeline (`Story`) that explains a failure.
+ */
 export interface EndSource {
-  /** What is committed so far, in order. An entry must be the same object in every call. */
+  /** Returns the records committed so far, in order. Each must be the same object in every call. */
   entries(itemOf: (entry: Entry) => Item): readonly Entry[];
-  /** When the topic of this end first got more partitions; Infinity if it never did. */
+  /** When partitions were first added to this topic; Infinity if that never happened. */
   grownUs?(): Micros;
-  /** Why the end cannot be read now. */
+  /** The reason why this source or destination cannot be read at present, if there is one. */
   readonly problem?: string | null;
-  /** Why the end may lack entries. A missing entry is then no violation. */
+  /** The reason why `entries` may be incomplete. If set, a missing record is not a violation. */
   readonly unread?: string | undefined;
   /** The time at which an output first had its present content. Undefined if that is unknown. */
   unchangedSinceUs?(output: Item): Micros | undefined;
-  /** Adds the steps that wrote an item, and returns the last. */
+  /** Adds the events that wrote `item` to the failure's timeline, and returns the last of them. */
   tell?(story: Story, item: Item, id: string): StoryStep | undefined;
   /** The table into which the load inserted an input. Undefined if the load did not write it. */
   insertedAt?(item: Item): { readonly server: string; readonly table: string } | undefined;
-  /** The last delivery of an input to the service before `event`. */
+  /** Returns the last time before `event` that the input `item` was delivered to `service`. */
   deliveryBefore?(item: Item, service: string, event: EventOrigin): Tellable | undefined;
-  /** The writes of an id that are not committed. */
+  /** Returns the attempts to write a record with this id that are not committed. */
   failedWrites?(id: string): FailedWrite[];
   isUnacknowledged?(item: Item): boolean;
-  /** Adds the fault, if any, that lost the response to an input's write. Returns whether it did. */
+  /**
+   * If a fault dropped the response to the write of the input `item`, adds that fault to the
+   * failure's timeline and returns true.
+   */
   tellLostResponse?(story: Story, item: Item): boolean;
-  /** If an output with this id was stored and later removed, adds those steps to the story. */
+  /**
+   * If an output with this id was stored and later removed, adds those events to the failure's
+   * timeline, and returns the output and the cause of its removal.
+   */
   tellRemoval?(story: Story, id: string): { item: Item; cause: string } | undefined;
-  /** Set if the writer of an input must also write its output. A loss then gets this cause. */
+  /**
+   * The cause to report if an input from this source has no output. Set only if the process that
+   * writes an input must also write its output.
+   */
   readonly causeOfLoss?: string;
 }
 

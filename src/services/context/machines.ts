@@ -1,6 +1,6 @@
 /**
  * The schema of a scenario's `machines`: what runs on each, and the names of its instances. A fault
- * targets them by name, or as `a billing` or `every billing`.
+ * targets an instance by its name, or those of a service as `a billing` or `every billing`.
  */
 
 import * as z from 'zod';
@@ -13,10 +13,10 @@ import type { ProcessTrial } from '../declared/process-trial.ts';
 import { addressSchema } from '../observed/router.ts';
 import { type Dependency, type DependencyMachine, dependencySchema } from './dependency.ts';
 
-/** A program written against the host interface, called once per process. */
+/** A service written as a function that uses the simulated `Host`. Called once per process. */
 export type OwnProgram = (host: Host, trial: ProcessTrial) => RunningProgram;
 
-/** A `URL`. Using `URL` directly would make users of the package's types need Node's types. */
+/** An alias of `URL`, so that users of this package's types do not need Node's types. */
 export interface FileAddress extends URL {
   href: string;
 }
@@ -34,7 +34,7 @@ const fileSchema = z.union([
 const pathInImage = z.string().regex(/^\/[^\0]{0,4000}$/, 'expected an absolute path');
 
 export const serverSchema = serverFields.extend({
-  /** The built-in dependency whose protocol it speaks, such as `postgres({ init })`. */
+  /** The built-in dependency whose protocol this server speaks, such as `postgres({ init })`. */
   protocol: z
     .custom<DependencyMachine>(
       (given) => typeof (given as DependencyMachine | null)?.dependency?.attach === 'function',
@@ -43,11 +43,17 @@ export const serverSchema = serverFields.extend({
     .optional(),
 });
 
-/** One of `entry`, `command`, `image`, `program` and `dependency` says what runs. */
+/**
+ * One entry of a scenario's `machines`. One of `entry`, `command`, `image`, `program` and
+ * `dependency` says what runs on it.
+ */
 export const machineSchema = z.strictObject({
   /** A JavaScript or TypeScript file: `new URL('../src/main.ts', import.meta.url)`, or a path. */
   entry: fileSchema.optional(),
-  /** An older version. It runs until a `rolling-restart` deploys `entry`, if the plan has one. */
+  /**
+   * The entry file of an older version of the service. If the trial has a `rolling-restart` fault,
+   * this version runs until that fault deploys `entry`.
+   */
   previousEntry: fileSchema.optional(),
   /** A program and its arguments, which run as a real process, instead of `entry`. */
   command: commandSchema.optional(),
@@ -60,7 +66,7 @@ export const machineSchema = z.strictObject({
   entrypoint: z.array(z.string().max(100_000)).max(200).optional(),
   /** Replaces the working directory of the `image`. */
   workdir: pathInImage.optional(),
-  /** More folders that exist in the `image`, as with `VOLUME`. Each instance has its own. */
+  /** Extra folders to create in the container, as with `VOLUME`. Each instance has its own. */
   volumes: z.array(pathInImage).max(100).optional(),
   /** Replaces the stop signal of the `image`, as in `'SIGINT'`. */
   stopSignal: stopSignalSchema.optional(),
@@ -79,29 +85,41 @@ export const machineSchema = z.strictObject({
   realTime: z.boolean().optional(),
   /** If true, the `command` sees all of HOME, and its writes change the host's files. */
   hostFiles: z.boolean().optional(),
-  /** Maps a path in the `command` to a host file or folder. Both can be relative to `cwd`. */
+  /**
+   * Mounts host files or folders: each key is a path that the `command` sees, and its value is the
+   * host's path. Both can be relative to `cwd`.
+   */
   mounts: z.record(z.string().min(1), fileSchema).optional(),
   /**
-   * Under root, the `command` runs as this user, such as `nobody`, who then owns `{{scratch}}`.
-   * With an `image`, it replaces the image's user, needs no root, and may be numeric, as in
-   * `1000:1000`.
+   * The user to run the `command` as, such as `nobody`, if Ordeal runs as root. That user then owns
+   * `{{scratch}}`. With an `image`, it replaces the image's user, needs no root, and may be
+   * numeric, as in `1000:1000`.
    */
   user: z
     .string()
     .regex(/^[\w.-]{1,32}(:[\w.-]{1,32})?$/, 'expected the name of a user')
     .optional(),
-  /** If false, an isolated `command` gets no variables for its servers and its port. */
+  /**
+   * If false, Ordeal does not set the default environment variables that tell an isolated `command`
+   * the addresses of its servers and its own port.
+   */
   defaultEnv: z.boolean().optional(),
   /**
-   * The working directory. The default is the nearest folder with a package.json above `entry`, or
-   * for a `command` above the scenario.
+   * The working directory. The default is the nearest folder with a package.json above `entry` or,
+   * for a `command`, above the scenario file.
    */
   cwd: fileSchema.optional(),
   /** The arguments in `process.argv`. */
   args: z.array(z.string()).max(100).default([]),
-  /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
+  /**
+   * Environment variables, in addition to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE
+   * and INSTANCE, which Ordeal sets.
+   */
   env: z.record(z.string(), z.string()).default({}),
-  /** The variables that are [guesses](services.md#guessed-values), or `true` for all settings. */
+  /**
+   * The environment variables whose values are only [guesses](services.md#guessed-values), such as
+   * those that `ordeal init` made up, or `true` if all settings are.
+   */
   guessed: z.union([z.literal(true), z.array(z.string()).max(1_000)]).optional(),
   /** Files of variables, such as `.env`. Later files override earlier ones. `env` overrides all. */
   envFiles: z.array(fileSchema).max(20).optional(),
@@ -111,35 +129,47 @@ export const machineSchema = z.strictObject({
   nodeVersion: z.string().regex(nodeVersionPattern, nodeVersionAdvice).optional(),
   /** The runtime that the service is written for. Default: detected from its files. */
   runtime: z.enum(['node', 'deno', 'bun']).optional(),
-  /** A function on the simulated host, instead of `entry`. */
+  /** The service as a function that runs on the simulated host, instead of an `entry` file. */
   program: z
     .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
     .optional(),
-  /** A server beside the services: a built-in `Dependency` or your own, instead of `entry`. */
+  /**
+   * Runs a server that the services use, such as a database, instead of an `entry` file: a built-in
+   * `Dependency` or your own.
+   */
   dependency: dependencySchema.optional(),
-  /** The number of instances: `billing`, or `billing1`, `billing2`, … */
+  /**
+   * The number of instances. A single one is named `billing`; several are `billing1`, `billing2`, …
+   */
   count: z.int().min(1).max(mostInstances).default(1),
   /**
-   * Whether to restart after exit code 0. Default: `always`, but in a scenario with `load` or
-   * `expect` only a consumer is restarted then.
+   * Whether a process is also restarted after exit code 0 (`always`). That is the default, except
+   * that a scenario with `load` or `expect` restarts only consumers after exit code 0.
    */
   restart: z.enum(['always', 'on-failure']).optional(),
-  /** If true, it runs once, to its end, before the services start: a migration, for example. */
+  /**
+   * If true, this is a set-up job, such as a migration. It runs once, to completion, before the
+   * services start.
+   */
   setUp: z.boolean().optional(),
-  /** For a service that starts slowly: the load waits at least this long. */
+  /**
+   * The minimum time that the load waits before its first input, for a service that starts slowly.
+   */
   startUpMs: z.int().min(0).max(hourMs).optional(),
   /**
-   * The [time](recovery.md#a-stated-limit) within which it must work again after a fault, and
-   * finish once the load ends. Default: 90 s, and up to 15 minutes after a fault.
+   * The [time](recovery.md#a-stated-limit) within which the service must work again after a fault,
+   * and finish once the load ends. Default: 90 s, and up to 15 minutes after a fault.
    */
   catchUpWithinMs: z.int().min(1_000).max(hourMs).optional(),
   /** The grace period between SIGTERM and SIGKILL. */
   stopWithinMs: z.int().min(100).max(hourMs).default(30_000),
   /** A process that fails this [probe](recovery.md#liveness-probes) is restarted. */
   livenessProbe: livenessProbeSchema.optional(),
-  /** If true, a trial in which it does nothing is not inconclusive. */
+  /** If true, the service may stay idle. Otherwise, an idle service makes a trial inconclusive. */
   mayIdle: z.boolean().default(false),
-  /** The `host:port` pairs that it works without, such as a metrics collector. */
+  /**
+   * The `host:port` addresses that the service does not need to reach, such as a metrics collector.
+   */
   mayNotReach: z.array(addressSchema).max(100).optional(),
   mayBreak: z.array(z.string()).default([]),
 });
@@ -158,11 +188,11 @@ export interface HasMachines {
 export const catchUpMsOf = (machine: Pick<OwnMachine, 'catchUpWithinMs'>): number =>
   machine.catchUpWithinMs ?? usualCatchUpMs;
 
-/** The entries that are not dependencies. */
+/** Returns the entries of `machines` that are services under test, not dependencies. */
 export const servicesIn = ({ machines }: HasMachines): OwnMachines =>
   Object.fromEntries(Object.entries(machines).filter(([, one]) => !one.dependency && !one.server));
 
-/** Whether it runs as a real process. */
+/** Whether the machine runs a real operating-system process, and not a simulated one. */
 export const isReal = ({ command, image }: Pick<OwnMachine, 'command' | 'image'>): boolean =>
   command !== undefined || image !== undefined;
 
@@ -188,14 +218,15 @@ function dependencyOf(given: z.output<typeof serverSchema>): Dependency {
     kind: 'command',
     packages: [],
     ...known,
-    // A real server has real restarts.
+    // Leave out `warm-restart`: it only imitates a restart, and a real server is really restarted.
     faults: known.faults?.filter(({ kind }) => kind !== 'warm-restart') ?? [],
     standIn: '',
     isCommand: true,
     port,
     isDurable: isDurable || survivesPowerLoss,
     survivesPowerLoss,
-    // The variables of the built-in dependency name its usual port.
+    // The built-in dependency's variables contain its default port, so they apply only if this
+    // server uses that port too.
     env: (host) => (port === known.port && env?.(host, login)) || {},
     commandEnv: (host) => (port === known.port && commandEnv?.(host, login)) || {},
     create: () => Promise.reject(new AssertionError('`startServer` starts a real server')),

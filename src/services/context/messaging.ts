@@ -1,4 +1,7 @@
-/** The queries that the checks and stories of services make about the messaging system (Kafka). */
+/**
+ * What the checks of services, and the timelines (`Story`) that explain their failures, need to
+ * know about the messaging system (Kafka).
+ */
 
 import type { Micros } from '../../base/ids.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
@@ -11,44 +14,72 @@ import type { FailedWrite, Tellable } from './end.ts';
 
 export interface Messaging {
   isServer(machine: string): boolean;
-  /** Ids that link processes: two processes with an id in common depend on each other. */
+  /**
+   * Returns the consumer group ids and transactional ids that the process uses. Two processes with
+   * an id in common can affect each other.
+   */
   sharedIds(of: ServiceProcess): string[];
-  /** A likely mistake of the scenario that keeps the service from working. */
+  /** Describes a likely mistake in the scenario that keeps the service from working, if any. */
   hint(service: string): string | undefined;
-  /** How long a fault can still affect the process, given the servers' and its own settings. */
+  /** Returns how long a fault can keep affecting the process, from broker and client timeouts. */
   waitsOf(of: ServiceProcess): Waits;
-  /** The last error from a server that is fatal for the process. */
+  /** Returns the last error that a broker sent to the process and that is fatal for it, if any. */
   rejectionOf(of: ServiceProcess): Rejection | undefined;
-  /** How a fault corrupted the record or the record it was copied from, and the original. */
+  /**
+   * If a fault corrupted this record, or the record that it was copied from, returns how the
+   * content was corrupted and the original record.
+   */
   spoiled(record: FlowRecord, atUs: Micros): { content: string; original: object } | undefined;
-  /** Adds the oldest input that a process has not finished. Returns the time of its delivery. */
+  /**
+   * Adds to the failure's timeline the oldest input that the process has not finished. Returns when
+   * that input was delivered.
+   */
   tellUnfinished(story: Story, of: ServiceProcess): Micros | undefined;
-  /** Adds a step if the process of `event` lost its partitions to another process by `toUs`. */
+  /**
+   * If the process that caused `event` lost its partitions to another process by `toUs`, adds that
+   * to the failure's timeline.
+   */
   tellEviction(story: Story, event: EventOrigin, toUs: Micros): StoryStep | undefined;
-  /** Each message of each attempt by a service to write. Call it when the trial has ended. */
+  /**
+   * Returns every message that a service tried to produce, once per attempt. Call it after the
+   * trial has ended.
+   */
   sent(): readonly SentMessage[];
-  /** The message that is, or was, at this position. */
+  /** Returns the message at this partition and offset, even if it has since been removed. */
   messageAt(position: Position): SentMessage | undefined;
   /** The deliveries of a message to all services, in order of time. */
   receipts(message: Position): Receipt[];
   topicsReadBy(service: string): string[];
-  /** The first commit of the service's group that covered the message, whoever sent it. */
+  /**
+   * Returns the first offset commit of the service's consumer group that covered the message, from
+   * any member of the group.
+   */
   commitOf(message: Position, service: string): Commit | undefined;
   /** Whether the trial has deleted any message. */
   hasDeleted(): boolean;
-  /** What removed the message before the service had finished it, if anything did. */
+  /**
+   * Returns what removed the message from its topic before the service had processed it, if any.
+   */
   removalOf(message: Position, service: string): Removal | undefined;
-  /** Adds the steps by which the service missed the message, and returns the cause. */
+  /** Adds to the failure's timeline how the service came to miss the message. Returns the cause. */
   tellMissed(story: Story, message: Position, service: string): Missed;
-  /** Whether, after the message was written, the service read its partition at or before it. */
+  /**
+   * Whether the service, after the message was written, read the message's partition from that
+   * offset or an earlier one.
+   */
   wasReadFor(message: Position, service: string): boolean;
-  /** Adds the offset, past the message, at which the service resumed reading. */
+  /**
+   * Adds to the failure's timeline that the service resumed reading at an offset past `message`.
+   */
   tellResumed(story: Story, message: Position, service: string): void;
-  /** Adds the settings of a service that can lose what it writes to these topics. */
+  /** Adds to the failure's timeline the service's settings that can lose writes to these topics. */
   tellSettings(story: Story, service: string, topics: readonly string[]): void;
-  /** Whether commits since `atUs` cover all that the process had been delivered by then. */
+  /** Whether the offset commits since `atUs` cover all records delivered to the process by then. */
   hasCommittedSince(of: ServiceProcess, atUs: Micros): boolean;
-  /** Adds the setting `idempotence=false`, if the process of `write` never used idempotence. */
+  /**
+   * Adds the setting `idempotence=false` to the failure's timeline, if the process that made
+   * `write` never used an idempotent producer.
+   */
   tellIdempotence(story: Story, write: EventOrigin): void;
 }
 
@@ -61,7 +92,10 @@ export interface Waits {
 
 export interface Rejection {
   readonly error: string;
-  /** The ended process of the same service whose unexpired session caused the error. */
+  /**
+   * The earlier process of the same service that caused the error, because its session had not yet
+   * expired after it exited.
+   */
   readonly holder: ServiceProcess | undefined;
 }
 
@@ -75,12 +109,14 @@ export interface SentMessage extends Position {
   readonly origin: EventOrigin;
   readonly record: FlowRecord;
   readonly server: string;
-  /** False if its writer asked for no acknowledgement. */
+  /** Whether the producer asked for an acknowledgement. False with `acks=0`. */
   readonly isConfirmable: boolean;
   readonly isAcknowledged: boolean;
   readonly fate: FailedWrite['fate'] | 'committed';
   readonly untilUs: Micros;
-  /** Adds the send to a story. `label` names the message there. */
+  /**
+   * Adds this send to the timeline that explains a failure, and calls the message `label` there.
+   */
   tell(story: Story, label: string): StoryStep;
 }
 
@@ -92,17 +128,19 @@ export interface Commit extends Tellable {
 }
 
 export interface Receipt extends Tellable {
-  /** The message came through a share group, which keeps no order. */
+  /** Whether the message was delivered through a share group, which does not preserve order. */
   readonly isShared?: boolean;
   /** The groups of the receiving process that read the topic. */
   readonly groups: readonly string[];
-  /** Adds the delivery to a story. `site` is the line at which the handler began. */
+  /**
+   * Adds this delivery to the failure's timeline. `site` is the line at which the handler began.
+   */
   tell(story: Story, site?: SourceSite | null): StoryStep | undefined;
 }
 
 export type Removal = 'deleted-by-trial' | 'deleted-by-service' | 'retention' | 'compaction';
 
-/** Why a message was missed. `skipped`: the service read past it, for an unknown reason. */
+/** Why a service never got a message. `skipped`: it read past it, for an unknown reason. */
 export type Missed =
   | Removal
   | 'unread'

@@ -1,8 +1,14 @@
-/** What a dependency needs from the code that runs its real server, outside the simulation. */
+/**
+ * The interfaces through which a simulated dependency, such as a database, starts and talks to its
+ * real server program, which runs outside the simulation.
+ */
 
 import type { Responses } from './recording.ts';
 
-/** In arguments, `{{dir}}` is a scratch directory. The server listens only on `{{dir}}/socket`. */
+/**
+ * The command lines that start a server. In their arguments, `{{dir}}` is replaced by a scratch
+ * directory. The server must listen only on the Unix socket `{{dir}}/socket`.
+ */
 export interface ServerLaunch {
   /** A command that runs to its end before the server starts. */
   readonly prepare?: readonly string[];
@@ -10,23 +16,26 @@ export interface ServerLaunch {
 }
 
 export interface ServerProgram {
-  /** The command that installs it on GitHub's Ubuntu runner. */
+  /** The shell command that installs the server program on GitHub's Ubuntu runner. */
   readonly inWorkflow?: string;
-  /** The path that the scenario gives. */
+  /** The path of the server's executable, if the scenario sets one. */
   readonly path: string | undefined;
-  /** The environment variables that can give its path. */
+  /** The environment variables that can hold the executable's path, if `path` is not set. */
   readonly variables: readonly string[];
-  /** Its names on the PATH, the preferred one first. */
+  /** The names of the executable to search for on the PATH, the preferred one first. */
   readonly names: readonly string[];
-  /** Folders, in a home or project directory, with downloads named `<name>-…`. */
+  /**
+   * Cache folders to search for a downloaded binary named `<one of names>-…`. They are relative to
+   * HOME, the working directory or a folder above it.
+   */
   readonly downloads?: readonly string[];
-  /** How to install it. */
+  /** How to install the server program. It is shown if the program is not found. */
   readonly remedy: string;
-  /** `version` is what `--version` printed. */
+  /** Returns the commands that start the executable at `path`, given its `--version` output. */
   launch(path: string, version: string): ServerLaunch;
 }
 
-/** Every method blocks, and throws a ServerError if the server fails. */
+/** A running server process. Its methods block, and throw a ServerError if the server fails. */
 export interface RealServer {
   readonly directory: string;
   /** The number of trials that have used this server, including the current trial. */
@@ -42,13 +51,25 @@ export interface RealServer {
 }
 
 export interface ServerRunner {
-  /** Call it before `acquire`, and outside any simulation event. */
+  /**
+   * Starts the worker thread that runs servers. Call it before `acquire`, and outside any
+   * simulation event.
+   */
   prepare(): void;
-  /** Starts the server if none is free. Throws InvalidInputError if its program is missing. */
+  /**
+   * Returns an idle server of this program, or starts a new one. Throws InvalidInputError if the
+   * program is not installed.
+   */
   acquire(program: ServerProgram): RealServer;
-  /** An earlier run's responses, by machine. They are replayed as long as the requests match. */
+  /**
+   * The servers' responses in an earlier run, keyed by machine name. They are replayed in place of
+   * a real server for as long as the requests match that run's.
+   */
   readonly recorded?: Readonly<Record<string, Responses>> | undefined;
-  /** If true, the server runs despite `recorded`, and a differing response is reported. */
+  /**
+   * If true, the real server runs even if `recorded` is set, and a response that differs from the
+   * recorded one is reported.
+   */
   readonly compares?: boolean;
 }
 

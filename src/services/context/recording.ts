@@ -1,7 +1,7 @@
 /**
- * All access of a trial to its real server. Each step is recorded, so that a replay needs no
- * server. A replay's request can differ from the recorded one, for example after a fix. The server
- * is then started, executes the earlier steps and handles the rest.
+ * Records each request of a trial to its real server (a "step") with the result, so that a replay
+ * needs no server. If a replay makes a different request, for example after a fix, the server is
+ * started, executes the earlier steps, and handles the rest.
  */
 
 import { fnv1a } from '../../base/fnv.ts';
@@ -9,10 +9,10 @@ import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { DependencyTrial } from './dependency.ts';
 import { type RealServer, ServerError, type ServerProgram } from './real-server.ts';
 
-/** For each step, a hash of its request and its result as JSON. */
+/** A recording of a real server: for each request in order, its hash and its result as JSON. */
 export type Responses = readonly (readonly [request: number, result: string])[];
 
-/** The `detail` of the warning that a second run got another response. */
+/** The `detail` of the warning that a real server responded differently when a seed ran again. */
 export const differingResponse = 'response';
 
 const mostCharacters = 64 << 20;
@@ -23,7 +23,7 @@ export class Recording<Driver> {
   readonly #driverOf: (server: RealServer) => Driver;
   #steps: Responses[number][] | null = [];
   #characters = 0;
-  /** The steps of the earlier run that have not been replayed yet, in reverse order. */
+  /** The earlier run's requests and results that have not been replayed yet, in reverse order. */
   #recorded: Responses[number][];
   /** The hashes of all requests of the earlier run. */
   readonly #known: ReadonlySet<number>;
@@ -51,29 +51,31 @@ export class Recording<Driver> {
     return this.#steps;
   }
 
-  /** Whether every step so far was replayed from an earlier run, and that recording has ended. */
+  /**
+   * Whether all requests so far were answered from an earlier run's recording, which is used up.
+   */
   get isReplayed(): boolean {
     return this.#live === null && this.#recorded.length === 0;
   }
 
-  /** Whether the earlier run has a next step, and its request differs from this request. */
+  /** Whether the recording of the earlier run continues with a request other than this one. */
   expectsOther(label: string, request: string): boolean {
     return this.#recorded.length > 0 && this.#recorded.at(-1)![0] !== hashOf(label, request);
   }
 
-  /** Whether this request is the next step of the earlier run. */
+  /** Whether this request is the next one in the recording of the earlier run. */
   expects(label: string, request: string): boolean {
     return this.#recorded.at(-1)?.[0] === hashOf(label, request);
   }
 
-  /** Whether every step so far was replayed from an earlier run that never made this request. */
+  /** Whether this run is still replaying a recording, and that recording lacks this request. */
   replaysWithout(label: string, request: string): boolean {
     return this.#live === null && this.#known.size > 0 && !this.#known.has(hashOf(label, request));
   }
 
   /**
-   * Upgrades an old recording: replaces the next steps, if they are `former`, with one step for
-   * `request`. That step has the result of the last replaced step.
+   * Upgrades a recording of an older release: if its next requests are `former`, replaces them with
+   * the single `request`, which gets the result of the last of them.
    */
   merge(label: string, former: readonly string[], request: string): void {
     if (!former.every((one, at) => this.#recorded.at(-1 - at)?.[0] === hashOf(label, one))) return;
@@ -81,14 +83,18 @@ export class Recording<Driver> {
     if (last !== undefined) this.#recorded.push([hashOf(label, request), last[1]]);
   }
 
-  /** Runs one of Ordeal's own steps. A replay skips it if the earlier run did not have it. */
+  /**
+   * Like `step`, for a request that Ordeal makes itself, not for a service. A replay skips the
+   * request if the recording lacks it.
+   */
   ownStep<T>(label: string, request: string, run: (driver: Driver) => T): T | undefined {
     return this.replaysWithout(label, request) ? undefined : this.step(label, request, run);
   }
 
   /**
-   * `request` must determine what `run` does, and `run` may change nothing but the driver. `label`
-   * names the step in a warning.
+   * Returns the result of one request: from the recording if it matches, or else by calling `run`
+   * on the real server. `request` must determine what `run` does, and `run` may change nothing but
+   * the driver. `label` names the request in warnings.
    */
   step<T>(label: string, request: string, run: (driver: Driver) => T): T {
     const hash = hashOf(label, request);

@@ -1,4 +1,4 @@
-/** Requests and responses, as the callbacks of a scenario see them. */
+/** HTTP requests and responses, as the callbacks of a scenario see them. */
 
 import * as z from 'zod';
 import type { Address } from '../../host/network.ts';
@@ -11,21 +11,26 @@ export interface HttpCall {
   readonly body: string;
 }
 
-/** A response that the load received. Header names are in lower case. */
+/** The response to an HTTP request of the scenario's `load`. Header names are in lower case. */
 export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
 
-/** The default is status 200 with the body `{}`. A body that is not a string is sent as JSON. */
+/**
+ * The response of a stubbed HTTP endpoint. The default is status 200 with the body `{}`. A body
+ * that is not a string is sent as JSON.
+ */
 export interface StubResponse {
   readonly status?: number | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
 }
 
-/** Only a call with a 2xx status is an output of a flow. */
+/**
+ * Computes a stubbed endpoint's response. A flow counts a call as an output only if it gets 2xx.
+ */
 export type Respond = (call: HttpCall) => StubResponse;
 
 export const urlSchema = z.url({
@@ -38,7 +43,7 @@ export function addressOfUrl(url: string): Address {
   return { host: hostname, port: Number(port || (protocol === 'https:' ? 443 : 80)) };
 }
 
-/** The source of a regular expression for a pattern in which `*` stands for any text. */
+/** Converts a pattern in which `*` stands for any text to the source of a regular expression. */
 export const wildcards = (pattern: string): string =>
   pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*');
 

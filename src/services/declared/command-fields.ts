@@ -2,18 +2,19 @@
 
 import * as z from 'zod';
 
-/** Where a scenario's own code finds a real process. No fault affects this address. */
+/** How the callbacks of a scenario reach a real process. No fault affects this address. */
 export interface RealMachine {
-  /** `host:port`. */
+  /** The address of the process, as `host:port`. */
   readonly address: string;
   readonly host: string;
-  /** The value of `{{port}}`. */
+  /** The port that replaces the placeholder `{{port}}` in the process's command. */
   readonly port: number;
-  /** The value of `{{scratch}}`. */
+  /** The scratch directory that replaces the placeholder `{{scratch}}` in the process's command. */
   readonly scratch: string;
   /**
-   * The host path of the file or folder that the process sees at `path`. `path` may be relative to
-   * the working directory of the process. Call `pathOf` again in each `read`.
+   * Returns the host's path of the file or folder that the process sees at `path`, which may be
+   * relative to its working directory. Do not keep the result: call `pathOf` in each `read`
+   * callback.
    */
   pathOf(path: string): string;
 }
@@ -24,12 +25,15 @@ const asList = "expected the program and its arguments as a list, such as ['pyth
 
 export const commandSchema = z.array(z.string().max(100_000), asList).min(1, asList).max(200);
 
-/** In the order of their numbers on Linux, from 1. */
+/** The names of the signals, in the order of their numbers on Linux, from 1. */
 const signals =
   'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS';
 const [firstRealTimeSignal, lastSignal] = [34, 64];
 
-/** Reads `SIGINT`, `INT`, `2` and `SIGRTMIN+3`, as Docker does. Undefined for any other text. */
+/**
+ * Returns the number of a signal written as Docker accepts it: `SIGINT`, `INT`, `2` or
+ * `SIGRTMIN+3`. Undefined for any other text.
+ */
 export function signalNumberOf(text: string): number | undefined {
   const name = text.toUpperCase().replace(/^SIG/, '');
   const realTime = /^RTMIN(\+\d+)?$/.exec(name);
@@ -45,11 +49,17 @@ export const stopSignalSchema = z
   .refine((text) => signalNumberOf(text) !== undefined, 'expected a signal, such as SIGINT');
 
 export const serverFields = z.strictObject({
-  /** Services reach it at `<machine>:<port>`. The process itself must listen on `{{port}}`. */
+  /**
+   * The port at which services reach the server, as `<machine>:<port>`. The process itself must
+   * listen on the port that Ordeal substitutes for `{{port}}`.
+   */
   port: z.int().min(1).max(65_535),
   /** A command that runs once before the first start, such as `mariadb-install-db`. */
   prepare: commandSchema.optional(),
-  /** Called after each start, once the port is open, until it neither throws nor returns false. */
+  /**
+   * A readiness check. After each start, once the port is open, it is called repeatedly until it
+   * neither throws nor returns false.
+   */
   ready: z
     .custom<ReadyCheck>((given) => typeof given === 'function', 'expected a function')
     .optional(),
@@ -61,7 +71,10 @@ export const serverFields = z.strictObject({
   login: z
     .strictObject({
       user: z.string().min(1).max(63).optional(),
-      /** Services also get the password, user and database, in variables such as DATABASE_URL. */
+      /**
+       * The account's password. If it is set, services get it, with the user and the database, in
+       * variables such as DATABASE_URL.
+       */
       password: z.string().min(1).max(1_000).optional(),
       database: z.string().min(1).max(63).optional(),
       /** The MongoDB database that has the user. Default: `admin`. */
@@ -76,5 +89,5 @@ export const placeholder = /\{\{([a-z][\w:-]*)\}\}/g;
 export const withoutPlaceholders = (text: string): string =>
   text.replace(placeholder, '{{braces}}$1}}');
 
-/** The value of `{{scratch}}` on the virtual clock. */
+/** The scratch directory (`{{scratch}}`) of a real process that runs on the virtual clock. */
 export const scratchPath = '/ordeal/scratch';

@@ -1,31 +1,37 @@
-/** The inputs and destinations of a flow, converted from their declared forms to one type. */
+/**
+ * Converts the sources and destinations of a flow (its "ends") from their various declared forms to
+ * one type, `DeclaredEnd`.
+ */
 
 import type { Respond } from './calls.ts';
 import type { Flow, FlowDestination, FlowEnd, IdOf, ReadRecords } from './flow.ts';
 
 export interface DeclaredEnd {
   readonly kind: 'topic' | 'report' | 'http' | 'sql' | 'collection' | 'dependency' | 'file';
-  /** The topic, the kind of fact, the URL, the query, the path, or a name within a dependency. */
+  /**
+   * Depending on `kind`: the topic, the kind passed to `report()`, the URL, the query, the file's
+   * path, or a name within a dependency.
+   */
   readonly name: string;
   readonly id: IdOf;
   readonly isInput?: boolean;
-  /** The dependency that serves this end: `machine` or `machine/name`. */
+  /** The dependency that holds these records, as `machine` or `machine/name`. */
   readonly at?: string | undefined;
-  /** The `name` and the `type` that a `{ dependency }` end gives. */
+  /** For a `{ dependency }` source or destination: its `name` pattern for keys, and its `type`. */
   readonly pattern?: string | undefined;
   readonly type?: string | undefined;
   readonly method?: string | undefined;
   readonly respond?: Respond | undefined;
   /** If true, a deleted key counts as a record without a value, like a tombstone. */
   readonly hasDeletions?: boolean;
-  /** Set for a `dependency` end that the scenario reads itself. */
+  /** The scenario's own callback that returns the records. If it is set, `kind` is `dependency`. */
   readonly read?: ReadRecords;
 }
 
 export interface Ends<One = DeclaredEnd> {
   readonly name: string;
   readonly from: readonly One[];
-  /** The destinations. Each is a list of alternative ends, as declared with `anyOf`. */
+  /** The flow's destinations. Each is a list of alternatives, as declared with `anyOf`. */
   readonly to: readonly (readonly One[])[];
   readonly deadLetter: readonly One[];
 }

@@ -7,18 +7,22 @@ import type { RealMachine } from './command-fields.ts';
 
 /** An input or an output, as the callbacks of a flow get it. */
 export interface FlowRecord {
-  /** The topic, the kind of a reported fact, the SQL query, or the URL of an HTTP request. */
+  /**
+   * Where the record is from: the topic, the kind that a service passed to `report()`, the SQL
+   * query, or the URL of an HTTP request.
+   */
   readonly topic: string;
-  /** 0 for a fact or an HTTP request. */
+  /** The Kafka partition. 0 for an HTTP request, or for data that a service gave to `report()`. */
   readonly partition: number;
-  /** For a fact or an HTTP request, its sequence number. */
+  /** The Kafka offset. For an HTTP request or a call of `report()`, its sequence number. */
   readonly offset: number;
-  /** For a write to a dependency, its key. For a file, its path. */
+  /** The Kafka record's key, the key written to a dependency such as Redis, or a file's path. */
   readonly key: string | null;
   /**
-   * UTF-8 text: the record's value, the facts or the row as JSON, or the request's body. For a
-   * tombstone, this field and `valueBytes` are null at run time. With `schemaRegistry()`, a key or
-   * value in the Confluent wire format is decoded to JSON text.
+   * The content as UTF-8 text: a Kafka record's value, an HTTP request's body, or the JSON of a
+   * database row or of the data given to `report()`. For a tombstone, this field and `valueBytes`
+   * are null at run time. With `schemaRegistry()`, a key or value in the Confluent wire format is
+   * decoded to JSON text.
    */
   readonly value: string;
   readonly headers: Readonly<Record<string, string | null>>;
@@ -26,31 +30,34 @@ export interface FlowRecord {
   readonly valueBytes: Uint8Array | null;
   /** The machine that wrote it. */
   readonly machine: string;
-  /** Only for a request of the load that got a response. */
+  /** The response to an HTTP request of the scenario's `load`. Unset if none arrived. */
   readonly response?: HttpResponse;
-  /** Only for a reported fact. */
+  /** The data that a service gave to `report()`. Unset for any other kind of record. */
   readonly facts?: Readonly<Record<string, unknown>>;
 }
 
 /** Returns the id of a record, several ids, or null for a record that is not part of the flow. */
 export type IdOf = (record: FlowRecord) => string | number | null | readonly (string | number)[];
 
-/** Returns all records that real processes have stored. Non-strings are converted to JSON. */
+/**
+ * A callback that returns all records that the services' real (not simulated) processes have
+ * stored. Records that are not strings are converted to JSON.
+ */
 export type ReadRecords = (
   machines: Readonly<Record<string, RealMachine>>,
 ) => readonly unknown[] | Promise<readonly unknown[]>;
 
 interface OwnId {
-  /** Replaces the flow's `id` for this side. */
+  /** Extracts the ids of this source's or destination's records, in place of the flow's `id`. */
   readonly id?: IdOf;
 }
 
 /**
- * Where a flow finds its inputs or outputs: a topic, `report()` facts of one kind, HTTP requests
- * (of the load, or to a recording endpoint or a service), the rows of a query, the documents of a
- * collection, the writes to Redis or another dependency, the lines of files, or what `read`
- * returns. In the name of a key, a file or a URL's path, `*` stands for any text. `database` names
- * the machine if there are several databases.
+ * Where a flow finds its inputs or outputs: a topic, the calls of `report()` with one kind, HTTP
+ * requests (sent by the load, or to a recording endpoint or a service), the rows of a query, the
+ * documents of a collection, the writes to Redis or another dependency, the lines of files, or what
+ * `read` returns. In the name of a key, a file or a URL's path, `*` stands for any text. `database`
+ * names the machine if there are several databases.
  */
 export type FlowEnd =
   | string
@@ -70,25 +77,37 @@ export interface Flow {
   /** Shown in reports. The default is `<from> -> <to>`. */
   readonly name?: string;
   readonly from: FlowEnd | readonly FlowEnd[];
-  /** With several destinations, each input must reach every one. */
+  /** Where the outputs must appear. With several destinations, each input must reach every one. */
   readonly to: FlowDestination | readonly FlowDestination[];
-  /** Matches an output to its input. */
+  /** Extracts the id of a record. An output belongs to the input that has the same id. */
   readonly id: IdOf;
-  /** The default is `at-least-once`. */
+  /** The delivery guarantee to check. The default is `at-least-once`. */
   readonly delivery?: 'at-least-once' | 'at-most-once' | 'exactly-once';
-  /** The first output of each input must follow the order of the inputs. The default is `none`. */
+  /**
+   * The scope within which outputs must keep the order of their inputs. Only the first output of
+   * each input counts. The default is `none`.
+   */
   readonly order?: 'per-key' | 'per-partition' | 'none';
-  /** An input for which it returns false must have no output. */
+  /** Selects the inputs that need an output. An input that it rejects must have no output. */
   readonly filter?: (record: FlowRecord) => boolean;
-  /** An input that arrives here needs no output. */
+  /** The dead-letter destination. An input that arrives there needs no output in `to`. */
   readonly deadLetter?: FlowEnd;
-  /** `one-record`, the default: inputs with one id are copies. `separate`: each needs an output. */
+  /**
+   * How to treat inputs that have the same id. With `one-record`, the default, they are copies of
+   * one record and need one output. With `separate`, each needs its own output.
+   */
   readonly repeatedIds?: 'one-record' | 'separate';
-  /** Set it if other inputs also lead to `to`. An output without an input is then only counted. */
+  /**
+   * Set it if `to` also receives records from outside this flow. An output that matches no input is
+   * then counted in a warning, and is not a violation.
+   */
   readonly sharedOutput?: boolean;
-  /** The value that each output of an input must have. Without it, only ids are compared. */
+  /** Returns the value that each output of `input` must have. If unset, only ids are compared. */
   readonly value?: (input: FlowRecord, id: string) => unknown;
-  /** Reads the value of an output, for `value`. By default, it is the record's value as JSON. */
+  /**
+   * Extracts from an output the value to compare with what the `value` callback expects. By
+   * default, the record's value is parsed as JSON.
+   */
   readonly result?: (output: FlowRecord) => { readonly value: unknown };
 }
 

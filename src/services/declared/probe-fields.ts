@@ -1,4 +1,4 @@
-/** The field `livenessProbe` of a machine. */
+/** The schema of a machine's `livenessProbe`, a periodic check that restarts a failing process. */
 
 import * as z from 'zod';
 

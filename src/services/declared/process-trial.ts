@@ -1,18 +1,19 @@
 /**
- * What a service can report during a trial: operations with their outcomes, facts, and situations
- * that it reached. Node code imports this as `ordeal/process`. A `program` gets it as an argument.
+ * What a service can report during a trial: operations with their outcomes, data for checkers, and
+ * situations that it reached. Node code imports this as `ordeal/process`. A `program` gets it as an
+ * argument.
  */
 
-/** Facts for checkers and reports: plain data. */
+/** Plain data that a service passes to checkers and reports. */
 export type Told = Readonly<Record<string, unknown>>;
 
 /** An operation in progress. Only its first outcome counts. */
 export interface OpenOperation {
-  /** It succeeded. */
+  /** Records that the operation succeeded. */
   ok(result?: Told): void;
-  /** It definitely did not happen, and never will. */
+  /** Records that the operation definitely did not take effect, and never will. */
   fail(why: unknown): void;
-  /** Its outcome is unknown. */
+  /** Records that the outcome of the operation is unknown. */
   info(why: unknown): void;
 }
 
@@ -23,15 +24,21 @@ export interface Assertions {
   unreachable(name: string, facts?: Told): void;
 }
 
-/** A trial always provides the assertions. They are optional for test doubles. */
+/**
+ * The interface through which a service talks to the trial that runs it. A real trial always
+ * provides the `Assertions`; they are optional so that test doubles can omit them.
+ */
 export interface ProcessTrial extends Partial<Assertions> {
   /** The brokers' addresses, such as `b1:9092`. */
   readonly brokers: readonly string[];
   /** True once the process should start no new work. SIGTERM follows later. */
   finished(): boolean;
-  /** Starts an operation. The history records it with its outcome. */
+  /**
+   * Records the start of an operation in the trial's history. Returns the object on which to record
+   * its outcome.
+   */
   operation(kind: string, about?: Told): OpenOperation;
-  /** Records a fact for checkers, such as a balance. */
+  /** Records data for checkers, such as an account's balance, under the name `kind`. */
   report(kind: string, facts?: Told): void;
   /** Records that a situation was reached, for `--coverage`. */
   sometimes(name: string): void;

@@ -1,4 +1,7 @@
-/** What a fault can do at an effect of a service: one object for each action. */
+/**
+ * The actions that a fault can carry out when a service has an external effect, such as a request
+ * or a file write. There is one object for each action.
+ */
 
 import { type EffectKind, effects, fallible, requests, writes } from '../observed/effect-kinds.ts';
 import type { PartName } from './parts.ts';
@@ -7,7 +10,7 @@ import type { PartName } from './parts.ts';
 export interface Hold {
   readonly by: 'delay' | 'errors';
   readonly second: 'crash' | 'sigterm' | 'rebalance';
-  /** How long the write stays open after the second fault. */
+  /** How long the write remains delayed or failing after the second fault is injected. */
   readonly afterMs: number;
 }
 
@@ -16,24 +19,38 @@ export interface ActionInfo {
   readonly on: readonly EffectKind[];
   /** The default duration of the action. `sessionMs` is the session timeout of the process. */
   forMs(sessionMs: number, effect?: EffectKind): number;
-  /** The parts of the service mix that it belongs to. `without` can name any of them. */
+  /**
+   * The categories of default faults that this action belongs to. A scenario turns the action off
+   * by naming any of them in `without`.
+   */
   readonly parts?: readonly PartName[];
-  /** The duration in `at-each-effect`, where a finished fault must not delay the next fault. */
+  /**
+   * The action's duration within an `at-each-effect` fault, in place of `forMs`. There, an action
+   * that has done its work must not delay the next one.
+   */
   readonly turnMs?: number;
-  /** The mix skips reads: they change nothing, and a stop there is a stop before the next write. */
+  /**
+   * If true, the default faults do not inject this action at reads. A read changes nothing, so
+   * stopping a process there is the same as stopping it before its next write.
+   */
   readonly skipsReads?: true;
-  /** The effect does not happen. It fails with this kind of error, or with a connection reset. */
+  /**
+   * If set, the request or file operation is not carried out. It fails with this kind of error, or
+   * with a connection reset.
+   */
   readonly rejects?: 'retriable' | 'fatal' | 'reset';
-  /** Until the action ends, it is injected again each time the effect occurs. */
+  /** If true, the action is injected again each time the same request occurs, until it ends. */
   readonly repeats?: true;
-  /** The action does not heal. It lasts until the process gives up on the connection. */
+  /**
+   * If true, the request hangs with no time limit, until the process gives up on the connection.
+   */
   readonly isHang?: true;
   readonly holds?: Hold;
 }
 
 const briefly = (): number => 500;
 
-/** In the order in which `explore` tries them: the cheap ones first. */
+/** The actions of `at-point` faults, in the order in which `explore` tries them: cheapest first. */
 export const actions = {
   'crash-after': {
     description:
@@ -120,7 +137,10 @@ export type Action = keyof typeof actions;
 
 export const actionNames = Object.keys(actions) as [Action, ...Action[]];
 
-/** Defines a two-fault action. The default `holdMs` exceeds the usual auto-commit interval. */
+/**
+ * Defines an action of two faults: the first delays or fails a write for `holdMs`, and the second
+ * is injected meanwhile. The default `holdMs` exceeds the usual auto-commit interval.
+ */
 const pair = (
   description: string,
   holds: Hold,
@@ -136,7 +156,7 @@ const pair = (
   holds,
 });
 
-/** The actions of `at-effect`. */
+/** The actions of `at-effect` faults: those of `at-point` faults, and more. */
 export const effectActions = {
   ...actions,
   cut: {
@@ -168,7 +188,7 @@ export const effectActions = {
     description:
       'The request and its retries fail until the library gives up, for up to 330 s. A file write fails with ENOSPC.',
     on: ['produce', 'transaction', 'http', 'file-write'],
-    // librdkafka has the longest default, with 300 s.
+    // Outlast the retries of every client. librdkafka's default of 300 s is the longest.
     forMs: (_, effect) => (effect === 'file-write' ? 1 : 330_000),
     parts: ['errors'],
     skipsReads: true,
@@ -196,12 +216,14 @@ export const effectActions = {
     'The process is killed while the write keeps failing.',
     { by: 'errors', second: 'crash', afterMs: 500 },
     ['crashes', 'errors'],
-    // A service may put the record aside in memory only when its retries have run out.
+    // Fail the write for 25 s before the crash: only once its retries have run out might a service
+    // set the record aside in memory.
     25_000,
   ),
   'sigterm-during-delay': pair(
     'The process gets SIGTERM while the write is held.',
-    // After SIGTERM, a service usually waits up to 10 s for its work to finish.
+    // Keep holding the write for 12 s after SIGTERM, because a service usually waits up to 10 s for
+    // its work to finish.
     { by: 'delay', second: 'sigterm', afterMs: 12_000 },
     ['deploys', 'delays'],
   ),
@@ -213,7 +235,8 @@ export const effectActions = {
   ),
   'rebalance-during-delay': pair(
     'The group rebalances while the write is held.',
-    // The heartbeat that announces the rebalance takes up to 5 s.
+    // Keep holding the write for 6 s, because a consumer learns of the rebalance only from its next
+    // heartbeat, up to 5 s later.
     { by: 'delay', second: 'rebalance', afterMs: 6_000 },
     ['deploys', 'scaling', 'delays'],
   ),

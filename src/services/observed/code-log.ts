@@ -1,6 +1,6 @@
 /**
- * What the probe reports about the code of one process: which line sent each request, threw, or
- * waited. It stays empty unless the trial runs with call sites.
+ * What instrumentation reports about the code of one process: which line sent each request, threw,
+ * or awaited. It stays empty unless the trial runs with `callSites`.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -24,7 +24,7 @@ export interface Wait {
   toUs: Micros;
 }
 
-/** Shorter waits explain nothing and are not kept. */
+/** The shortest `await` that is recorded. Shorter ones do not help to explain a failure. */
 export const longWaitUs = secondsToMicros(1);
 /** The limit on recorded exceptions, and on recorded long waits. */
 const mostKept = 10_000;
@@ -33,9 +33,12 @@ export class CodeLog {
   readonly thrown: Thrown[] = [];
   readonly #waiting = new Set<Wait>();
   readonly #longWaits: Wait[] = [];
-  /** By port, each run of bytes that one line wrote, with the offset of its end. */
+  /**
+   * Which source line wrote which bytes to each connection, keyed by local port. Each element
+   * covers consecutive bytes, up to the stream offset `end`.
+   */
   readonly #writes = new Map<number, (Cause & { end: number })[]>();
-  /** By peer, the line that began the last HTTP response. */
+  /** The source line that began the last HTTP response to each client, keyed by its `host:port`. */
   readonly responseSites = new Map<string, SourceSite | null>();
   lastCall: { readonly atUs: Micros; readonly site: SourceSite } | null = null;
   lastWork: Work | null = null;
@@ -63,7 +66,10 @@ export class CodeLog {
     return { site: this.lastCall?.site ?? null, work: this.lastWork };
   }
 
-  /** The offsets of one port must not decrease between calls. */
+  /**
+   * Returns the source line that wrote the byte at `offset` of the connection from `localPort`.
+   * Earlier entries are discarded, so the offsets for one port must not decrease between calls.
+   */
   siteOfByte(localPort: number, offset: number): SourceSite | null {
     const runs = this.#writes.get(localPort) ?? [];
     while (runs.length > 1 && runs[0]!.end <= offset) runs.shift();
@@ -81,9 +87,12 @@ export class CodeLog {
     };
   }
 
-  /** The long or unfinished waits that began in this span, sorted by start, innermost last. */
+  /**
+   * Returns the long or unfinished `await`s that began between `fromUs` and `toUs`, sorted by
+   * start. Of nested ones that began together, the innermost comes last.
+   */
   waitsBegun(fromUs: Micros, toUs: Micros): Wait[] {
-    // An inner await is evaluated before the outer one that waits for it.
+    // An inner await is recorded before the outer one that waits for it, so reverse the order.
     return [...this.#longWaits, ...this.#waiting]
       .filter((wait) => wait.fromUs >= fromUs && wait.fromUs <= toUs)
       .reverse()
@@ -91,7 +100,10 @@ export class CodeLog {
   }
 }
 
-/** `running` returns the machine's current process. */
+/**
+ * Creates the callbacks through which instrumented code reports to the `CodeLog` of a machine's
+ * current process, which `running` returns.
+ */
 export function probeOf(
   running: () => ServiceProcess,
   now: () => Micros,
@@ -108,7 +120,8 @@ export function probeOf(
     },
     wrote({ localPort, remoteHost, remotePort }, bytes, site, work) {
       if ((statusIn(bytes) ?? 0) >= 200) {
-        // If a framework responds for a handler, `site` is only a call around it, such as `next()`.
+        // Keep `site` only if the service's own call wrote the response. If a framework responds
+        // for a handler, `site` is just an enclosing call, such as `next()`.
         const isOwnCall = current().lastCall?.site === site;
         current().responseSites.set(`${remoteHost}:${remotePort}`, isOwnCall ? site : null);
       }

@@ -7,13 +7,16 @@ export interface Disturbance {
   readonly machines: readonly string[];
   readonly fromUs: Micros;
   readonly toUs: Micros;
-  /** The request that the fault failed or held. */
+  /** The operation that the fault failed or delayed, such as `Produce payments`. */
   readonly operation?: string;
-  /** The line at which an `at-point` fault acted. */
+  /** The source line of the service at which the fault was injected, if there is one. */
   readonly site?: SourceSite | null;
 }
 
-/** A fault as declared in a scenario. It is validated elsewhere. */
+/**
+ * A fault that a dependency adds to the default faults, written as in a scenario. Its fields are
+ * validated elsewhere.
+ */
 export interface MixedFault {
   readonly kind: string;
   readonly durationMs: number;
@@ -28,7 +31,10 @@ export interface CommitDelay {
   held: number;
 }
 
-/** How early a planned fault's time can be, because it is rounded down to milliseconds. */
+/**
+ * How much earlier a fault's time in a plan can be than its exact time, because plans round down to
+ * milliseconds.
+ */
 export const roundingUs = 999;
 
 export const beginsAt = ({ fromUs }: Disturbance, atUs: Micros): boolean =>

@@ -1,4 +1,7 @@
-/** The kinds of external effects of a process. A fault can be injected at each kind. */
+/**
+ * The kinds of external effects of a process: its requests, file operations and HTTP responses. A
+ * fault can be injected at each kind.
+ */
 
 export const requests = [
   'produce',
@@ -15,13 +18,17 @@ export const writes = ['produce', 'sql', 'sql-commit', 'redis', 'http', 'request
 export const fallible = [...requests, 'file-write', 'file-sync'] as const;
 export const effects = [...fallible, 'http-response'] as const;
 
-/** A fetch is not a fault point, because no line of a service causes it. It can only be delayed. */
+/**
+ * Every kind of external effect. A Kafka fetch is separate from `effects`, because no source line
+ * of a service causes it. The only fault that applies to it is a delay.
+ */
 export type EffectKind = (typeof effects)[number] | 'fetch';
 
 export interface Effect {
   readonly effect: EffectKind;
   /**
-   * Tells the effects of one line apart: `Produce payments`, `INSERT outbox`, `POST bank/charges`.
+   * Names the request, which distinguishes several requests of one source line: `Produce payments`,
+   * `INSERT outbox`, `POST bank/charges`.
    */
   readonly operation: string;
 }

@@ -9,7 +9,10 @@ import type { World } from '../../sim/world.ts';
 import type { ServiceProcesses } from './processes.ts';
 import { WriteLog } from './writes.ts';
 
-/** A symbol, so that JSON leaves the field out. */
+/**
+ * The key of the field that links an event to the inputs being handled. It is a symbol, so that
+ * JSON leaves the field out.
+ */
 export const doneFor: unique symbol = Symbol('doneFor');
 
 export interface EventOrigin {
@@ -24,7 +27,10 @@ export interface EventOrigin {
   readonly [doneFor]?: Work;
 }
 
-/** The fields of an origin that instrumented code has recorded. */
+/**
+ * Returns the fields of an `EventOrigin` that only instrumented code can supply: the source line,
+ * and the inputs being handled.
+ */
 export const recorded = (cause: Cause | null | undefined): Partial<EventOrigin> => ({
   ...(cause?.site && { site: cause.site }),
   ...(cause?.work && { [doneFor]: cause.work }),
@@ -34,7 +40,10 @@ export interface ObservedEffect extends EventOrigin {
   readonly is: string;
 }
 
-/** Only for a scenario's `machines`. `killed`: by a fault, or at the end of the grace period. */
+/**
+ * A change in the life cycle of a process on one of the scenario's `machines`. `killed` means by a
+ * fault, or at the end of the grace period after SIGTERM.
+ */
 export interface ProcessEvent extends EventOrigin {
   readonly is: 'process';
   readonly step: 'start' | 'sigterm' | 'exit' | 'killed';
@@ -42,7 +51,10 @@ export interface ProcessEvent extends EventOrigin {
   readonly code?: number;
 }
 
-/** One write to a server, and the bytes received before the next write. One character per byte. */
+/**
+ * The bytes of one write to a server, and those received before the next write. Both are strings
+ * with one character per byte.
+ */
 export interface Exchange {
   readonly origin: EventOrigin;
   /** The client's `machine:port`, by which the server identifies the connection. */
@@ -51,13 +63,13 @@ export interface Exchange {
   received: string;
   /** When the last bytes arrived; Infinity if none did. */
   doneUs: Micros;
-  /** The line at which another service responded. */
+  /** If the server is another service: its source line that sent the response. */
   responseSite?: SourceSite | null | undefined;
 }
 
 export interface Traffic {
   readonly connections: { readonly server: string; readonly exchanges: Exchange[] }[];
-  /** The bytes of traffic that may still be recorded. Once it is negative, calls are missing. */
+  /** How many more bytes of traffic may be recorded. If negative, the recording is incomplete. */
   bytesLeft: number;
 }
 
@@ -89,7 +101,10 @@ export class Effects {
     return ofKind(this.all, kind) as Event[];
   }
 
-  /** The process at the other end of a connection. The site is the line that last wrote to it. */
+  /**
+   * Returns the client process of the connection from `peer` (`machine:port`), and the source line
+   * that last wrote to that connection.
+   */
   originOfPeer(peer: string): EventOrigin {
     const world = this.#world;
     const [machine, port] = peer.split(':') as [string, string];

@@ -2,17 +2,23 @@ import type { Micros } from '../../base/ids.ts';
 import type { FlowRecord } from '../declared/flow.ts';
 import type { EventOrigin } from './effects.ts';
 
-/** One input or output, as its end supplies it. */
+/** One input or output of a flow, as read from its source or destination. */
 export interface Entry {
   /** Which process wrote the entry, and when. */
   readonly origin: EventOrigin;
   readonly record: Pick<FlowRecord, 'value'> & Partial<FlowRecord>;
-  /** Entries of one sequence have an order. By default, an end is one sequence. */
+  /**
+   * The name of the ordered sequence that the entry belongs to, such as its partition. By default,
+   * all entries of a source or destination form one sequence.
+   */
   readonly sequence?: string;
-  /** If true, an entry without a key has no `per-key` order. */
+  /** If true, an entry without a key is exempt from the `per-key` order check. */
   readonly isKeyed?: boolean;
-  /** Set for a request to a service: when it was sent. `origin` is then the service. */
+  /**
+   * When the request was sent, if the entry is an HTTP request to a service. `origin` is then the
+   * service that received it.
+   */
   readonly sentUs?: Micros;
-  /** The input may have an output but needs none, such as a request that failed. */
+  /** If true, this input may have an output but needs none. A request that failed is an example. */
   readonly isOptional?: boolean;
 }

@@ -4,13 +4,16 @@ import type { Micros } from '../../base/ids.ts';
 import type { Handling, WorkStep } from '../../node-runtime/probe/work.ts';
 import type { ServiceProcess } from './processes.ts';
 
-/** Empty if the process is not instrumented, or has done more than can be recorded. */
+/**
+ * Returns the recorded handler invocations of a process, one per input. Empty if the process is not
+ * instrumented, or had more than can be recorded.
+ */
 export function handlingsOf({ code }: ServiceProcess): readonly Handling[] {
   const { handlings } = code.handles ?? {};
   return handlings?.isComplete ? handlings.all : [];
 }
 
-/** The handling of the first request on the connection of `peer` since `sentUs`. */
+/** Returns the handler invocation for the first HTTP request from `peer` since `sentUs`. */
 export function handlingOfRequest(
   server: ServiceProcess,
   peer: string,
@@ -25,7 +28,10 @@ export function handlingOfRequest(
   return found;
 }
 
-/** `partition` is a name such as `orders-0`, or `orders-0#2` for the second topic of that name. */
+/**
+ * Whether a handler invocation was for the record at this partition and offset. `partition` is a
+ * name such as `orders-0`, or `orders-0#2` if the topic was deleted and created again.
+ */
 export function isOfMessage({ input }: Handling, partition: string, offset: number): boolean {
   if (input.kind !== 'message' || input.offset !== offset) return false;
   return `${input.topic}-${input.partition}` === partition.replace(/#\d+$/, '');
@@ -39,7 +45,7 @@ export function handledErrors(of: ServiceProcess): Set<WorkStep['site']> {
     const goesOn = steps.slice(caught).some(({ did }) => did === 'await');
     const errors = steps.slice(0, Math.max(0, caught)).filter(({ did }) => did === 'throw');
     const sites = errors.map(({ site }) => site);
-    // A line that fails again is being retried.
+    // Leave out a line that threw more than once: it was being retried, not recovered from.
     return goesOn ? sites.filter((one) => sites.indexOf(one) === sites.lastIndexOf(one)) : [];
   });
   return new Set(handled);

@@ -6,7 +6,7 @@ import type { Work } from '../../node-runtime/probe/work.ts';
 import { CodeLog } from './code-log.ts';
 import type { Disturbance } from './disturbance.ts';
 
-/** `code` is null if the process was killed. */
+/** How a process ended. `code` is its exit code, or null if it was killed. */
 export interface ProcessEnding {
   readonly atUs: Micros;
   readonly code: number | null;
@@ -30,13 +30,13 @@ const errorWords =
 const mostLines = 5;
 const mostLogLines = 50_000;
 const mostColumns = 300;
-/** A process that logs a fatal error exits within this time. */
+/** A logged error is taken as the reason for an exit only if the exit follows within this time. */
 const exitsWithinUs = 2_000_000;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: it finds them in order to remove them
 const colors = /\u001b\[[0-9;]*m/g;
 
 export abstract class ServiceProcess {
-  /** The entry of `machines` that it runs. */
+  /** The name of the service that the process runs: its key in the scenario's `machines`. */
   readonly service: string;
   readonly machine: string;
   readonly incarnation: number;
@@ -48,31 +48,46 @@ export abstract class ServiceProcess {
   readonly refused = new Set<string>();
   /** The ports on which it has listened. */
   readonly ports = new Set<number>();
-  /** When it last began an HTTP response, by peer. */
+  /** When the process last began an HTTP response to each client, keyed by the client's address. */
   readonly responses = new Map<string, Micros>();
   /** The last message of its output that reads like an error. */
   loggedError: { readonly atUs: Micros; readonly text: string } | null = null;
   rejections?: RejectedSend[];
-  /** The time until each of its long timers fires. Only the simulated runtime knows them. */
+  /**
+   * Returns the time until each of the process's long timers fires. Set only for a simulated
+   * process, because the timers of a real one are unknown.
+   */
   timersUs?: () => Micros[];
-  /** The time left on a timer too long for the trial to await. Set only if an output is missing. */
+  /**
+   * The time left on a timer of the process that was too long for the trial to wait for. Set only
+   * if an output is missing.
+   */
   pendingTimerUs?: Micros;
   sigtermUs: Micros | null = null;
-  /** Set if its liveness probe caused the SIGTERM: how the probe failed. */
+  /** How the liveness probe failed, if that is why the process got SIGTERM. */
   probeFailure?: string;
   hasPassedProbe?: boolean;
-  /** The last call of its own code that Ordeal refused, and whether it had done work before. */
+  /**
+   * The last API call by the service's own code that Ordeal refused to run, and whether the process
+   * had done any work before it.
+   */
   ownRefusal?: { readonly call: string; readonly hadWorked: boolean };
   end: ProcessEnding | null = null;
   crash: Crash | null = null;
   exitSite: SourceSite | null = null;
   /** The last lines that it printed. */
   output: { readonly atUs: Micros; readonly text: string }[] = [];
-  /** The output of a real process, which stories show in place of source lines; otherwise null. */
+  /**
+   * The longer log of a real process, which a failure's timeline shows in place of source lines.
+   * Null for a simulated process.
+   */
   log: ServiceProcess['output'] | null = null;
-  /** When it last produced, reported, administered or served something; -1 if it never did. */
+  /**
+   * When the process last produced a record, called `report()`, made an admin request or served a
+   * request; -1 if it never did.
+   */
   workedUs: Micros = -1;
-  /** Whether the process has produced, reported a fact, or received data on a listening port. */
+  /** Whether the process has produced, called `report()`, or received data on a listening port. */
   hasEffect = false;
   /** When it was last delivered a record; -1 if it never was. */
   deliveredUs: Micros = -1;
@@ -84,14 +99,19 @@ export abstract class ServiceProcess {
     this.startedUs = startedUs;
   }
 
-  /** Whether it takes its input from the messaging system. */
+  /** Whether the process consumes from Kafka. */
   abstract readonly isConsumer: boolean;
   abstract readonly subscriptions: readonly string[];
   /** Whether the process has left all of its consumer groups. */
   abstract readonly hasLeft: boolean;
-  /** The session timeout, after which another process gets its input; null if it has no session. */
+  /**
+   * The consumer's session timeout, after which another process takes over its input. Null if the
+   * process has no session.
+   */
   abstract readonly sessionMs: number | null;
-  /** Called with the bytes that the process sends to the brokers, in a run with call sites. */
+  /**
+   * Called with the bytes that the process sends to the brokers, if the trial records source lines.
+   */
   abstract wrote(
     localPort: number,
     bytes: Uint8Array,
@@ -100,14 +120,17 @@ export abstract class ServiceProcess {
   ): void;
 
   /**
-   * Whether the process was killed. After a kill at a fault point, its code still runs to the end
-   * of the current event, and must have no effect.
+   * Whether the process was killed. If a fault kills it in the middle of a call, its code still
+   * runs to the end of the current simulation event, and must have no effect.
    */
   get wasKilled(): boolean {
     return this.end?.code === null;
   }
 
-  /** Whether it listens or fetches. `init`, the load and the faults all wait for this. */
+  /**
+   * Whether the process has started up: it listens on a port or fetches from Kafka. `ordeal init`,
+   * the load and the faults all wait for this.
+   */
   get isReady(): boolean {
     return this.ports.size > 0;
   }
@@ -118,7 +141,7 @@ export abstract class ServiceProcess {
     return this.isRealTime && this.deliveredUs < 0 && this.workedUs < 0;
   }
 
-  /** It exited with an error although nobody had asked it to stop. */
+  /** Whether the process exited with an error without having been sent SIGTERM. */
   get hasFailed(): boolean {
     return this.sigtermUs === null && (this.end?.code ?? 0) !== 0;
   }
@@ -133,11 +156,12 @@ export abstract class ServiceProcess {
   }
 
   printed(output: string, atUs: Micros): void {
-    // Stories have the source line, and stack frames differ between runtimes.
+    // Drop stack frames: they differ between runtimes, and failure reports show the source line.
     const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
     const at = lines.findIndex((line) => errorWords.test(line));
     if (at >= 0) {
-      // Prisma quotes the source, and gives its reason just before the stack.
+      // Prisma's errors quote source code first, and give the reason just before the stack trace.
+      // So for a long message, keep its first error line and its last line.
       const [message, stack] = output.split('\n    at ', 2);
       const reason = message!.trimEnd().split('\n').at(-1)!;
       const isLong = stack !== undefined && lines.indexOf(reason) >= at + 3;
@@ -158,7 +182,7 @@ export abstract class ServiceProcess {
 }
 
 export class ServiceProcesses<Process extends ServiceProcess = ServiceProcess> {
-  /** In order of their starts. */
+  /** All processes of all services, in the order in which they started. */
   readonly all: Process[] = [];
   readonly #byMachine = new Map<string, Map<number, Process>>();
 
@@ -168,7 +192,7 @@ export class ServiceProcesses<Process extends ServiceProcess = ServiceProcess> {
     this.#byMachine.set(started.machine, known.set(started.incarnation, started));
   }
 
-  /** The process of an origin. Undefined if the machine is not a service. */
+  /** Returns the process with this machine and incarnation. Undefined if it is not a service. */
   of(origin: { machine: string; incarnation: number }): Process | undefined {
     return this.#byMachine.get(origin.machine)?.get(origin.incarnation);
   }

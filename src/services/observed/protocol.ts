@@ -1,7 +1,7 @@
-/** What fault points need to know about the protocol of one connection. */
+/** What fault injection needs to know about a wire protocol, to parse and fail single requests. */
 import type { Effect } from './effect-kinds.ts';
 
-/** `Buffer`. The package's types must also compile in a project without Node's types. */
+/** Node's `Buffer`, or else `Uint8Array`, so that the package's types compile without Node's. */
 export type NodeBuffer = typeof globalThis extends {
   Buffer: { isBuffer(one: unknown): one is infer T };
 }
@@ -10,9 +10,14 @@ export type NodeBuffer = typeof globalThis extends {
 
 export interface Frame {
   readonly length: number;
-  /** Equal for a request and its response. Null if there is no counterpart. */
+  /**
+   * The correlation id, which a request shares with its response. Null if it has no counterpart.
+   */
   readonly id: number | null;
-  /** True for a response that the client must not get, because a `Failure` sent the request. */
+  /**
+   * True for a response to hide from the client, because it answers a request that Ordeal sent
+   * while injecting a `Failure`.
+   */
   readonly isHidden?: boolean;
 }
 
@@ -25,35 +30,51 @@ export interface Failure {
   readonly request: Uint8Array | null;
   /** The error response for the client. If null, the server's own response is the error. */
   readonly response: Uint8Array | null;
-  /** The name of the error, for stories. */
+  /** The name of the error, as shown in a failure's timeline. */
   readonly error?: string;
 }
 
 export interface RequestFrame extends Frame {
   readonly effect?: Effect | undefined;
   readonly isHeartbeat?: boolean;
-  /** Builds a failure. `variant` (from 0) may pick a retriable error. `lasts`: retries fail too. */
+  /**
+   * Returns a way to make this request fail. `variant` (from 0) may select among the retriable
+   * errors. `lasts` is true if the retries of the request will fail too.
+   */
   fail?(isRetriable: boolean, variant?: number, lasts?: boolean): Failure;
-  /** An error in place of the `response` to a handled request. Null resets the connection. */
+  /**
+   * Returns an error to deliver in place of `response`, although the server has handled the
+   * request. If it returns null, the connection is reset instead.
+   */
   failAfter?(response: NodeBuffer): Uint8Array | null;
-  /** Equal for a request and its retries by the client library. The default is its operation. */
+  /**
+   * Returns a key that this request shares with its retries by the client library. By default, the
+   * name of its operation is used.
+   */
   retryKey?(): string;
-  /** The text of the request's records. If a fault rejects the request, no broker sees them. */
+  /**
+   * Returns the text of the records in a produce request. It is needed if a fault rejects the
+   * request, because no broker then sees the records.
+   */
   records?(): string;
 }
 
-/** Each method reads the first frame of `bytes`, and returns null while that is incomplete. */
+/**
+ * Splits a connection's bytes into requests and responses. Each method parses the first one in
+ * `bytes`, and returns null while it is incomplete.
+ */
 export interface Protocol {
   request(bytes: NodeBuffer): RequestFrame | null;
   response(bytes: NodeBuffer): Frame | null;
 }
 
-/** For bytes that are passed on unread. */
+/** Treats all of `bytes` as one frame, to be passed on without being parsed. */
 export const opaque = ({ length }: NodeBuffer): Frame => ({ length, id: null });
 
 /**
- * Masks a value that a server generates for each connection, such as a key, so that one snapshot
- * fits every start. One mask serves one process, and sees all connections of that process.
+ * Hides from a process a value that a server generates for each connection, such as a key, so that
+ * one snapshot of the process fits every later start. Each process has one mask, which sees all of
+ * its connections.
  */
 export interface ResponseMask {
   /** Called only during start-up, with bytes from the server. Returns the bytes for the program. */

@@ -18,7 +18,10 @@ export function parseAddress(text: string): Address {
   return { host: text.slice(0, at), port: Number(text.slice(at + 1)) };
 }
 
-/** `host:port` in lower case. The machine `self` and all loopback addresses are `localhost`. */
+/**
+ * Normalises an address to `host:port` in lower case. The host becomes `localhost` if it is the
+ * machine `self` or a loopback address.
+ */
 export function addressName({ host, port }: Address, self = 'localhost'): string {
   const machine = machineOf(host.toLowerCase().replace(/^\[(.*)\]$/, '$1'), self);
   return `${machine === self ? 'localhost' : machine}:${port}`;
@@ -28,14 +31,20 @@ export function addressName({ host, port }: Address, self = 'localhost'): string
 export type Fallback = (host: Host, address: Address, handler: ConnectionHandler) => Connection;
 
 export class Router {
-  /** Only `init` sets it, to learn where addresses without a route should lead. */
+  /**
+   * Handles connections to unknown addresses. Only `ordeal init` sets it, to learn where those
+   * addresses should lead.
+   */
   fallback: Fallback | null = null;
   readonly #routes = new Map<string, readonly Address[]>();
   readonly #turns = new Map<string, number>();
   readonly #instances: ReadonlyMap<string, readonly string[]>;
   readonly #isListening: (address: Address) => boolean;
 
-  /** The name of a service leads to its `instances`, on every port. */
+  /**
+   * `instances` maps each service's name to its machines. A connection to that name, on any port,
+   * goes to one of those machines.
+   */
   constructor(
     instances: ReadonlyMap<string, readonly string[]>,
     isListening: (address: Address) => boolean,
@@ -49,7 +58,10 @@ export class Router {
     this.#routes.set(addressName(address), machines);
   }
 
-  /** The targets of `address` as seen from `self`. A listener at the address overrides routes. */
+  /**
+   * Returns the addresses to which a connection from the machine `self` to `address` can go. If a
+   * process listens at `address` itself, that takes precedence over any route.
+   */
   targetsOf(address: Address, self: string): readonly Address[] {
     if (this.#isListening(address)) return [address];
     return this.#routes.get(addressName(address, self)) ?? this.#instancesAt(address);
@@ -60,7 +72,10 @@ export class Router {
     return this.targetsOf(address, self).every(this.#isListening);
   }
 
-  /** The target of the next connection. */
+  /**
+   * Picks the target for a new connection from `self` to `address`, round-robin among the machines
+   * that are listening.
+   */
   next(address: Address, self: string): Address {
     const all = this.targetsOf(address, self);
     const live = all.filter(this.#isListening);
@@ -71,7 +86,10 @@ export class Router {
     return live[turn % live.length]!;
   }
 
-  /** `host` must be a plain object. */
+  /**
+   * Returns a copy of `host` whose outgoing connections go through this router. `host` must be a
+   * plain object, because it is copied by spreading.
+   */
   routed(host: Host): Host {
     const network: Network = {
       listen: (...values) => host.network.listen(...values),

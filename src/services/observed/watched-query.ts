@@ -3,13 +3,19 @@
 import type { DeclaredEnd } from '../declared/ends.ts';
 import type { EventOrigin } from './effects.ts';
 
-/** Rows are JSON text. An updated row is both removed and added. */
+/**
+ * One change in the result of a query. Rows are JSON text. An updated row appears in both `removed`
+ * and `added`.
+ */
 export interface RowChange {
   /** The event that caused the change: a commit, or the start of the database. */
   readonly origin: EventOrigin;
   readonly added: readonly string[];
   readonly removed: readonly string[];
-  /** True if the change was found at a database start. The removed rows were then lost. */
+  /**
+   * True if the change was found when the database started. The removed rows were then lost in a
+   * crash, not deleted.
+   */
   readonly isRecovery: boolean;
 }
 
@@ -19,7 +25,10 @@ export class WatchedQuery {
   readonly kind: DeclaredEnd['kind'];
   /** The query, or the name of a collection. */
   readonly sql: string;
-  /** `machine` or `machine/name`. Undefined for the default database of the only machine. */
+  /**
+   * The database to query, as `machine` or `machine/name`. Undefined for the default database of
+   * the only database machine.
+   */
   readonly database: string | undefined;
   readonly changes: RowChange[] = [];
   /** The error of the query's latest run. */
@@ -36,13 +45,19 @@ export class WatchedQuery {
     return kind === this.kind && name === this.sql && at === this.database;
   }
 
-  /** In `text`, each row ends with U+0001. */
+  /**
+   * Records how the query's full result differs from the previous one. In `text`, each row ends
+   * with U+0001.
+   */
   update(text: string, origin: EventOrigin, isRecovery: boolean): void {
     this.replace(rowsOf(this.#text), rowsOf(text), origin, isRecovery);
     this.#text = text;
   }
 
-  /** Like `update`, for a part of the result. Use only one of the two. */
+  /**
+   * Records that the rows `before`, a part of the query's result, have become `after`. A query must
+   * use either this method or `update`, not both.
+   */
   replace(
     before: readonly string[],
     after: readonly string[],
@@ -71,7 +86,7 @@ export class WatchedQuery {
 /** Copies a row. A substring would keep the whole result alive, which takes quadratic memory. */
 const detached = (row: string): string => Buffer.from(row).toString();
 
-/** Creates one `WatchedQuery` for each distinct query of these ends. */
+/** Creates one `WatchedQuery` for each distinct query among these flow sources and destinations. */
 export function queriesOf(ends: readonly DeclaredEnd[]): WatchedQuery[] {
   const queries = ends.filter(({ kind }) => kind === 'sql' || kind === 'collection');
   const distinct = new Map(queries.map((end) => [`${end.kind} ${end.at} ${end.name}`, end]));

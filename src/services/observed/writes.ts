@@ -1,21 +1,22 @@
 /**
- * The acknowledged writes of services outside topics and SQL tables, recorded where they take
- * effect. A flow can end in any of them. A write stays here when it is overwritten or consumed.
+ * The log of the services' acknowledged writes to anything but topics and SQL tables, such as
+ * files, caches and HTTP endpoints. A flow can use them as its outputs. Each write is recorded
+ * where it takes effect, and stays in the log even if it is later overwritten or consumed.
  */
 
 import { getOrCreate } from '../../base/collections.ts';
 import type { Entry } from './entry.ts';
 
 export interface Write extends Entry {
-  /** A key, or the path of a file or of a URL. A flow end selects its writes by this name. */
+  /** The key, file path or URL path that was written. A flow selects its writes by this name. */
   readonly name: string;
   /** The HTTP method, or a dependency's type of data. */
   readonly type?: string | undefined;
   /** The working directory of the real process that wrote the file. */
   readonly cwd?: string;
-  /** The same write under the earlier name of its file. */
+  /** If the file was renamed: the entry for this same write under the file's previous name. */
   readonly renamedFrom?: Write;
-  /** A crash or a power loss destroyed it while it was still stored. */
+  /** Whether a crash or a power loss destroyed the written data while it was still stored. */
   isLost?: boolean;
 }
 
@@ -25,7 +26,7 @@ export const lacksValue = ({ type }: Write): boolean => type === 'deleted' || ty
 export const isRead = ({ record, type }: Write): boolean =>
   record.topic !== undefined && ['GET', 'HEAD', 'OPTIONS'].includes(type!);
 
-/** A `stub` or `service` store is named by its URL origin, such as `http://bank`. */
+/** Where writes go. A `stub` or `service` is named by its URL's origin, such as `http://bank`. */
 export type StoreKind = 'dependency' | 'stub' | 'service' | 'files';
 
 const mostMebibytes = 64;
@@ -48,7 +49,7 @@ export class Store {
     this.kind = kind;
     this.name = name;
     this.#onWrite = onWrite;
-    // The observed history keeps the calls to stubs anyway.
+    // Calls to HTTP stubs need no size limit, because the trial's history keeps them anyway.
     this.#bytesLeft = kind === 'stub' ? Infinity : mostMebibytes << 20;
   }
 
@@ -68,9 +69,15 @@ export class Store {
 
 export class WriteLog {
   readonly stores = new Map<string, Store>();
-  /** By machine and path, the writes that a file holds now. A rename moves them to the new path. */
+  /**
+   * The writes that make up each file's current content, keyed by machine and then by path. A
+   * rename moves them to the new path.
+   */
   readonly inFiles = new Map<string, Map<string, Write[]>>();
-  /** Appends a write to the table of effects. Set it before the first store is used. */
+  /**
+   * Called for each write, to add it to the trial's table of effects. Set it before the first call
+   * of `of`, which passes it to the new store.
+   */
   onWrite?: OnWrite;
 
   of(kind: StoreKind, name: string = kind): Store {

@@ -20,7 +20,10 @@ import { NewerFormatError, readFormatVersion } from '../version.ts';
 export const dataFormatVersion = 4;
 export const formatFileName = 'format.json';
 
-/** `path` names the file in errors. Throws a RefusalError for a newer version or a damaged file. */
+/**
+ * Returns the version in the text of a `format.json`. `path` names the file in errors. Throws a
+ * RefusalError for a newer version or a damaged file.
+ */
 export function parseDataFormat(text: string, path: string): number {
   try {
     const version = readFormatVersion(JSON.parse(text), path, dataFormatVersion);

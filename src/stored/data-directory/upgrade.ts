@@ -14,7 +14,10 @@ import { namesIn } from '../../kafka/replication/directories/replica-directory.t
 import { dataFormatVersion, formatFileName, parseDataFormat, writeDataFormat } from './format.ts';
 import { isVersion1, upgradeVersion1 } from './version-1.ts';
 
-/** Runs `node` after the upgrade. If the directory is refused, the process exits with 1. */
+/**
+ * Returns a program that upgrades the data directory, and then runs `node`. If the upgrade fails or
+ * rejects the directory, the process exits with code 1.
+ */
 export function afterUpgrade(config: NodeConfig, node: Program): Program {
   return (host) => {
     let running: RunningProgram | null = null;
@@ -39,7 +42,10 @@ export function afterUpgrade(config: NodeConfig, node: Program): Program {
   };
 }
 
-/** Rejects with a DiskError, or with a RefusalError before it has changed anything. */
+/**
+ * Upgrades a node's data directory to the current format. Rejects with a DiskError, or with a
+ * RefusalError if the directory is unusable, in which case nothing was changed.
+ */
 export async function upgradeDirectory(host: Host, config: NodeConfig): Promise<void> {
   const { disk } = host;
   const directory = config.dataDirectory;
@@ -48,17 +54,20 @@ export async function upgradeDirectory(host: Host, config: NodeConfig): Promise<
   const version = text === null ? null : parseDataFormat(text, path);
   if (version === dataFormatVersion) return;
   if (disk.exists(pathIn(directory, identityFileName))) {
-    // Refuses the directory of another node or cluster.
+    // Check the directory's identity. This throws if it belongs to another node or cluster.
     await openIdentity(host, config);
   } else if (disk.exists(metadataDirectory(config))) {
-    // The node either refuses this directory or finishes creating it.
+    // There is a metadata directory but no identity file, so do not upgrade. The node itself will
+    // either reject this directory or finish creating it.
     return;
   }
   if (version === 1 || isVersion1(disk, directory)) {
-    // From here on the shapes of the files are mixed, and only this file identifies the format.
+    // Write `format.json` first. During the upgrade, old and new files are mixed, and only this
+    // file shows that the upgrade is unfinished.
     await writeDataFormat(disk, directory, 1);
     await upgradeVersion1(disk, directory);
-    // A process that crashed here earlier may have left renames that are not durable yet.
+    // Sync every partition directory: an earlier, crashed upgrade may have left renames that are
+    // not durable yet.
     for (const name of disk.list(directory)) {
       const child = pathIn(directory, name);
       if (/-\d+$/.test(name) && namesIn(disk, child) !== null) await disk.syncDirectory(child);
@@ -66,7 +75,8 @@ export async function upgradeDirectory(host: Host, config: NodeConfig): Promise<
     await disk.syncDirectory(directory);
     host.log('warn', `upgraded the data directory from format 1 to ${dataFormatVersion}`);
   } else {
-    // Refuses a damaged file: its restored copy may turn out to have format 1.
+    // Read `quorum-state` only to throw if it is damaged. The directory must not be marked as
+    // current then, because a restored copy of the file may turn out to have format 1.
     new QuorumStateFile(disk, metadataDirectory(config)).read();
   }
   await writeDataFormat(disk, directory, dataFormatVersion);

@@ -38,10 +38,11 @@ export function isVersion1(disk: Disk, directory: string): boolean {
   return oldReplicas(disk, directory).length > 0 || isBeforeFirstElection(disk, directory);
 }
 
-/** Rejects with a DiskError. */
+/** Upgrades a node's directory in place from format 1 to 2. On failure, rejects with DiskError. */
 export async function upgradeVersion1(disk: Disk, directory: string): Promise<void> {
-  // First, because the old release halts on the new file. If it got as far as the replicas, it
-  // would delete those whose `partition.metadata` it cannot read.
+  // Upgrade `quorum-state` first, because an older release of Ordeal halts on the new file. If that
+  // release went on to load the replicas, it would delete those with an upgraded
+  // `partition.metadata`, which it cannot read.
   await upgradeElection(disk, directory);
   for (const { name, id, index } of oldReplicas(disk, directory)) {
     const text = formatMetadata({ id, index, moves: 0 });
@@ -54,7 +55,7 @@ export async function upgradeVersion1(disk: Disk, directory: string): Promise<vo
     const durableEnd = brokerEpoch === null ? (recoveryPoints?.get(name) ?? 0) : Infinity;
     await upgradeSnapshots(disk, pathIn(directory, name), durableEnd);
   }
-  // Last, because the new file holds checksums of all others.
+  // Write the clean-shutdown file last, because it holds checksums of all other files.
   if (brokerEpoch !== null) await writeCleanShutdownMark(disk, directory, brokerEpoch);
 }
 
@@ -70,8 +71,10 @@ async function upgradeElection(disk: Disk, directory: string): Promise<void> {
 }
 
 /**
- * A snapshot may be the only record of a producer whose batches retention has deleted. Format 1
- * did not trust those above `durableEnd`: they stay as they are, and the broker discards them.
+ * Prepends the leader epoch to each producer snapshot of a replica. Snapshots must be kept, because
+ * one may be the only record of a producer whose batches retention has deleted. Those above the
+ * offset `durableEnd` were not trusted in format 1: they stay unchanged, and the broker discards
+ * them.
  */
 async function upgradeSnapshots(disk: Disk, path: string, durableEnd: Offset): Promise<void> {
   const epochs = new EpochCache();
@@ -89,7 +92,10 @@ async function upgradeSnapshots(disk: Disk, path: string, durableEnd: Offset): P
 const isReplica = (disk: Disk, directory: string, name: string): boolean =>
   kindOfDirectory(disk, directory, name).kind === 'replica';
 
-/** Format 1 had no `quorum-state` until the node first voted or found a leader. */
+/**
+ * Whether the node has a Raft directory, but neither a `quorum-state` file nor log records in it.
+ * In format 1, that file did not exist until the node first voted or found a leader.
+ */
 function isBeforeFirstElection(disk: Disk, directory: string): boolean {
   const path = pathIn(directory, quorumDirectoryName);
   if (!disk.exists(path) || disk.exists(pathIn(path, quorumStateName))) return false;

@@ -1,4 +1,7 @@
-/** A fault that waits for an effect of a service, from its `atMs` on. */
+/**
+ * An "armed" fault: from its `atMs` on, it waits for a service to make a certain request or file
+ * operation, and is injected there.
+ */
 
 import type { Micros } from '../../../base/ids.ts';
 import type { ActiveFault, Injection } from '../../../harness/faults/kind.ts';
@@ -16,10 +19,13 @@ export class ArmedFault {
   /** The index of the error to inject, among the usual errors of the protocol. */
   variant = 0;
   hits = 0;
-  /** The machine on which it has acted. */
+  /** The machine on which the fault was injected; null until then. */
   actedOn: string | null = null;
   actedUs: Micros = -1;
-  /** When the fault first acted. `actedUs` moves on when a pair kills or stops the process. */
+  /**
+   * When the fault was first injected. It differs from `actedUs` for an action of two faults, where
+   * `actedUs` becomes the time of the later crash or SIGTERM.
+   */
   beganUs?: Micros;
   isOver = false;
 
@@ -34,7 +40,7 @@ export class ArmedFault {
     return infoOf(this.action).repeats === true;
   }
 
-  /** Called once for each target machine. */
+  /** Adds `machine` to the fault's targets, and returns the handle of the fault on that machine. */
   on(machine: string, announce: Announce): ActiveFault {
     this.announcers.set(machine, announce);
     this.machines.add(machine);

@@ -1,4 +1,7 @@
-/** The effects that services have in a run without faults, and the code paths (places) of each. */
+/**
+ * Collects the external effects (requests and file operations) that services have in a run without
+ * faults, and the code paths ("places") from which each occurs.
+ */
 
 import * as z from 'zod';
 import { getOrCreate } from '../../../base/collections.ts';
@@ -8,19 +11,28 @@ import { type Effect, effects } from '../../observed/effect-kinds.ts';
 import { withoutChain } from './locate.ts';
 
 export const mostKnownEffects = 100;
-/** The limit of places per operation. Rarer places are counted as the most frequent place. */
+/**
+ * The maximum number of code paths to distinguish per operation. Rarer paths are treated as the
+ * most frequent one.
+ */
 const mostPlaces = 6;
 
 export const knownEffectSchema = z.strictObject({
   effect: z.enum([...effects, 'fetch']),
   operation: z.string().max(300),
-  /** The source line or, without one, the previous write. Unset for the most frequent place. */
+  /**
+   * The code path that leads to this operation: its source line or, if that is unknown, the write
+   * that preceded it. Unset for the most frequent path.
+   */
   place: z.string().max(500).optional(),
-  /** The longest wait for this effect under the full load; 0 if the load does not cause it. */
+  /**
+   * The longest gap between occurrences of this operation under full load; 0 if the load does not
+   * cause it.
+   */
   withinMs: z.int().min(0).max(86_400_000).default(0),
-  /** The effect occurred only once, so a fault does not wait for a second time. */
+  /** True if the operation occurred only once, so that a fault does not wait for it to recur. */
   isSingle: z.boolean().optional(),
-  /** True if one instance repeated the effect under load, so it is not part of start-up. */
+  /** True if one instance repeated the operation under load, so it is not part of start-up. */
   isWork: z.boolean().optional(),
 });
 
@@ -36,8 +48,9 @@ interface Visits extends Effect {
 }
 
 /**
- * Sorts by frequency, but lists each line's most frequent call chain before all other chains.
- * Otherwise the chains of one line could push another line past `mostPlaces`.
+ * Sorts the code paths of an operation by frequency, but puts the most frequent call chain of every
+ * source line first. Otherwise, the many chains of one line could push another line past the limit
+ * `mostPlaces`.
  */
 function ranked(all: readonly Visits[]): Visits[] {
   const sorted = all.toSorted((a, b) => b.count - a.count);
@@ -53,7 +66,10 @@ const nameOf = (place: string, all: readonly Visits[]): string =>
 export class Baseline {
   readonly #visits = new Map<string, Visits>();
 
-  /** Records one effect. `workUs`: the time since chaos began; null before that and at shutdown. */
+  /**
+   * Records one request or file operation of a service. `workUs` is the time since the fault
+   * injection phase began; null before that phase and during shutdown.
+   */
   add(
     service: string,
     effect: Effect,

@@ -1,7 +1,8 @@
 /**
- * An `at-each-effect` fault. It injects each of its actions at each effect of one service, one at a
- * time, in the order in which the effects occur. Each injection is a "turn". The fault ends when no
- * turn is left. With `afterRecovery`, the services must work again between two turns.
+ * An `at-each-effect` fault. It injects each of its actions at each external effect (request or
+ * file operation) of one service, one at a time, in the order in which the effects occur. Each
+ * injection is a "turn". The fault ends when no turn is left. With `afterRecovery`, the services
+ * must work again between two turns.
  */
 
 import * as z from 'zod';
@@ -23,17 +24,25 @@ import {
 import type { FaultPoints } from './fault-points.ts';
 
 export const eachEffectFields = {
-  /** The actions to inject. Each repetition of an action in the list selects its next error. */
+  /**
+   * The actions to inject. An action that is listed several times injects another error each time.
+   */
   actions: effectFaultFields.actions,
-  /** Limits the fault to one effect, named as in reports. */
+  /** Limits the fault to one operation, named as in reports, such as `Produce payments`. */
   operation: effectFaultFields.operation,
-  /** Selects the errors to inject, and the pause between two injections. */
+  /** A number that determines which errors are injected, and the pause between two injections. */
   choice: effectFaultFields.choice,
-  /** Whether it restarts the service to reach the effects that a process has only once. */
+  /**
+   * If true, the fault also restarts the service, to reach the operations that a process performs
+   * only once, at start-up or shutdown.
+   */
   once: z.boolean().default(false),
-  /** If true, each action is injected at only one of the reads that occur only at start-up. */
+  /** If true, each action is injected at only one of the service's start-up reads, not at each. */
   samplesStartUp: z.boolean().optional(),
-  /** The effects that the service has without faults. It waits for each of them. */
+  /**
+   * The operations that the service performs in a run without faults. The fault waits for each of
+   * them to occur.
+   */
   effects: z.array(knownEffectSchema).max(mostKnownEffects).optional(),
 };
 
@@ -43,18 +52,18 @@ export type EachEffectFault = z.output<z.ZodObject<typeof eachEffectFields>> & {
 
 interface Try {
   readonly armed: ArmedFault;
-  /** Null for a restart. */
+  /** The operation at which the fault is injected. Null if this entry only restarts the service. */
   readonly seen: Seen | null;
   readonly nth: number;
   readonly sinceUs: Micros;
   readonly isAtStartUp?: boolean;
 }
 
-/** How long to wait for an effect or a response. It exceeds the usual auto-commit interval. */
+/** How long to wait for a request or a response. It exceeds the usual auto-commit interval. */
 const patienceUs = secondsToMicros(6);
-/** A service that has no effect for this long is stuck, or out of input. */
+/** After this long without an injection, assume that the service is stuck or out of input. */
 const silenceUs = secondsToMicros(90);
-/** A gap between two effects counts as working time only up to this length. */
+/** The most that a gap between two requests adds to the time that a service counts as working. */
 const longestGapUs = secondsToMicros(1.5);
 const nearUs = secondsToMicros(1);
 /** The time allowed for a restart: a session timeout of 45 s, plus the next process's start-up. */
@@ -67,22 +76,31 @@ export class EachEffect {
   readonly fault: EachEffectFault;
   readonly tries: Try[] = [];
   isOver = false;
-  /** After the fault ended, a ready service repeated an effect that still lacked a turn. */
+  /**
+   * Whether the fault ended too early: afterwards, a ready service kept repeating an operation at
+   * which some action had not been injected.
+   */
   hasMissedWork = false;
-  /** The services have not been seen to work since this fault last acted. */
+  /** Whether the services have yet to be seen working again since this fault's last injection. */
   awaitsRecovery = false;
-  /** Hangs come after all other turns, because a restart would end them. */
+  /**
+   * Whether the fault has moved on to the actions that make a request hang. They come last, because
+   * a restart for another action would end the hang.
+   */
   #isAtHangs = false;
   readonly #known = new Map<Seen, KnownEffect>();
-  /** The time since which all instances have been ready and no turn has been under way. */
+  /** Since when all instances have been ready and no injection has been active; otherwise null. */
   #readyUs: Micros | null = null;
   readonly #points: FaultPoints;
   readonly #machines = new Map<string, { machine: Machine; announce: Announce }>();
   readonly #now: () => Micros;
-  /** How long the service has worked: in all, and since the last turn. */
+  /** How long the service has been working: in total, and since the last injection (`#calmUs`). */
   #workedUs = 0;
   #calmUs = 0;
-  /** When a turn of any service was last under way. A `final-error` can outlast `silenceUs`. */
+  /**
+   * When an injection was last active on any service. The `silenceUs` timeout can count from here,
+   * because a `final-error` can last longer than that timeout.
+   */
   #busyUs: Micros = 0;
   #visitUs: Micros;
   readonly #startUs: Micros;
@@ -94,7 +112,7 @@ export class EachEffect {
     this.#startUs = this.#visitUs = now();
   }
 
-  /** Called once for each target machine. */
+  /** Adds `machine` to the fault's targets, and returns the handle of the fault on that machine. */
   on(machine: Machine, announce: Announce): ActiveFault {
     this.#machines.set(machine.name, { machine, announce });
     for (const one of this.fault.effects ?? []) {
@@ -119,7 +137,7 @@ export class EachEffect {
     return { end: () => this.#end(), effect: () => ({}), turns };
   }
 
-  /** The turn that has not ended. */
+  /** The injection that is in progress, if any. */
   get current(): Try | undefined {
     const last = this.tries.at(-1);
     return last?.armed.isOver === false ? last : undefined;
@@ -132,12 +150,14 @@ export class EachEffect {
     );
   }
 
-  /** When the last turn began. Before the first turn, when the fault began. */
+  /** When the latest injection began or, before the first one, when the fault began. */
   get turnUs(): Micros {
     return this.tries.at(-1)?.sinceUs ?? this.#startUs;
   }
 
-  /** Whether a turn has just begun or is about to, so that the load should run at its full rate. */
+  /**
+   * Whether an injection has just begun or is about to, so that the load should run at full rate.
+   */
   get isNear(): boolean {
     const nowUs = this.#now();
     if (this.isOver) return false;
@@ -149,7 +169,10 @@ export class EachEffect {
     );
   }
 
-  /** Returns the fault that is due. `isBlocked`: a fault on another service is in effect. */
+  /**
+   * Called when the service on `machine` performs the operation `seen`. Returns the fault to inject
+   * there, if any. `isBlocked` prevents a new injection, as while another service has one.
+   */
   visit(
     machine: string,
     seen: Seen,
@@ -174,11 +197,12 @@ export class EachEffect {
         armed.actedOn === null ? current.seen === seen : repeatsAt(armed, current.seen, seen);
       return isDue ? armed : undefined;
     }
-    // Only regular work waits for recovery: start-up and error-path effects occur only during it.
+    // Only injections into regular work wait until the services have recovered. Start-up and error
+    // handling cannot wait, because their operations occur only during a recovery.
     const isWork = !isStarting && (fault.effects ? seen.isKnownWork : seen.isSteady || !fault.once);
     if (isWork && this.#points.effects.awaitsRecovery) return undefined;
     const nth = this.#nextAt(seen);
-    // Pause between turns, so that the next fault does not hit the retry of a failed request.
+    // Pause between injections, so that the next one does not hit the retry of a failed request.
     const isSoon = seen.isSteady && this.#calmUs < msToMicros(200 + (fault.choice % 300));
     if (nth < 0 || isBlocked || isSoon || !((seen.isRepeated && !isStarting) || fault.once))
       return undefined;
@@ -194,10 +218,13 @@ export class EachEffect {
     return armed;
   }
 
-  /** Handles the fault's timeouts. `turnUs` is when a turn last began on any service. */
+  /**
+   * Called periodically to handle the fault's timeouts: it drops an injection that is stuck,
+   * restarts the service, or ends the fault. `turnUs` is when any service's last injection began.
+   */
   poll(turnUs: Micros, isBlocked: boolean): void {
     const [nowUs, { current, fault, tries }] = [this.#now(), this];
-    // A request whose connection has closed gets no response to act on.
+    // Give up on an injection whose response never came, as when the connection has closed.
     if (current?.armed.actedOn === null && nowUs - current.sinceUs > patienceUs)
       current.armed.end();
     const isRestarting = [...this.#machines.keys()].some((one) =>
@@ -214,7 +241,8 @@ export class EachEffect {
     }
     this.#readyUs = isBusy || isRestarting ? null : (this.#readyUs ?? nowUs);
     if (isBusy || this.#awaitsKnown) return;
-    // Wait for a restarting instance. The work of the others does not show that it has started.
+    // Wait until a restarting instance is ready. Requests from the other instances do not show that
+    // it has started.
     if (fault.once && isRestarting && nowUs - this.turnUs < returnsWithinUs) return;
     const isLong = fault.afterRecovery || fault.actions.includes('final-error');
     const silentFromUs = Math.max(turnUs, isLong ? this.#busyUs : 0);
@@ -226,14 +254,18 @@ export class EachEffect {
     const waitUs = pending.some(({ isSteady }) => isSteady) ? patienceUs : nearUs;
     if (this.#calmUs < waitUs || this.#workedUs < patienceUs) return;
     const restarts = tries.filter(({ seen }) => seen === null).length;
-    // The first restart shows the effects of a shutdown.
+    // Always restart once, to discover the operations of a shutdown. Restart again only if
+    // injections remain, and the previous restart led to one.
     const isWorthIt = restarts === 0 || (pending.length > 0 && tries.at(-1)!.seen !== null);
     if (fault.once && isWorthIt && restarts < mostRestarts && !this.#isAtHangs && !isCutOff)
       this.#restart(restarts);
     else this.#finish();
   }
 
-  /** Whether the services still recover. That time does not count for this fault's timeouts. */
+  /**
+   * Whether the services are still recovering from an injection. If so, resets this fault's
+   * timeouts, so that the recovery time does not count towards them.
+   */
   #isRecovering(): boolean {
     if (!this.#points.effects.awaitsRecovery) return false;
     this.awaitsRecovery &&= this.#points.isRecovering();
@@ -243,7 +275,9 @@ export class EachEffect {
     return true;
   }
 
-  /** Moves on to the hang actions, or ends the fault if no hang is left. */
+  /**
+   * Moves on to the actions that make a request hang, or ends the fault if none of them is left.
+   */
   #finish(): void {
     const wasAtHangs = this.#isAtHangs;
     this.#isAtHangs = true;
@@ -252,13 +286,19 @@ export class EachEffect {
     if (wasAtHangs || this.#pending().length === 0) this.#end();
   }
 
-  /** How long to hold a write: longer than the service's commit interval, up to `mostHoldMs`. */
+  /**
+   * How long to delay or fail a write: longer than the service's offset commit interval, but at
+   * most `mostHoldMs`.
+   */
   #holdMs(action: EffectAction): number {
     const commit = this.fault.effects?.find(({ effect }) => effect === 'offset-commit');
     return Math.min(mostHoldMs, Math.max(infoOf(action).forMs(0), (commit?.withinMs ?? 0) + 1_000));
   }
 
-  /** Whether a baseline effect still needs a turn, and is still expected to occur. */
+  /**
+   * Whether to keep waiting for an operation that is known from the run without faults: an action
+   * is still to be injected there, and the operation can still be expected to occur.
+   */
   get #awaitsKnown(): boolean {
     if (this.#readyUs === null) return false;
     const waitedUs = this.#now() - this.#readyUs;
@@ -291,7 +331,7 @@ export class EachEffect {
     this.#calmUs = 0;
   }
 
-  /** The index of the first action still to be injected at this effect; -1 if there is none. */
+  /** The index of the first action still to be injected at the operation `seen`; -1 if none. */
   #nextAt(seen: Seen): number {
     const { actions, operation = seen.operation } = this.fault;
     if (operation !== seen.operation) return -1;

@@ -1,7 +1,8 @@
 /**
- * The `at-effect` faults of one trial. Each fault chooses among the effects that its service has
- * repeated so far, so a plan needs to know nothing of the code. Effects are distinguished by source
- * line only if the plan lists their lines. A trial with that kind of plan is always instrumented.
+ * The `at-effect` faults of one trial. Each picks one of the external effects (requests and file
+ * operations) that its service has repeated so far, so a fault plan needs no knowledge of the code.
+ * Effects are distinguished by source line only if the plan lists their lines; a trial with such a
+ * plan is always instrumented.
  */
 
 import * as z from 'zod';
@@ -19,14 +20,14 @@ import type { EachEffect } from './each-effect.ts';
 import { withoutChain } from './locate.ts';
 
 export const effectFaultFields = {
-  /** The first action that applies to the effect is carried out. */
+  /** The candidate actions. The first one that applies to the chosen operation is carried out. */
   actions: z
     .array(z.enum(Object.keys(effectActions) as EffectAction[]))
     .min(1)
     .max(20),
-  /** An effect as reports name it, such as `Produce payments`. */
+  /** The operation to inject the fault at, as reports name it, such as `Produce payments`. */
   operation: z.string().min(1).max(300).optional(),
-  /** Selects the error, and the effect if there is no `operation`. */
+  /** A number that selects the error to inject and, if `operation` is unset, the operation. */
   choice: z.int().min(0).max(1_000_000).default(0),
   hit: pointFaultFields.hit,
   forMs: pointFaultFields.forMs,
@@ -34,28 +35,40 @@ export const effectFaultFields = {
 
 export type EffectFault = z.output<z.ZodObject<typeof effectFaultFields>>;
 
-/** An effect of a service, and the faults that were injected at it in one trial. */
+/** One operation of a service, and the faults that were injected at it in one trial. */
 export interface EffectCoverage {
   readonly service: string;
   readonly operation: string;
   /** The code path, if the operation has several. Unset for the most frequent path. */
   readonly place?: string;
   readonly faults: readonly string[];
-  /** The faults that the first ten seeds inject here. Missing in results of earlier releases. */
+  /**
+   * The faults that a default run of ten seeds injects at this operation. Missing in results of
+   * earlier releases.
+   */
   readonly applicable?: readonly string[];
-  /** True for a start-up read. The first ten seeds inject faults at a sample of start-up reads. */
+  /**
+   * True for a read that occurs only at start-up. A default run of ten seeds injects faults at only
+   * a sample of these.
+   */
   readonly isSampled?: boolean;
 }
 
 interface Actor {
   readonly service: string;
   readonly machine: string;
-  /** Still starting, in real time. Its retries depend on the host and must not affect the seed. */
+  /**
+   * Whether a process that runs in real time is still starting. Its requests are then not counted,
+   * because its retries depend on the host's speed and must not affect which faults a seed gets.
+   */
   readonly isStartingInRealTime?: boolean;
   readonly isReady?: boolean;
   /** The session timeout of the process; null if it is in no consumer group. */
   readonly sessionMs?: number | null;
-  /** Turns wait while true: no service can complete a record if every delivery meets a crash. */
+  /**
+   * Whether a share group's record is close to its delivery limit. New injections then wait,
+   * because no service can complete a record if it crashes at every delivery.
+   */
   readonly isNearDeliveryLimit?: boolean;
   readonly sigtermUs?: Micros | null;
   readonly end?: object | null;
@@ -64,27 +77,30 @@ interface Actor {
 export interface Seen extends Effect {
   readonly service: string;
   readonly place?: string | undefined;
-  /** How often each process has had the effect. A single occurrence counts as start-up. */
+  /** How often each process has performed this operation. A single time counts as start-up. */
   readonly by: Map<Actor, number>;
   isRepeated: boolean;
-  /** A process has repeated the effect often enough to show that the service is at work. */
+  /** Whether a process has repeated this operation often enough to show that it is regular work. */
   isSteady: boolean;
-  /** Whether it repeats without faults, if that is known. `isRepeated` also counts retries. */
+  /**
+   * Whether this operation repeats in a run without faults, if that is known. It is more reliable
+   * than `isRepeated`, which retries also set.
+   */
   isKnownWork?: boolean;
   /** Whether the effect has occurred after a process became ready. */
   isAfterStartUp?: boolean;
 }
 
 /**
- * Whether this read occurs only at start-up. These reads are sampled, because a framework makes
- * dozens, and a fault at each would cost another restart.
+ * Whether this operation is a read that occurs only at start-up. Faults are injected at only a
+ * sample of these, because a framework makes dozens, and each would cost another restart.
  */
 export const isStartUpRead = (seen: Seen): boolean =>
   onlyReads(seen) &&
   seen.by.size > 0 &&
   !(seen.isAfterStartUp || seen.isRepeated || seen.isKnownWork);
 
-/** Whether the first ten seeds inject this action at this effect. */
+/** Whether a default run of ten seeds injects this action at the operation `seen`. */
 export const isDueAt = (action: EffectAction, seen: Seen): boolean =>
   isInTable(action, seen) &&
   (!needsWork(action) || (seen.isKnownWork ?? seen.isRepeated)) &&
@@ -107,8 +123,8 @@ interface ArmedAtEffect extends ArmedFault {
 }
 
 /**
- * How long a fault waits for its chosen effect before it takes the next effect to occur. This
- * exceeds the usual auto-commit interval.
+ * How long a fault waits for the operation that it chose, before it takes the next suitable one to
+ * occur. This exceeds the usual auto-commit interval.
  */
 const patienceUs = secondsToMicros(6);
 
@@ -120,7 +136,10 @@ export class EffectFaults {
   readonly each: EachEffect[] = [];
   readonly #seen = new Map<string, Seen>();
   readonly #latest = new Map<string, Actor>();
-  /** The services that have had a ready process. A timer-driven producer is never ready. */
+  /**
+   * The services of which some process has become ready, by listening or fetching. A producer that
+   * is driven only by a timer never does.
+   */
   readonly #ready = new Set<string>();
   readonly #mostEffects: number;
 
@@ -132,7 +151,10 @@ export class EffectFaults {
     return this.coverageWithout([]);
   }
 
-  /** `without` names the parts of the mix that the scenario leaves out. */
+  /**
+   * Lists each operation of the services, with the faults that were injected at it and those that
+   * apply to it. `without` names the categories of default faults that the scenario turns off.
+   */
   coverageWithout(without: readonly string[] | undefined): EffectCoverage[] {
     const acted = [
       ...this.armed.map((armed) => ({ armed, seen: armed.chosen?.seen })),
@@ -166,7 +188,10 @@ export class EffectFaults {
     );
   }
 
-  /** Adds an effect of the baseline, which the service on `machine` may not have had yet. */
+  /**
+   * Registers an operation that is known from the run without faults, and that the service on
+   * `machine` may not have performed yet in this run.
+   */
   expect(machine: string, { effect, operation, place }: KnownEffect): Seen | undefined {
     const actor = this.#latest.get(machine);
     return actor && this.#seenAs(actor.service, { effect, operation }, place);
@@ -178,7 +203,10 @@ export class EffectFaults {
     );
   }
 
-  /** Why the trial is inconclusive if no fault has acted: the named operation was never hit. */
+  /**
+   * The reason to call the trial inconclusive if no fault was injected: an `at-effect` fault names
+   * an operation that it never hit. Null if no fault names an operation.
+   */
   get whyUnchecked(): string | null {
     const named = this.armed.find(({ fault }) => fault.operation !== undefined)?.fault;
     if (named === undefined) return null;
@@ -186,11 +214,11 @@ export class EffectFaults {
     return `at-effect never injected ${named.actions[0]} at "${named.operation}". The effects were: ${known.join(', ') || 'none'}`;
   }
 
-  /** Called once for each target machine. */
+  /** Sets up an `at-effect` fault on `machine`. Called once for each target machine. */
   arm(fault: EffectFault, machine: string, announce?: Announce): ActiveFault {
     const { actions, forMs, choice } = fault;
     if (this.armed.at(-1)?.fault !== fault) {
-      // The low digits select the effect.
+      // The thousands of `choice` select the error, because its low digits select the operation.
       const variant = Math.floor(choice / 1_000);
       this.armed.push(Object.assign(new ArmedFault(actions[0]!, '', forMs), { fault, variant }));
     }
@@ -204,7 +232,10 @@ export class EffectFaults {
     };
   }
 
-  /** Returns the fault that is due. It stays due until it has acted. */
+  /**
+   * Records that a process performs an operation, and returns the fault to inject there, if any. A
+   * fault is returned again at later occurrences until it has been injected.
+   */
   visit(actor: Actor, effect: Effect, nowUs: Micros, place = ''): ArmedFault | undefined {
     const seen = this.#note(actor, effect, place);
     for (const one of this.each) {
@@ -220,12 +251,15 @@ export class EffectFaults {
     });
   }
 
-  /** Whether another service has a turn. Turns never overlap, so a failure has only one fault. */
+  /**
+   * Whether another `at-each-effect` fault has an injection in progress. Injections never overlap,
+   * so that a failure can be attributed to a single one.
+   */
   isBlocked(fault: EachEffect): boolean {
     return this.each.some((one) => one !== fault && one.current !== undefined);
   }
 
-  /** Whether the services have yet to recover from a turn. */
+  /** Whether the services have yet to recover from an injection of an `at-each-effect` fault. */
   get awaitsRecovery(): boolean {
     return this.each.some((one) => one.awaitsRecovery && !one.isOver);
   }
@@ -248,7 +282,10 @@ export class EffectFaults {
     return seen;
   }
 
-  /** Resets the counts: all effects before the service was ready are start-up, even if repeated. */
+  /**
+   * Marks the service as ready, and resets the counts of its operations: all that came before
+   * belong to start-up, even if they were repeated.
+   */
   #becameReady(service: string): void {
     this.#ready.add(service);
     for (const seen of this.#seen.values()) {
@@ -285,7 +322,7 @@ export class EffectFaults {
       one.service === current.service &&
       actionAt(one) !== undefined &&
       (fault.operation === undefined ? one.isRepeated : fault.operation === one.operation);
-    // A write is twice as likely as a read.
+    // List each write twice, so that it is twice as likely to be chosen as a read.
     const all = (chosen === undefined ? [...this.#seen.values()] : [current])
       .filter(fits)
       .flatMap((one) => (onlyReads(one) ? [one] : [one, one]));

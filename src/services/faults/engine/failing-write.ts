@@ -1,7 +1,8 @@
 /**
- * A write under a `final-error` fault. It gets retriable errors, because a service is not required
- * to survive other errors. The errors last until the client library gives up: the handler that sent
- * the write gets an error, the process ends, or the retries stop and the handler is not waiting.
+ * Tracks a write that a `final-error` fault fails until the client library gives up. The errors are
+ * retriable, because a service is not required to survive other errors. The library has given up
+ * when the handler that sent the write gets an error, the process ends, or the retries stop and the
+ * handler is not waiting.
  */
 
 import type { Micros } from '../../../base/ids.ts';
@@ -24,7 +25,7 @@ export class FailingWrite {
   readonly armed: ArmedFault;
   readonly #writer: ServiceProcess;
   readonly #content: string;
-  /** The run of the handler that sent the write, if the process is instrumented. */
+  /** The handler invocation that sent the write. Null unless the process is instrumented. */
   readonly #work: Work | null;
   readonly #firstUs: Micros;
   #lastUs: Micros;
@@ -43,7 +44,10 @@ export class FailingWrite {
     this.#firstUs = this.#lastUs = nowUs;
   }
 
-  /** Whether `request` must fail. The whole operation fails, so no request overtakes the write. */
+  /**
+   * Whether `request` must fail. All requests of the same operation do, not only the retries, so
+   * that none overtakes the failing write.
+   */
   rejects(request: RequestFrame, nowUs: Micros): boolean {
     const { armed } = this;
     if (armed.isOver || this.isGivenUp(nowUs) || request.effect?.operation !== armed.operation)
@@ -62,7 +66,10 @@ export class FailingWrite {
     return nowUs - this.#lastUs > silenceUs && !this.#isAwaited;
   }
 
-  /** Whether the request is a retry that shows that the library had not given up after all. */
+  /**
+   * Whether `request` retries the failed write, which shows that the client library had not given
+   * up after all.
+   */
   isLateRetry(request: RequestFrame): boolean {
     return (
       request.effect?.operation === this.armed.operation &&

@@ -1,4 +1,7 @@
-/** The fault points of one trial: which were reached, and which `at-point` fault is due. */
+/**
+ * Tracks the fault points of one trial: the source lines at which a service has an external effect,
+ * such as a send. It records which were reached, and decides when an `at-point` fault is injected.
+ */
 
 import type { Micros } from '../../../base/ids.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
@@ -21,20 +24,29 @@ export type Visit = Pick<ReachedPoint, 'service' | 'point' | 'source'> & {
 
 type ArmedAtPoint = ArmedFault & { readonly fault: PointFault; readonly key: string };
 
-/** The settings that make a control run differ from its trial, from a given time on. */
+/**
+ * Settings for a control run: a rerun of a trial that differs from a given time on, for example by
+ * injecting no more faults, to show what a failure depends on.
+ */
 export interface ControlTimes {
   readonly noFaultFromUs?: Micros;
   readonly endsFaultsEarly?: boolean;
   readonly syncsFromUs?: Micros;
 }
 
-/** Bounds the memory of a service whose operations all differ. */
+/**
+ * The maximum number of distinct fault points to track. It bounds memory use when every operation
+ * of a service is different.
+ */
 export const mostPoints = 2_000;
 
 const pollUs = 500_000;
 
 export class FaultPoints {
-  /** When the faults acted. A fault that only waited for its effect excuses nothing. */
+  /**
+   * The periods in which injected faults were active. The time that a fault spent waiting for its
+   * trigger is left out, because it cannot excuse a service's misbehaviour.
+   */
   readonly disturbances: Disturbance[] = [];
   readonly armed: ArmedAtPoint[] = [];
   readonly effects = new EffectFaults(mostPoints);
@@ -52,7 +64,10 @@ export class FaultPoints {
     this.#times = times;
   }
 
-  /** Whether a control run is past `noFaultFromUs`. No new fault starts; active faults continue. */
+  /**
+   * Whether this run has reached `noFaultFromUs`, the time from which a rerun injects no new
+   * faults. Faults that are already active continue.
+   */
   get isCutOff(): boolean {
     return this.#world.now >= (this.control?.noFaultFromUs ?? Infinity);
   }
@@ -61,7 +76,10 @@ export class FaultPoints {
     return [...this.#reached.values()];
   }
 
-  /** Why a pass would mean nothing; null if a fault has acted, or there is none. */
+  /**
+   * A message that says why the planned faults tested nothing, so that a pass would be meaningless.
+   * Null if a fault took effect, or if none was planned.
+   */
   get whyUnchecked(): string | null {
     const { each } = this.effects;
     if (each.some((one) => one.hasMissedWork) && !each.some((one) => one.hasMetWork))
@@ -73,7 +91,10 @@ export class FaultPoints {
     return `visit ${hit} of the fault point ${point.operation}${line} never came. If that line has changed, run explore again`;
   }
 
-  /** Called once for each target machine. The fault acts on only one of them. */
+  /**
+   * Sets up an `at-point` fault, to be injected when `machine` reaches the fault's source line.
+   * Called once for each target machine, but the fault is injected on only one of them.
+   */
   arm(fault: PointFault, machine: string, announce?: Announce): ActiveFault {
     const { action, point, forMs } = fault;
     if (this.armed.at(-1)?.fault !== fault) {
@@ -83,7 +104,10 @@ export class FaultPoints {
     return this.armed.at(-1)!.on(machine, announce);
   }
 
-  /** Called once for each target machine. */
+  /**
+   * Sets up an `at-each-effect` fault, which is injected at each external effect of a service in
+   * turn. Called once for each target machine.
+   */
   armEach(fault: EachEffectFault, machine: Machine, announce?: Announce): ActiveFault {
     const [world, { effects }] = [this.#world, this];
     if (effects.each.at(-1)?.fault !== fault) {
@@ -98,18 +122,24 @@ export class FaultPoints {
     return effects.each.at(-1)!.on(machine, announce);
   }
 
-  /** Whether the load may slow down. It needs its full rate only around the turns of a fault. */
+  /**
+   * Whether the load may slow down: an `at-each-effect` fault is in progress, but none of its
+   * injections has just begun or is about to. Only those need the full input rate.
+   */
   get isQuiet(): boolean {
     const { each } = this.effects;
     return each.some(({ isOver }) => !isOver) && !each.some(({ isNear }) => isNear);
   }
 
-  /** Whether an `at-effect` fault has acted, and has not ended. */
+  /** Whether an `at-effect` fault has been injected and is still active. */
   get isActing(): boolean {
     return this.effects.armed.some(({ actedOn, isOver }) => actedOn !== null && !isOver);
   }
 
-  /** Whether to pause the load, so a long `final-error` leaves no larger backlog than others. */
+  /**
+   * Whether to pause the load because a `final-error` fault, which fails a request and its retries,
+   * has lasted long. The pause keeps its backlog no larger than that of other faults.
+   */
   get holdsLoad(): boolean {
     const beforeUs = this.#world.now - msToMicros(effectActions['repeated-error'].turnMs);
     return this.effects.each.some(
@@ -123,7 +153,11 @@ export class FaultPoints {
     this.baseline.add(service, effect, place, isWork ? this.#world.now - chaosUs : null, machine);
   }
 
-  /** Returns the fault that is due. `counts` is false during the final shutdown. */
+  /**
+   * Records that a service has reached a fault point, and returns the fault to inject there, if
+   * any. `counts` is false during the final shutdown, to leave the visit out of the point's
+   * statistics.
+   */
   visit(visit: Visit, machine: string, counts: boolean): ArmedAtPoint | undefined {
     const key = keyOfPoint(visit.point);
     this.#count(visit.service + key, visit, counts);
@@ -138,7 +172,7 @@ export class FaultPoints {
     });
   }
 
-  /** Records that a fault acts now, and ends it after `forMs`. */
+  /** Records that a fault is being injected now, and schedules its end after `forMs`. */
   act(
     armed: ArmedFault | ArmedAtPoint,
     forMs: number,
@@ -160,12 +194,12 @@ export class FaultPoints {
     world.schedule(Math.ceil(msToMicros(forMs)), 'end of fault at point', () => armed.end());
   }
 
-  /** Ends a fault before its `forMs`. */
+  /** Polls `isDone`, and ends the fault early once it returns true. */
   endWhen(armed: ArmedFault, isDone: () => boolean): void {
     this.when(armed, isDone, () => armed.end());
   }
 
-  /** Calls `act` as soon as `isTime` holds, unless the fault has ended before. */
+  /** Polls `isTime`, and calls `act` once it returns true, unless the fault has ended by then. */
   when(armed: ArmedFault, isTime: () => boolean, act: () => void): void {
     this.after(microsToMs(pollUs), () => {
       if (armed.isOver) return;
@@ -178,7 +212,11 @@ export class FaultPoints {
     this.#world.schedule(msToMicros(ms), 'end of fault at point', act);
   }
 
-  /** Lets a disturbance outlast its fault. `toUs` must return the current time until it ends. */
+  /**
+   * Makes the end time of a recorded fault period (`disturbance`) dynamic, for an impact that
+   * outlasts the fault, such as a request that still hangs. `toUs` must return the current time
+   * while the impact lasts, and its end time afterwards.
+   */
   prolong(disturbance: Disturbance, toUs: () => Micros): void {
     this.disturbances[this.disturbances.indexOf(disturbance)] = {
       ...disturbance,

@@ -1,7 +1,8 @@
 /**
- * A write that the first fault of a pair keeps from completing, by a delay or by errors. A record
- * is at risk from when its service acknowledges it until the write is stored. The second fault is
- * injected at that acknowledgement, or else once the service's timers have had time to fire.
+ * A write that is delayed or made to fail, so that a second fault, such as a crash, can be injected
+ * while it is incomplete. A record can be lost between the service's acknowledgement of it and the
+ * completion of the write. So the second fault comes at that acknowledgement, or else once the
+ * service's timers have had time to fire.
  */
 
 import type { Micros } from '../../../base/ids.ts';
@@ -14,7 +15,10 @@ import { type Hold, infoOf } from '../actions.ts';
 import type { ArmedFault } from './armed.ts';
 import { contentOf } from './failing-write.ts';
 
-/** Caps the errors in one instant. A blocking retry loop lets no timer run to end the fault. */
+/**
+ * The maximum number of file errors to inject at one instant of virtual time. Without a limit, a
+ * blocking retry loop would never let the timer run that ends the fault.
+ */
 const mostErrorsAtOnce = 100;
 
 export class HeldWrite {
@@ -22,7 +26,7 @@ export class HeldWrite {
   readonly second: Hold['second'];
   readonly afterMs: number;
   readonly isDelayed: boolean;
-  /** When another request of the same operation last overtook the held write. */
+  /** When a later request of the same operation last overtook the delayed write; -1 if none has. */
   overtakenUs: Micros = -1;
   readonly #content: string;
   #errors = { atUs: -1, count: 0 };
@@ -45,8 +49,9 @@ export class HeldWrite {
   }
 
   /**
-   * Whether to hold `request`. Errors hit every request of the operation. A delay hits only the
-   * retries of the held write, so later records overtake it.
+   * Whether to delay or fail `request` too. A fault that injects errors fails every request of the
+   * same operation. One that delays affects only retries of the write, so later records overtake
+   * it.
    */
   holds(request: RequestFrame, nowUs: Micros): boolean {
     if (this.armed.isOver || request.effect?.operation !== this.armed.operation) return false;
@@ -63,10 +68,16 @@ interface LoadRequest extends ObservedEffect {
   readonly response: { readonly status: number } | null;
 }
 
-/** Responses within this time may belong to requests that did not wait for the held write. */
+/**
+ * An HTTP response this soon after a write was delayed or failed is not taken as acknowledging that
+ * write: it may belong to another request, which never waited for it.
+ */
 const othersRespondUs = 250_000;
 
-/** Whether the process has acknowledged, by a commit or a 2xx, the input it had at `sinceUs`. */
+/**
+ * Whether `writer` has acknowledged the input that it was handling at `sinceUs`, by an offset
+ * commit or a 2xx response.
+ */
 export function hasPromised(
   { effects, messaging, processes }: ServiceContext,
   writer: ServiceProcess,

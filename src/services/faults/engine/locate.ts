@@ -9,7 +9,10 @@ import type { Point } from '../point.ts';
 
 const occurrences = new WeakMap<SourceSite, number>();
 
-/** `entry` is the real path of the service's entry file. */
+/**
+ * Identifies a source line by its file, its text and which occurrence of that text it is. The file
+ * is relative to the folder of `entry`, the real path of the service's entry file.
+ */
 export function lineOf(
   site: SourceSite | null,
   entry: string,
@@ -31,7 +34,10 @@ export function lineOf(
 const via = ', via ';
 const mostPlaceLength = 500;
 
-/** Names a code path: the effect's line, its caller in another file, and the outermost caller. */
+/**
+ * Returns a name for the code path to a request: its source line, that line's caller in another
+ * file, and the outermost caller.
+ */
 export function placeOf(site: SourceSite, entry: string): string {
   const named = (one: SourceSite): string => {
     const { file, code, occurrence } = lineOf(one, entry);
@@ -48,5 +54,8 @@ export function placeOf(site: SourceSite, entry: string): string {
   return (line + via + names.at(-1)).slice(0, mostPlaceLength - between.length) + between;
 }
 
-/** Strips the call chain, as for a line with one chain. Plans of 0.8.0 have only this form. */
+/**
+ * Removes the call chain from the name of a code path, which leaves the form used for a line with
+ * only one chain. Fault plans of release 0.8.0 have only this form.
+ */
 export const withoutChain = (place: string): string => place.split(via, 1)[0]!;

@@ -1,4 +1,4 @@
-/** Carries out the faults that come in pairs, on one process. */
+/** Injects the actions that consist of two faults, such as a crash during a delayed write. */
 
 import { msToMicros } from '../../../base/time.ts';
 import type { HeldWrite } from './held-write.ts';
@@ -6,12 +6,16 @@ import { type Due, kill, type ProcessParts } from './process-parts.ts';
 
 const downMs = 500;
 /**
- * The most that a hold is extended. The hold restarts whenever another write overtakes the held
- * write, because a later record can move the next commit past the held record.
+ * The most extra time that a write is delayed before the second fault. The wait starts over
+ * whenever another write overtakes the delayed one, because a later record can move the next offset
+ * commit past the delayed record.
  */
 const overtakesWithinMs = 15_000;
 
-/** Starts the first fault, and schedules the second. */
+/**
+ * Starts the fault that delays or fails `write`, and schedules the second fault: a crash, a SIGTERM
+ * or a rebalance.
+ */
 export function beginPair(
   parts: ProcessParts,
   due: Due,
@@ -30,7 +34,8 @@ export function beginPair(
     if (watched.end !== null || points.isCutOff) return armed.end();
     points.after(write.afterMs, () => armed.end());
     if (write.second === 'rebalance') return rebalance();
-    // Stories show the second fault and are matched to faults by time, so record its time.
+    // Record the time of the second fault: a failure's timeline shows that one, and its steps are
+    // matched to the injected faults by time.
     armed.actedUs = now();
     if (write.second === 'crash') return kill(parts, due);
     begin('restart');

@@ -1,4 +1,4 @@
-/** What a fault at an effect needs to act on one process. */
+/** What the code that injects a fault at a request or file operation needs from one process. */
 
 import type { Micros } from '../../../base/ids.ts';
 import type { Supervisor } from '../../../harness/faults/controls/supervisor.ts';
@@ -17,25 +17,31 @@ export interface ProcessParts {
   /** The real path of the service's entry file. */
   readonly entry: string;
   readonly sourceRoot: string | null;
-  /** All instances of its service. */
+  /** Returns the machines of all instances of this process's service. */
   instances(): Machine[];
   isFinalStop(): boolean;
-  /** Whether the trial tells effects apart by their source lines. */
+  /** Whether the trial distinguishes a service's requests by the source lines that make them. */
   readonly findsPoints: boolean;
   readonly warnings: Warnings;
-  /** Whether the process has committed or accepted the input that it had at `sinceUs`. */
+  /**
+   * Whether the process has acknowledged the input that it was handling at `sinceUs`, by an offset
+   * commit or a 2xx response.
+   */
   hasPromised(sinceUs: Micros): boolean;
   /** Records a send that a fault rejected before it reached the broker. */
   onRejected(send: RejectedSend): void;
   now(): Micros;
 }
 
-/** A fault that must be injected at the current effect. */
+/** A fault that must be injected at the request or file operation that is now being made. */
 export interface Due {
   readonly armed: ArmedFault;
   readonly action: EffectAction;
   readonly forMs: number;
-  /** Starts the fault's duration, and records it for stories and excuses as a fault of `kind`. */
+  /**
+   * Marks the start of the fault, and schedules its end. The fault is recorded as `kind`, for
+   * failure timelines and for the checks that tolerate its consequences.
+   */
   begin(kind?: string, machine?: Machine, forMs?: number): void;
 }
 

@@ -26,10 +26,16 @@ type Reject = (armed: ArmedFault, failure?: Failure) => void;
 const defaultSessionMs = 10_000;
 
 const mostRejectedSends = 10_000;
-/** Limits a `final-error` in real time, where the user waits for every second of it. */
+/**
+ * The maximum duration of a `final-error` fault in a trial that runs in real time, where the user
+ * waits for every second of it.
+ */
 const mostInRealTimeUs = 25_000_000;
 
-/** About the default of `max.poll.interval.ms`. */
+/**
+ * The time after which a blocked consumer is assumed to be evicted from its group: about the
+ * default of `max.poll.interval.ms`.
+ */
 const evictedAfterUs = 295_000_000;
 
 const retryKeyOf = ({ request }: Exchange): string =>
@@ -37,10 +43,14 @@ const retryKeyOf = ({ request }: Exchange): string =>
 
 export class ProcessPoints {
   readonly #parts: ProcessParts;
-  /** The faults that have acted on this process. */
+  /**
+   * The faults that were injected into this process, each with the period in which it was active.
+   */
   readonly #met = new Map<ArmedFault, Disturbance>();
   readonly #places = new Map<SourceSite, string>();
-  /** The keys of the requests whose retries fail. */
+  /**
+   * The active `failed-retries` faults, by the retry key of the request whose retries must fail.
+   */
   readonly #failing = new Map<string, ArmedFault>();
   #failingWrite: FailingWrite | undefined;
   #heldWrite: HeldWrite | undefined;
@@ -73,7 +83,8 @@ export class ProcessPoints {
     };
     const failing = this.#failing.size > 0 && this.#failing.get(retryKeyOf(exchange));
     if (failing) {
-      // Clients of Kafka and Redis would repeat a request after any number of resets.
+      // Fail the retry with an error response if it is to Kafka or Redis, whose clients would retry
+      // after any number of connection resets. Other requests get a reset.
       reject(failing, effect === 'request' ? undefined : request.fail!(true, 1, true));
       return;
     }
@@ -103,7 +114,7 @@ export class ProcessPoints {
     if (due?.action === 'crash-before') this.#crash(due);
     send();
     if (due?.action === 'crash-after') {
-      // The reset of a crash could overtake the response.
+      // Close the connection first, or the reset that the crash causes could overtake the response.
       connection.close();
       this.#crash(due);
     }
@@ -112,7 +123,10 @@ export class ProcessPoints {
     machine.stop();
   }
 
-  /** Runs a write or a sync. Throws a DiskError if a fault makes it fail. */
+  /**
+   * Runs a file write or sync (`run`), and injects any fault that is due there. Throws a DiskError
+   * if the fault makes the operation fail.
+   */
   onFile<T>(effect: Effect, path: string, run: () => T): T {
     const after = this.beforeFile(effect, path);
     const result = run();
@@ -121,7 +135,10 @@ export class ProcessPoints {
     return result;
   }
 
-  /** The first half of `onFile`. Call the returned function after the file operation succeeds. */
+  /**
+   * Injects any fault that is due before a file operation. If it returns a function, call that
+   * after the operation succeeds, to inject the fault that is due then.
+   */
   beforeFile(effect: Effect, path: string): (() => void) | undefined {
     if (this.#heldWrite?.failsFile(effect, this.#parts.now()))
       throw new DiskError('ENOSPC', path, effect.operation);
@@ -256,7 +273,7 @@ export class ProcessPoints {
 
   #visit(effect: Effect, site: SourceSite | null, server: string): Due | null {
     const { points, machine, watched, findsPoints, now } = this.#parts;
-    // A process that was killed runs to the end of its event, without any effect.
+    // A killed process still runs to the end of the current simulation event. Ignore what it does.
     if (watched.end !== null) return null;
     const isFetch = effect.effect === 'fetch';
     const place = isFetch ? '' : this.#placeOf(effect, site);
@@ -269,8 +286,8 @@ export class ProcessPoints {
       action,
       forMs = infoOf(action).forMs(watched.sessionMs ?? defaultSessionMs, effect.effect),
     } = armed;
-    // A repeating fault hits only one code path. A real process has no source line, so name the
-    // path.
+    // A repeating fault hits only one code path. Reports cannot show a source line for a real
+    // process, so add the name of that path to the operation.
     const isNarrow = watched.log !== null && armed === atEffect && armed.repeats && place !== '';
     const operation = isNarrow ? `${effect.operation} ${place}` : effect.operation;
     const begin: Due['begin'] = (kind = action, { name } = machine, lengthMs = forMs) => {
@@ -285,7 +302,10 @@ export class ProcessPoints {
     return { armed, action, forMs, begin };
   }
 
-  /** Identifies an effect's code path: its source line or, without lines, the previous write. */
+  /**
+   * Returns the name of the code path that leads to a request or file operation: its source line
+   * or, for a process without source lines, the write that preceded it.
+   */
   #placeOf(effect: Effect, site: SourceSite | null): string {
     const { entry } = this.#parts;
     if (entry !== '')

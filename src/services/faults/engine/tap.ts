@@ -1,4 +1,4 @@
-/** Gives a process a fault point at each request, file write and sync. */
+/** Intercepts a process's requests, file writes and syncs, so faults can be injected at each. */
 
 import type { Disk, DiskFile } from '../../../host/disk.ts';
 import type { Host } from '../../../host/host.ts';
@@ -8,7 +8,10 @@ import type { Effect } from '../../observed/effect-kinds.ts';
 import type { ProcessPoints } from './process-points.ts';
 import { TappedConnection } from './tapped-connection.ts';
 
-/** Taps a connection. If `injects` is false, the tap only observes, and passes bytes unchanged. */
+/**
+ * Returns an interceptor that reports each request on a connection to `points`. If `injects` is
+ * false, it only observes, and passes all bytes on unchanged.
+ */
 export const tapOf =
   (host: Host, points: ProcessPoints, injects: boolean): Tap =>
   (read, next, connection) => {
@@ -26,7 +29,8 @@ const sync: Effect = { effect: 'file-sync', operation: 'sync' };
 const change = (operation: string): Effect => ({ effect: 'file-write', operation });
 
 function tappedDisk(disk: Disk, points: ProcessPoints): Disk {
-  // Not an async function, which would add microtask turns.
+  // Runs a sync, and turns an injected error into a rejection. It is not an async function, because
+  // that would add microtask turns.
   const synced = (path: string, run: () => Promise<void>): Promise<void> => {
     try {
       return points.onFile(sync, path, run);

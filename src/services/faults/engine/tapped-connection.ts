@@ -8,7 +8,7 @@ import type { Read } from '../../effects/decoding/reading.ts';
 import type { Link } from '../../effects/intercept.ts';
 import type { Failure, RequestFrame } from '../../observed/protocol.ts';
 
-/** One request that has not been sent yet. */
+/** An intercepted request that has not been sent yet, with the ways to inject a fault into it. */
 export interface Exchange {
   readonly request: RequestFrame;
   readonly port: number;
@@ -17,22 +17,34 @@ export interface Exchange {
   /** Calls `act` when the response has arrived, before the process gets it. */
   beforeResponse(act: () => void): void;
   fail(failure: Failure): void;
-  /** Replaces the response that has just arrived with an error. False if no error fits it. */
+  /**
+   * Replaces the response that has just arrived with an error. Returns false if the protocol has no
+   * suitable error.
+   */
   failResponse(): boolean;
   reset(): void;
-  /** Both methods hold all later traffic in their direction until the returned function runs. */
+  /**
+   * `holdRequests` and `holdResponses` queue all further traffic in their direction, until the
+   * function that they return is called.
+   */
   holdRequests(): () => void;
   holdResponses(): () => void;
   /** Like `holdRequests`, but drops the held requests if the process closes the connection. */
   stall(): () => void;
-  /** Drops all traffic, even the server's close. Calls `onGivenUp` when the process closes. */
+  /**
+   * Drops all further traffic, and hides even the server's closing of the connection. Calls
+   * `onGivenUp` when the client process closes it.
+   */
   silence(onGivenUp: () => void): void;
 }
 
-/** A request without a response, as with `acks=0`, reaches its server within this time. */
+/**
+ * The time that a request is assumed to need to reach its server. It stands in for the response of
+ * a request that gets none, as with `acks=0`.
+ */
 const arrivalUs = 5_000;
 
-/** Runs steps in order, and queues them while the lane is held. */
+/** One direction of a connection. It runs callbacks in order, and queues them while it is held. */
 class Lane {
   #holds = 0;
   readonly #kept: (() => void)[] = [];
@@ -72,7 +84,10 @@ export class TappedConnection implements Partial<Link> {
   #offset = 0;
   #dropsInput = false;
   #stalls = 0;
-  /** Set while the connection is silent. `closedAs` is how the server has closed it meanwhile. */
+  /**
+   * Set while a fault drops all traffic on the connection. If the server closes the connection
+   * meanwhile, `closedAs` keeps the reason, to be delivered later.
+   */
   #silence: { onGivenUp(): void; closedAs?: CloseReason } | null = null;
   #state: 'open' | 'muted' | 'reset' | 'closed' = 'open';
 
@@ -90,7 +105,9 @@ export class TappedConnection implements Partial<Link> {
     this.#onRequest = onRequest;
   }
 
-  /** A read-only stage: it reports each request, and cannot change it. */
+  /**
+   * Returns a passive version of this interceptor, which reports requests but cannot change them.
+   */
   listening(): Partial<Link> {
     return listening(this.#read, this.#next, (request) => void this.#visit(request));
   }
@@ -107,7 +124,7 @@ export class TappedConnection implements Partial<Link> {
     return hasRoom;
   }
 
-  /** Returns the bytes to send. */
+  /** Offers a request for fault injection. Returns the bytes to send: its own, or a replacement. */
   #visit({ bytes, frame }: Read<DecodedRequest>): Uint8Array {
     const replacement = frame && this.#offer(frame);
     this.#offset += bytes.length;
@@ -156,7 +173,10 @@ export class TappedConnection implements Partial<Link> {
     this.#next.onClose(wasReset ? 'reset' : reason);
   }
 
-  /** Returns the bytes to send in place of the request, if it fails. */
+  /**
+   * Passes a request to `onRequest`, which may inject a fault. Returns the bytes to send in place
+   * of the request if that fault fails it, and otherwise null.
+   */
   #offer(request: DecodedRequest): Uint8Array | null {
     if (request.effect === undefined && !request.isHeartbeat) return null;
     const { timers } = this.#host;
@@ -179,7 +199,8 @@ export class TappedConnection implements Partial<Link> {
             })),
       failResponse: () => {
         arrived = (arrived && request.failAfter?.(Buffer.from(arrived))) ?? null;
-        // More of an HTTP response can follow. The error has told the client to close.
+        // Drop all further input, which could be the rest of the replaced HTTP response. The
+        // injected error has told the client to close the connection.
         this.#dropsInput = request.effect?.effect === 'http';
         return arrived !== null;
       },
