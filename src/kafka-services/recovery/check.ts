@@ -1,6 +1,7 @@
 /**
- * Verifies that each route, flow and instance works again after a fault. It does not blame a
- * service for what also stops with the same inputs and no faults, such as a stock that runs out.
+ * Verifies that each HTTP route, flow (inputs and their required outputs) and service instance
+ * works again after a fault. A service is not blamed for anything that also stops in a run with the
+ * same inputs and no faults, such as orders that fail once an item is sold out.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -20,7 +21,10 @@ import type { Work } from './work.ts';
 
 interface Suspect extends Work {
   readonly unserved: number;
-  /** Its inputs had ended, so even a batch that usually fills at once may have stayed open. */
+  /**
+   * Whether the inputs had stopped arriving. If so, the service may be waiting to fill its last
+   * batch, even if its batches usually fill at once.
+   */
   readonly hasDriedUp: boolean;
   readonly waitedMs: number;
   readonly tell: Tell<object>;
@@ -34,19 +38,22 @@ interface Look {
   readonly waitedUs: Micros;
 }
 
-/** Fewer inputs can wait in a batch that is not full, or fail by chance. */
+/**
+ * The minimum number of consecutive inputs without an output or response to report a failed
+ * recovery. Fewer could be waiting in a batch that is not full, or have failed by chance.
+ */
 const leastUnserved = 5;
 
 export class RecoveryCheck {
   readonly name = 'services/recovery';
   readonly properties = [serviceRecovers];
-  /** By name, when the trial stopped waiting for optional work. */
+  /** When the trial gave up on each commit or write that is optional, keyed by `Work.name`. */
   readonly givenUpUs = new Map<string, Micros>();
   readonly #context: KafkaContext;
   readonly #subjects: Subjects;
   readonly #absentInstances: () => Work[];
   #suspects: readonly Suspect[] = [];
-  /** By name, what still did not work after its service's stated `catchUpWithinMs`. */
+  /** The work that was unfinished after its service's `catchUpWithinMs`, keyed by `Work.name`. */
   readonly #late = new Map<string, Suspect>();
   /**
    * The latest observation of overdue work in flows that have a `filter`, keyed by input stream
@@ -54,7 +61,11 @@ export class RecoveryCheck {
    * waiting inputs, so `conclude` decides later whether the service was too slow.
    */
   readonly #lateUnlessFiltered = new Map<string, Look>();
-  /** The state before the final SIGTERM, at which a service may still flush its records. */
+  /**
+   * The time just before the final SIGTERM, and the instances then missing from their consumer
+   * group or not listening. It is taken that early because SIGTERM may make a service flush
+   * records.
+   */
   #final: { readonly atUs: Micros; readonly absent: readonly string[] } | null = null;
 
   constructor(subjects: Subjects, absentInstances: () => Work[]) {
@@ -67,7 +78,10 @@ export class RecoveryCheck {
     return this.#suspects.length + this.#late.size > 0 && this.#final !== null;
   }
 
-  /** Call it when optional work has passed its deadline. Nothing waits for it again. */
+  /**
+   * Stops waiting, for the rest of the trial, for an overdue commit or write that a correct service
+   * may never make. For a commit, it warns that recovery could not be checked.
+   */
   giveUp({ kind, name, service, partition }: Work): void {
     this.givenUpUs.set(name, this.#context.now());
     if (kind !== 'commit') return;
@@ -75,7 +89,10 @@ export class RecoveryCheck {
     this.#context.findings.warnings.add('recovery-not-checked', service, message);
   }
 
-  /** Call it when the wait for this work has run out. */
+  /**
+   * Records the work that was still unfinished when the wait for recovery from `fault` timed out.
+   * Each item is a possible violation, which `conclude` and `compare` decide later.
+   */
   ranOut(all: readonly Work[], fault: Disturbance, waitedUs: Micros): void {
     const atUs = this.#context.now();
     this.#suspects = all.map((work) => this.#suspectOf({ work, fault, atUs, waitedUs }));
@@ -83,7 +100,7 @@ export class RecoveryCheck {
     this.#lateUnlessFiltered.clear();
   }
 
-  /** Call it whenever this work is seen after the stated limit of their service. */
+  /** Records work that is unfinished after its service's `catchUpWithinMs`. Call on each poll. */
   exceeded(all: readonly Work[], fault: Disturbance, waitedUs: Micros): void {
     for (const work of all) {
       const look = { work, fault, atUs: this.#context.now(), waitedUs };
@@ -99,7 +116,10 @@ export class RecoveryCheck {
     if (lane === undefined || suspect.unserved >= leastUnserved) this.#late.set(name, suspect);
   }
 
-  /** After the load, the filters have said which inputs needed an output. */
+  /**
+   * Records which flows with a `filter` exceeded `catchUpWithinMs`. This runs after the load,
+   * because only then has the filter determined which inputs needed an output.
+   */
   #noteLateFiltered(): void {
     if (this.#lateUnlessFiltered.size === 0) return;
     const lanes = lanesOfFlows(this.#subjects);
@@ -129,7 +149,10 @@ export class RecoveryCheck {
     this.#final = { atUs: this.#context.now(), absent };
   }
 
-  /** `isReported`: another violation already says that this does not work. */
+  /**
+   * At the end of the trial, drops the suspected recovery failures that have too few waiting inputs
+   * as evidence, or that another violation already covers (`isReported` returns true).
+   */
   conclude(isReported: (work: Work) => boolean): void {
     if (this.#suspects.length === 0)
       noteUndecidedRoutes(this.#context, lanesOfRoutes(this.#context));
@@ -150,7 +173,10 @@ export class RecoveryCheck {
       noteResumed(this.#context, one, this.givenUpUs.get(one.name) ?? Infinity);
   }
 
-  /** `control` is this check in the run without faults. */
+  /**
+   * Reports a violation for each suspected recovery failure that does not also occur without
+   * faults. `control` is the same check in a rerun of the trial without faults.
+   */
   compare(control: RecoveryCheck): void {
     const suspects = this.#suspects;
     this.#suspects = [];
@@ -175,8 +201,9 @@ export class RecoveryCheck {
   }
 
   /**
-   * Called on the control: whether the suspect worked without faults. Returns false if the control
-   * held back at least half as many inputs, because the suspect may only wait for a full batch.
+   * Whether the suspected route, flow or instance worked in this run. Call it on the check of the
+   * run without faults. Returns false if even this run held back at least half as many inputs as
+   * the run with faults, because the service may just be waiting for a full batch.
    */
   #worked({ kind, name, unserved, hasDriedUp }: Suspect): boolean {
     if (this.#final === null) return false;

@@ -14,11 +14,11 @@ export interface TrialOutcome extends BaseOutcome {
   readonly result: TrialResult;
   readonly plan: Plan;
   readonly history: TrialHistory;
-  /** The fault points that were reached, in a trial of an exploration. */
+  /** The places in the services' code where `ordeal explore` could inject a fault. */
   readonly survey?: Survey;
-  /** For each violation of a flow, the ids of all records that fail in the same way. */
+  /** For each violated `flow()`, the ids of all records that fail in the same way. */
   readonly flowFailures?: ReadonlyMap<string, FlowFailure>;
-  /** What each `handled` check has seen. */
+  /** For each `handled()`, how many inputs were taken, and how many caused a write. */
   readonly handled?: readonly HandledSummary[];
   /** The recorded responses of each real database server, by machine. */
   readonly responses?: Readonly<Record<string, Responses>>;
