@@ -83,8 +83,8 @@ export const upgradedRecord: Convert = inTurn(
 );
 
 /**
- * Converts the summary of a shrunk plan: its fault kinds and target roles, joined by ` + `. The
- * parts are sorted again after renaming, to stay in alphabetical order.
+ * Converts the summary of a shrunk plan: parts such as `crash leader of <partition>`, joined by
+ * ` + `. The parts are sorted again after renaming.
  */
 export const story: Convert = text((parts) => namesIn(parts).split(' + ').sort().join(' + '));
 

@@ -19,7 +19,10 @@ export interface Allowance {
 
 export type Terms = {
   readonly beganUs: Micros;
-  /** When the last fault or the load ended, or when the last awaited timer fires. */
+  /**
+   * The time from which the limits count: the end of the last fault, or of the load. After the
+   * load, a partition that a consumer may not know yet, or a service's pending timer, delays it.
+   */
   readonly sinceUs: Micros;
   /** The longest time that this trial waits for a service to recover from a fault. */
   readonly longUs: Micros;

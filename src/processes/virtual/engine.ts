@@ -27,7 +27,7 @@ export class VirtualEngine implements ProcessEngine {
 
   /**
    * Installs a guard against nondeterminism. The first time that the scenario's own code uses the
-   * real clock, timers or randomness, the trial fails and the guard's `error` is set.
+   * real clock, timers or randomness, the trial ends with an InvalidInputError and no verdict.
    */
   guard(): TrialGuard {
     const orRealTime = hasImages(this.#scenario) ? '' : ', or set realTime: true on a machine';

@@ -23,7 +23,10 @@ export interface Messaging {
   hint(service: string): string | undefined;
   /** Returns how long a fault can keep affecting the process, from broker and client timeouts. */
   waitsOf(of: ServiceProcess): Waits;
-  /** Returns the last error that a broker sent to the process and that is fatal for it, if any. */
+  /**
+   * Returns the group coordinator's latest response to the process's join, if that was an error
+   * that clients do not retry, such as `FENCED_INSTANCE_ID`.
+   */
   rejectionOf(of: ServiceProcess): Rejection | undefined;
   /**
    * If a fault corrupted this record, or the record that it was copied from, returns how the

@@ -31,7 +31,7 @@ const missingWrite: GapRule = {
   acceptedAs: 'write-unexplained',
 };
 
-/** The warnings that something went unchecked, by category. They make a trial inconclusive. */
+/** The gaps, by category. A gap makes a trial inconclusive, unless the scenario accepts it. */
 export const gapRules = {
   'write-unexplained': {
     'secondary-write': missingWrite,

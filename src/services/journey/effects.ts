@@ -45,7 +45,7 @@ export interface Effect {
   readonly call?: ServiceCall;
   /** Set for an input or output of the flow. */
   readonly item?: Item;
-  /** The handler run that got this input. Set only if nothing else is recorded about the input. */
+  /** The handler run that got this input. Set only for a request or row outside a flow. */
   readonly handling?: Handling;
   readonly failure?: Pick<FailedWrite, 'fate' | 'hasFailed' | 'isInStore'>;
   tell(story: Story, id: string): StoryStep | undefined;

@@ -4,8 +4,8 @@
  * clock jumps. Those artefacts must not fail a trial.
  *
  * If the same failure recurs, the quicker run with snapshots is reported. Otherwise the second run
- * is reported. If that run lacks the violation, its result notes the difference, because the
- * failure may be real and depend on timing.
+ * is reported. If that run lacks the violation, it gets a gap, which makes it inconclusive,
+ * because the failure may be real and depend on timing.
  */
 
 import type { Micros } from '../../base/ids.ts';

@@ -35,8 +35,8 @@ function warnedGaps({ measured, trial }: FinishedTrial): Gap[] {
 }
 
 /**
- * Reports as untested each planned fault kind of `faults.random` that cannot be injected into
- * Apache Kafka. A `swarm` scenario reports none, because it never plans those kinds there.
+ * Returns a gap for each planned fault kind of `faults.random` that cannot be injected into
+ * Apache Kafka. A `swarm` scenario has none, because it never plans those kinds there.
  */
 const kindsLeftOut = ({ measured, experiment: { scenario } }: FinishedTrial): Gap[] =>
   (scenario.swarm ? [] : (scenario.faults.random?.kinds ?? []))

@@ -35,7 +35,7 @@ export interface Course {
   /** Whether the first run is final, so a failure is not confirmed by a run without snapshots. */
   readonly isOnlyRun: boolean;
   readonly confirmed: readonly Signature[] | 'any';
-  /** Whether the plan comes from a saved failure. If it passes now, variants of it run too. */
+  /** Whether variants of a saved failure's plan run if it passes now. See `isSituation`. */
   readonly triesSituation: boolean;
   /**
    * Whether the first run already records source lines and runs the broker checks, so that a

@@ -78,8 +78,8 @@ export function checkMissing(
 }
 
 /**
- * Warns about inputs whose only outputs may be older than the input, such as fixture rows. Such an
- * output could hide a loss. Returns the warning's message, or undefined if there is none.
+ * Reports a gap for inputs whose only outputs may be older than the input, such as fixture rows.
+ * Such an output could hide a loss. Returns the gap's message, or undefined if there is none.
  */
 export function checkAges(check: Checking, ages: Ages, outcomes: ById): string | undefined {
   if (check.flow.delivery === 'at-most-once') return undefined;

@@ -224,7 +224,7 @@ export class EachEffect {
    */
   poll(turnUs: Micros, isBlocked: boolean): void {
     const [nowUs, { current, fault, tries }] = [this.#now(), this];
-    // Give up on an injection whose response never came, as when the connection has closed.
+    // Drop a fault that has not acted in time. It may wait for a response on a closed connection.
     if (current?.armed.actedOn === null && nowUs - current.sinceUs > patienceUs)
       current.armed.end();
     const isRestarting = [...this.#machines.keys()].some((one) =>
