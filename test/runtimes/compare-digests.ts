@@ -3,7 +3,7 @@
  * tsx test/runtimes/compare-digests.ts [first..last]` runs some scenarios, two with foreign clients,
  * and the traffic of such clients in a world of their own; with a folder in place of the range it
  * reads what runs have left there (`--reporter json=<folder>/node.json`, and so on). Ends with 1
- * when any differ, and then names the first event in which a seed differs from Deno's.
+ * when any differ, and then names the first event in which a seed differs from Node's.
  */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -15,8 +15,8 @@ const given = process.argv[2] ?? '1..3';
 const folder = existsSync(given) ? given : null;
 const scenarios = ['chaos', 'reference', 'swarm', 'kafkajs-chaos', 'platformatic-chaos'];
 const runtimes: Readonly<Record<string, readonly string[]>> = {
-  deno: ['deno', 'run', '-A', 'bin/ordeal.js'],
   node: [process.execPath, 'bin/ordeal.js'],
+  deno: ['deno', 'run', '-A', 'bin/ordeal.js'],
   bun: ['bun', 'bin/ordeal.js'],
 };
 
