@@ -1,7 +1,7 @@
 // @slowest
 /** The lines of docs/clients.md about @platformatic/kafka, on the release that has the bugs. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -17,8 +17,10 @@ const [release] = /@platformatic\/kafka@[\d.]+\d/.exec(page);
 const top = mkdtempSync(join(tmpdir(), 'platformatic-1-'));
 const [older, clone] = [join(top, 'older'), join(top, 'older/clone')];
 beforeAll(() => {
-  for (const part of ['bin', 'src', 'scenarios', 'package.json'])
-    cpSync(join(root, part), join(clone, part), { recursive: true });
+  // With their times, the built files are not built again.
+  for (const part of ['bin', 'src', 'scenarios', 'package.json', 'dist/src', 'dist/scenarios'])
+    if (existsSync(join(root, part)))
+      cpSync(join(root, part), join(clone, part), { recursive: true, preserveTimestamps: true });
   const flags = ['--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
   execFileSync('npm', ['install', '--prefix', older, ...flags, release]);
   symlinkSync(join(root, 'node_modules'), join(top, 'node_modules'));

@@ -15,7 +15,7 @@ const moveSchema = z.union([
     onMs: z.int().min(0).max(60_000),
     inject: faultSchema.nullable(),
   }),
-  z.strictObject({ checks: z.literal(true) }),
+  z.strictObject({ decide: z.literal(true) }),
 ]);
 
 export type PageMove = z.output<typeof moveSchema>;

@@ -47,7 +47,7 @@ describe.skipIf(!hasBrowser)('ordeal play, in a browser (needs Chromium)', () =>
   });
 
   it('lets no other page move', async () => {
-    const { status } = await fetch(url, { method: 'POST', body: '{"checks":true}' });
+    const { status } = await fetch(url, { method: 'POST', body: '{"decide":true}' });
     expect(status).toBe(403);
   });
 });

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { docs, formerPages } from '../../src/cli/commands/docs.ts';
+import { docs } from '../../src/cli/commands/docs.ts';
 import { init } from '../../src/init/init.ts';
 
 let project: string;
@@ -78,9 +78,8 @@ describe('ordeal docs', () => {
     expect(() => docs('../README')).toThrow('is not one of ');
   });
 
-  it('accepts the page names of earlier versions', () => {
-    const unchanged = ['api', 'ci', 'clients', 'data-directory'];
-    for (const name of [...unchanged, ...formerPages.keys()]) expect(docs(name)).toMatch(/^# /);
-    expect(docs('docs/scenarios.md')).toBe(docs('reference/scenario'));
+  it('accepts a name without its folder', () => {
+    for (const name of ['api', 'ci', 'clients', 'data-directory'])
+      expect(docs(name)).toMatch(/^# /);
   });
 });

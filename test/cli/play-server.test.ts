@@ -18,7 +18,7 @@ function send(method: string, headers: Record<string, string>) {
       const policy = response.headers['content-security-policy'];
       resolve({ status: response.statusCode!, text, policy });
     });
-    sent.once('error', reject).end(method === 'POST' ? '{"checks":true}' : undefined);
+    sent.once('error', reject).end(method === 'POST' ? '{"decide":true}' : undefined);
   });
 }
 

@@ -30,7 +30,7 @@ describe.each(releases)('the project of %s', (commit) => {
   const lacksServer = swept.includes('databases-loss') && [mongodb(), mysql()].some(lacks);
 
   it.skipIf(lacksServer)('keeps the ids of its failures, whose stored plans still fail', () => {
-    const { output, failures } = upgraded(commit).run(swept);
+    const { output, failures } = upgraded(commit).run(swept, '--keep', 'none');
     expect(failures, output).toHaveLength(swept.length);
     for (const id of failures) expect(output).toContain(`still fails  ${id}`);
     expect(recorded.failures, output).toEqual(expect.arrayContaining(failures));

@@ -39,8 +39,8 @@ export async function play(asked: string, flags: PlayFlags): Promise<number> {
     };
     const assets = await pageAssets();
     const move = async (wanted: PageMove): Promise<object> => {
-      if (!('checks' in wanted)) return ask(wanted);
-      const { result, ...news } = await ask({ checks: folder });
+      if (!('decide' in wanted)) return ask(wanted);
+      const { result, ...news } = await ask({ decide: folder });
       const [violation] = result!.violations;
       const said = violation === undefined ? 'No property was violated.' : headlineOf(violation);
       const details = violation === undefined ? '' : violationInWords(violation);

@@ -25,7 +25,7 @@ export type PlayMove =
   /** Goes on for so long, then hits. */
   | { readonly onMs: number; readonly inject: Fault | null }
   /** Chaos is over: the cluster heals and is checked, and the plan is kept in this folder. */
-  | { readonly checks: string };
+  | { readonly decide: string };
 
 export interface PlayNews {
   /** What has happened since the last move, but for disks and events of the kernel. */
@@ -122,5 +122,5 @@ export async function play(move: PlayMove): Promise<PlayNews> {
   await session.go(null, null);
   const { record, plan } = await session.over;
   const kept = filesOf({ file: nameToGive(session.file), record, plan });
-  return { records: session.taken(), problem: writeAside(move.checks, kept), result: record };
+  return { records: session.taken(), problem: writeAside(move.decide, kept), result: record };
 }

@@ -371,28 +371,24 @@ describe('a fault that does not apply', () => {
   });
 
   it('is rejected when it is injected manually', async () => {
-    const injection = faultSchema.parse(faultOf({ kind: 'bit-rot', target: 'k1' }));
+    const inject = faultSchema.parse(faultOf({ kind: 'bit-rot', target: 'k1' }));
     const hand: Hand = {
-      next: async (problem) =>
-        problem === null ? { atMs: 0, injection } : Promise.reject(problem),
+      next: async (problem) => (problem === null ? { atMs: 0, inject } : Promise.reject(problem)),
     };
     await expect(runPhases(new Trial(kafka, scenario(base), '1', { hand }))).rejects.toMatch(
       'bit-rot does not apply to "k1"',
     );
   });
 
-  it.each(['previous target', 'previous target'])(
-    'is skipped where %s resolves to it',
-    async (target) => {
-      const first = { kind: 'clock-jump', target: 'kv1', atMs: 0 };
-      const { reports, probe } = await run(first, { kind: 'reconfigure', target });
-      expect(reports[1]).toMatchObject({
-        affected: [],
-        skipped: 'kv1 has no broker settings: use restart',
-      });
-      expect(stops(probe('kv1'))).toBe(false);
-    },
-  );
+  it('is skipped where the previous target resolves to it', async () => {
+    const first = { kind: 'clock-jump', target: 'kv1', atMs: 0 };
+    const { reports, probe } = await run(first, { kind: 'reconfigure', target: 'previous target' });
+    expect(reports[1]).toMatchObject({
+      affected: [],
+      skipped: 'kv1 has no broker settings: use restart',
+    });
+    expect(stops(probe('kv1'))).toBe(false);
+  });
 
   it('is not reported on the nodes that it cannot affect', async () => {
     const { reports } = await run(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
-import { subjectOf, triggerSchema, Watch } from '../../../src/kafka-suite/faults/trigger.ts';
+import { subjectOf, Watch, whenSchema } from '../../../src/kafka-suite/faults/trigger.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { runTrial } from '../../../src/sweep/trial/steps.ts';
 import type { FaultInput } from '../../../src/trial/faults/registry.ts';
@@ -10,7 +10,7 @@ import { leads } from '../checks/scenes.ts';
 
 function watch(trigger: object): Pick<Watch, 'observe'> {
   const view = new ClusterView();
-  const watch = new Watch(triggerSchema.parse(trigger), (node) => `b${node}`, view);
+  const watch = new Watch(whenSchema.parse(trigger), (node) => `b${node}`, view);
   return {
     observe(observation) {
       if (observation.kind !== 'answered') view.observe(observation);

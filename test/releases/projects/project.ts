@@ -52,10 +52,16 @@ export class Project {
     });
   }
 
-  run(scenarios: readonly string[]): Outcome & { readonly output: string } {
+  run(scenarios: readonly string[], ...more: string[]): Outcome & { readonly output: string } {
     const files = scenarios.map((name) => `scenarios/${name}.mjs`);
     const flags = ['--seed', '1', '-j', '1', '--no-shrink', '--reporter', 'default', '--reporter'];
-    const { status, stdout, stderr } = this.ordeal(['run', ...files, ...flags, 'json=run.json']);
+    const { status, stdout, stderr } = this.ordeal([
+      'run',
+      ...files,
+      ...more,
+      ...flags,
+      'json=run.json',
+    ]);
     if (status === null || status > 2) throw new Error(`exit ${status}: ${stdout}${stderr}`);
     const { runs, failures } = this.read('run.json');
     return {

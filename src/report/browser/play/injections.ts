@@ -15,7 +15,7 @@ export const injections: readonly InjectableKind[] = [
   { title: 'Lose a Produce response', kind: 'lost-response', fields: { api: 'Produce' } },
 ];
 
-export interface InjectionState {
+export interface Injection {
   readonly kind: string;
   readonly target: string;
   readonly durationMs: number;

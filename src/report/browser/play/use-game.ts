@@ -2,9 +2,9 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { PageRecord } from '../record.ts';
 import type { Timeline } from '../timeline.ts';
-import type { InjectionState } from './injections.ts';
+import type { Injection } from './injections.ts';
 
-/** What the trial was checked to be. */
+/** The trial's verdict. */
 export interface Over {
   readonly said: string;
   readonly details: string;
@@ -50,7 +50,7 @@ export function useGame(timeline: Timeline, ask: Ask) {
     });
     return last.current;
   };
-  const inject = (what: InjectionState): void => {
+  const inject = (what: Injection): void => {
     const link = what.to === undefined ? '' : ` to ${what.to}`;
     setSaid(`Injected ${what.kind} on ${what.target}${link} for ${what.durationMs / 1000} s.`);
     void move({ onMs: 0, inject: what });
