@@ -13,7 +13,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { applied, type Mutant } from './mutants.ts';
 
-const copied = ['bin', 'scenarios', 'src', 'test', 'package.json', 'tsconfig.json'];
+const copied = [
+  'bin',
+  'examples',
+  'tools',
+  'scenarios',
+  'src',
+  'test',
+  'package.json',
+  'tsconfig.json',
+];
 
 export class Copy {
   readonly folder: string;

@@ -90,8 +90,8 @@ describe('the steps of groups and transactions', () => {
   ];
 
   it('can each be waited for', async () => {
-    const waiting = sightsOf('groups', 'transactions').map((seen): FaultInput => {
-      return { kind: 'clock-jump', target: 'c1', durationMs: 10, when: { seen } };
+    const waiting = sightsOf('groups', 'transactions').map((event): FaultInput => {
+      return { kind: 'clock-jump', target: 'c1', durationMs: 10, when: { event } };
     });
     const restarts = ['m1', 'm3', 'p1'].map((target): FaultInput => {
       return { kind: 'restart', target, atMs: 100, durationMs: 7_000 };
