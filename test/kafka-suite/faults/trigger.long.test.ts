@@ -111,8 +111,8 @@ describe('a fault with a trigger', () => {
   });
 
   it('can wait for each of the sights, and all come in an eventful trial', async () => {
-    const script = sightsOf('partitions', 'nodes').map((seen): FaultInput => {
-      return { kind: 'clock-jump', atMs: 0, target: 'b1', durationMs: 10, when: { seen } };
+    const script = sightsOf('partitions', 'nodes').map((event): FaultInput => {
+      return { kind: 'clock-jump', atMs: 0, target: 'b1', durationMs: 10, when: { event } };
     });
     const events: FaultInput[] = [
       { kind: 'restart', atMs: 0, target: 'leader of orders-1', durationMs: 500 },

@@ -130,7 +130,7 @@ describe('a plan generated from a seed', () => {
     );
     const ofPartitions = waits.filter(({ of }) => of !== undefined);
     expect(ofPartitions.length).toBeGreaterThan(50);
-    expect(ofPartitions.filter(({ seen }) => ofNodes.test(seen))).toEqual([]);
+    expect(ofPartitions.filter(({ event }) => ofNodes.test(event))).toEqual([]);
   });
 
   it('requires a recovered cluster for a fault that stops `previous target`', () => {
