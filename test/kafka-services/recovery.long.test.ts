@@ -80,23 +80,60 @@ describe('a consumer', () => {
     expect((await run(service, { ...given, machine })).found).toEqual(found);
   });
 
-  it('with a selective filter is waited for 30 s only after the first fault', async () => {
-    const isDue = ({ value }) => /o[01]\b/.test(value);
-    const service = program((api) =>
-      api.consume({}, async (record, commit) => {
-        if (isDue(record)) await api.send('payments', record);
-        return commit();
-      }),
-    );
-    const pauses = [4_000, 8_000, 12_000, 16_000].map((atMs) => ({
-      ...pause,
-      atMs,
-      afterRecovery: true,
-    }));
-    const given = { ...small, ...script(...pauses), expect: paid({ filter: isDue }) };
-    const { verdict, result } = await run(service, given);
-    expect(verdict).toBe('pass');
-    expect(result.faults[3].at - result.faults[2].at).toBeLessThan(20_000);
+  describe('under three pauses, with a filter', () => {
+    const timesMs = [4_000, 8_000, 12_000];
+    const faults = script(...timesMs.map((atMs) => ({ ...pause, atMs, afterRecovery: true })));
+
+    /** `handle` gets the record, the number of pauses so far, and the time since the last one. */
+    const counting = (handle) =>
+      program((api) => {
+        const nowMs = () => api.host.clock.monotonicUs() / 1_000;
+        let [pauses, resumedMs] = [0, 0];
+        void (async () => {
+          for (let beforeMs = nowMs(); ; beforeMs = nowMs()) {
+            await api.sleep(100);
+            if (nowMs() - beforeMs > 2_000) [pauses, resumedMs] = [pauses + 1, nowMs()];
+          }
+        })();
+        return api.consume({}, async (record, commit) => {
+          await api.sleep(150);
+          void handle(api, record, pauses, nowMs() - resumedMs);
+          return commit();
+        });
+      });
+
+    it.each([
+      [
+        'fails a stated limit if it stalls behind rejected inputs',
+        25_000,
+        ['service-recovers too-slow'],
+      ],
+      ['passes if it only has rejected inputs', 0, []],
+    ])('%s', async (_, stallMs, found) => {
+      const rejected = new Set();
+      const service = counting(async (api, record, pauses, sinceMs) => {
+        if (pauses === 1 || (pauses === 2 && sinceMs < 4_000)) return rejected.add(record.value);
+        if (pauses === 2) await api.sleep(Math.max(0, stallMs - sinceMs));
+        return api.send('payments', record);
+      });
+      const expected = paid({ filter: ({ value }) => !rejected.has(value) });
+      const machine = { catchUpWithinMs: 10_000 };
+      const outcome = await run(service, { ...small, ...faults, expect: expected, machine });
+      expect(outcome).toMatchObject({ found, verdict: stallMs > 0 ? 'fail' : 'pass' });
+    });
+
+    it('has 3 s to handle a record before the filter is called for it', async () => {
+      const [isDue, early] = [new Map(), []];
+      const service = counting(async (api, record, pauses, sinceMs) => {
+        const isSlow = pauses === 1 || (pauses === 2 && sinceMs < 10_000);
+        if (isSlow) await api.sleep(3_000);
+        isDue.set(record.value, !isSlow);
+        if (!isSlow) await api.send('payments', record);
+      });
+      const filter = ({ value }) => isDue.get(value) ?? !early.push(value);
+      const { verdict } = await run(service, { ...small, ...faults, expect: paid({ filter }) });
+      expect([verdict, early]).toEqual(['pass', []]);
+    });
   });
 
   it('may recover by exiting', async () => {

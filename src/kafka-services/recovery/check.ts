@@ -104,7 +104,7 @@ export class RecoveryCheck {
   exceeded(all: readonly Work[], fault: Disturbance, waitedUs: Micros): void {
     for (const work of all) {
       const look = { work, fault, atUs: this.#context.now(), waitedUs };
-      if (work.lane?.hasFilter) this.#lateUnlessFiltered.set(`${work.name} ${fault.fromUs}`, look);
+      if (work.lane?.filter) this.#lateUnlessFiltered.set(`${work.name} ${fault.fromUs}`, look);
       else this.#noteLate(look);
     }
   }
@@ -125,7 +125,9 @@ export class RecoveryCheck {
     const lanes = lanesOfFlows(this.#subjects);
     for (const look of this.#lateUnlessFiltered.values()) {
       const { work, atUs } = look;
-      const whole = lanes.find(({ name }) => name === work.name);
+      const whole = lanes.find(
+        ({ name, filter }) => name === work.name && filter === work.lane!.filter,
+      );
       const lane = whole && laneAt(whole, atUs);
       const limitUs = msToMicros(this.#context.machines[work.service]!.catchUpWithinMs!);
       if (lane && atUs - (unservedIn(lane)[0]?.atUs ?? atUs) > limitUs)

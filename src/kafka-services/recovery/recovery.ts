@@ -229,7 +229,7 @@ export class Recovery {
   #askFilters(wait: Wait, isScripted: boolean, hasRunOut: boolean): boolean {
     const { context, flows } = this.#subjects;
     const nowUs = context.now();
-    const filtered = wait.work.filter(({ lane }) => lane?.hasFilter);
+    const filtered = wait.work.filter(({ lane }) => lane?.filter);
     if (filtered.length < wait.work.length) wait.busyUs = nowUs;
     // A selective filter would add 30 s to every fault, so only its first call waits that long.
     const handlingUs = this.#hasAskedFilters ? momentUs : timeoutUs;

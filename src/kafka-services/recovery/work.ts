@@ -235,9 +235,23 @@ function stalledPartitions(state: AfterFault, { partitions, flows }: RecordsStat
   });
 }
 
+/**
+ * Returns the time of the input that a flow must get past. An input that its filter has rejected
+ * shows no recovery, so the next one takes its place, if it comes within `timeoutUs`.
+ */
+function cutoffOfFlow(state: AfterFault, all: readonly Lane[], { filter }: Lane): Micros {
+  const { cutoffUs, faultEndUs, isScripted } = state;
+  if (filter === undefined || isScripted) return cutoffUs;
+  const firstsUs = all
+    .filter((one) => one.filter === filter)
+    .flatMap(({ inputs }) => inputs.find(({ atUs }) => atUs >= faultEndUs)?.atUs ?? []);
+  return Math.max(cutoffUs, Math.min(...firstsUs, cutoffUs + timeoutUs));
+}
+
 function stalledFlows(state: AfterFault, { flows }: RecordsState): Work[] {
-  const { cutoffUs, nowUs } = state;
+  const { nowUs } = state;
   return flows.flatMap((lane) => {
+    const cutoffUs = cutoffOfFlow(state, flows, lane);
     const waiting = unservedIn(lane);
     if ((waiting[0]?.atUs ?? Infinity) > cutoffUs || isCatchingUp(lane, cutoffUs)) return [];
     // Count these inputs as stalled only if one of those waiting requires an output or is recent.

@@ -25,8 +25,11 @@ export interface Lane {
   readonly kind: 'route' | 'flow';
   /** Such as `POST http://api/orders on api1`, or `orders-0 to payments`. */
   readonly name: string;
-  /** Until its flow's filter is asked, `inputs` includes those that need no output. */
-  readonly hasFilter?: boolean;
+  /**
+   * Set if the flow has a filter, to the same object for all its lanes. Until the filter is called,
+   * `inputs` includes those that need no output.
+   */
+  readonly filter?: object | undefined;
   /** In order of time. */
   readonly inputs: readonly LaneInput[];
 }

@@ -41,6 +41,34 @@ function afterFault({
 }
 const kindsAfterFault = (given) => afterFault(given).map(({ kind }) => kind);
 
+describe('after a fault, a flow whose filter has rejected the first input', () => {
+  const filter = {};
+  const lane = (...inputs) => ({ ...flowLane(served([1]), ...inputs), filter });
+  const other = (...inputs) => ({ ...lane(...inputs), name: 'orders-1 to payments' });
+
+  it.each([
+    ['is unfinished until the next input has an output', [lane(unserved([14]))], ['flow']],
+    ['is finished once the next input has an output', [lane(served([14]), unserved([20]))], []],
+    [
+      'is finished by an output of another partition',
+      [lane(unserved([20])), other(served([14]))],
+      [],
+    ],
+    [
+      'is not finished by the output of another flow',
+      [lane(unserved([20])), { ...other(served([14])), filter: {} }],
+      ['flow'],
+    ],
+    ['is finished if the next input takes over 30 s to come', [lane(unserved([41]))], []],
+  ])('%s', (_, flows, kinds) => {
+    expect(kindsAfterFault({ flows })).toEqual(kinds);
+  });
+
+  it('does not delay a scripted fault', () => {
+    expect(kindsAfterFault({ flows: [lane(unserved([14]))], isScripted: true })).toEqual([]);
+  });
+});
+
 describe('after a fault, a partition', () => {
   const behind = { unpassed: 8, unfetched: 8 };
   const fetched = { unpassed: 8, unfetched: 20 };

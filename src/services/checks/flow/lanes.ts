@@ -38,7 +38,7 @@ export function lanesOfFlow(
         ([sequence, inputs]): Lane => ({
           kind: 'flow',
           name: `${sequence} to ${nameOfEnds(destination)}`,
-          hasFilter: flow.filter !== undefined,
+          filter: flow.filter && filter,
           inputs: inputs.map((input) => {
             const id = input.ids[0]!;
             const served = outputs.get(id)?.origin;
