@@ -85,7 +85,7 @@ describe('a consumer', () => {
     const faults = script(...timesMs.map((atMs) => ({ ...pause, atMs, afterRecovery: true })));
 
     /** `handle` gets the record, the number of pauses so far, and the time since the last one. */
-    const counting = (handle) =>
+    const counting = (handle, awaitsHandler = false) =>
       program((api) => {
         const nowMs = () => api.host.clock.monotonicUs() / 1_000;
         let [pauses, resumedMs] = [0, 0];
@@ -97,7 +97,8 @@ describe('a consumer', () => {
         })();
         return api.consume({}, async (record, commit) => {
           await api.sleep(150);
-          void handle(api, record, pauses, nowMs() - resumedMs);
+          const handled = handle(api, record, pauses, nowMs() - resumedMs);
+          if (awaitsHandler) await handled;
           return commit();
         });
       });
@@ -122,7 +123,7 @@ describe('a consumer', () => {
       expect(outcome).toMatchObject({ found, verdict: stallMs > 0 ? 'fail' : 'pass' });
     });
 
-    it('has 3 s to handle a record before the filter is called for it', async () => {
+    it('has at least 3 s to handle a record before the filter is called for it', async () => {
       const [isDue, early] = [new Map(), []];
       const service = counting(async (api, record, pauses, sinceMs) => {
         const isSlow = pauses === 1 || (pauses === 2 && sinceMs < 10_000);
@@ -130,9 +131,27 @@ describe('a consumer', () => {
         isDue.set(record.value, !isSlow);
         if (!isSlow) await api.send('payments', record);
       });
-      const filter = ({ value }) => isDue.get(value) ?? !early.push(value);
+      const filter = ({ value }) => {
+        if (!isDue.has(value)) early.push(value);
+        return isDue.get(value);
+      };
       const { verdict } = await run(service, { ...small, ...faults, expect: paid({ filter }) });
       expect([verdict, early]).toEqual(['pass', []]);
+    });
+
+    it('may block on a record for 12 s before the filter is called for it', async () => {
+      const isDue = new Map();
+      let blocked = null;
+      const service = counting(async (api, record, pauses, sinceMs) => {
+        const isRejected = pauses === 1 || (pauses === 2 && sinceMs < 5_000);
+        if (!isRejected && pauses === 2) blocked ??= api.sleep(12_000);
+        await blocked;
+        isDue.set(record.value, !isRejected);
+        if (!isRejected) await api.send('payments', record);
+      }, true);
+      const expected = paid({ filter: ({ value }) => isDue.get(value) });
+      const given = { ...small, ...faults, expect: expected, machine: patient };
+      expect(await run(service, given)).toMatchObject(passes);
     });
   });
 

@@ -4,6 +4,7 @@
  * same inputs and no faults, such as orders that fail once an item is sold out.
  */
 
+import { getOrCreate } from '../../base/collections.ts';
 import type { Micros } from '../../base/ids.ts';
 import { microsToMs, msToMicros } from '../../base/time.ts';
 import { lanesOfRoutes } from '../../dependencies/registry.ts';
@@ -56,11 +57,11 @@ export class RecoveryCheck {
   /** The work that was unfinished after its service's `catchUpWithinMs`, keyed by `Work.name`. */
   readonly #late = new Map<string, Suspect>();
   /**
-   * The latest observation of overdue work in flows that have a `filter`, keyed by input stream
-   * (such as `orders-0 to payments`) and the fault's start time. The filter may yet exclude the
-   * waiting inputs, so `conclude` decides later whether the service was too slow.
+   * The latest observation of overdue work in flows that have a `filter`, keyed by the filter,
+   * and then by the lane's name and the fault's start time. The filter may yet exclude the waiting
+   * inputs, so `conclude` decides later whether the service was too slow.
    */
-  readonly #lateUnlessFiltered = new Map<string, Look>();
+  readonly #lateUnlessFiltered = new Map<object, Map<string, Look>>();
   /**
    * The time just before the final SIGTERM, and the instances then missing from their consumer
    * group or not listening. It is taken that early because SIGTERM may make a service flush
@@ -104,7 +105,11 @@ export class RecoveryCheck {
   exceeded(all: readonly Work[], fault: Disturbance, waitedUs: Micros): void {
     for (const work of all) {
       const look = { work, fault, atUs: this.#context.now(), waitedUs };
-      if (work.lane?.filter) this.#lateUnlessFiltered.set(`${work.name} ${fault.fromUs}`, look);
+      if (work.lane?.filter)
+        getOrCreate(this.#lateUnlessFiltered, work.lane.filter, () => new Map()).set(
+          `${work.name} ${fault.fromUs}`,
+          look,
+        );
       else this.#noteLate(look);
     }
   }
@@ -123,7 +128,7 @@ export class RecoveryCheck {
   #noteLateFiltered(): void {
     if (this.#lateUnlessFiltered.size === 0) return;
     const lanes = lanesOfFlows(this.#subjects);
-    for (const look of this.#lateUnlessFiltered.values()) {
+    for (const look of this.#lateUnlessFiltered.values().flatMap((looks) => looks.values())) {
       const { work, atUs } = look;
       const whole = lanes.find(
         ({ name, filter }) => name === work.name && filter === work.lane!.filter,

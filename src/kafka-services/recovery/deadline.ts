@@ -101,7 +101,7 @@ export function tooSlow(
  * and for writes to a destination, which may just be rare.
  */
 export const showsSlowness = ({ kind }: Work): boolean =>
-  kind !== 'commit' && kind !== 'destination';
+  kind !== 'commit' && kind !== 'destination' && kind !== 'accepted-input';
 
 /**
  * Whether the flow's `filter` has yet to be called for the oldest input that lacks an output. If

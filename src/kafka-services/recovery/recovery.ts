@@ -22,7 +22,13 @@ import { ResultCheck } from '../results/check.ts';
 import { RecoveryCheck } from './check.ts';
 import { awaitsFilter, deadlineOf, showsSlowness, type Terms, tooSlow } from './deadline.ts';
 import { allowancesOf, firstInputUs, instanceStatesOf, recordsOf, type Subjects } from './state.ts';
-import { absentInstances, type InstanceState, unfinishedWork, type Work } from './work.ts';
+import {
+  absentInstances,
+  type InstanceState,
+  oldestUnconsumedUs,
+  unfinishedWork,
+  type Work,
+} from './work.ts';
 
 /** What waits for the services. */
 export type Occasion = 'fault' | 'scripted-fault' | 'end-of-load' | 'shutdown';
@@ -199,7 +205,7 @@ export class Recovery {
   }
 
   #list({ endUs, cutoffUs }: Wait, withRecords: boolean, isScripted: boolean): Work[] {
-    const { context, flows } = this.#subjects;
+    const { context, flows, load } = this.#subjects;
     const list = (): Work[] => {
       atRisk(serviceRecovers);
       this.#instances = instanceStatesOf(this.#subjects, this.#instances);
@@ -211,6 +217,7 @@ export class Recovery {
           faultEndUs: endUs,
           cutoffUs: cutoffUs!,
           isScripted,
+          isLoading: !load.hasEnded,
           routes: lanesOfRoutes(context),
           instances: this.#instances,
           records: withRecords ? recordsOf(this.#subjects, cutoffUs!) : null,
@@ -231,12 +238,14 @@ export class Recovery {
     const nowUs = context.now();
     const filtered = wait.work.filter(({ lane }) => lane?.filter);
     if (filtered.length < wait.work.length) wait.busyUs = nowUs;
-    // A selective filter would add 30 s to every fault, so only its first call waits that long.
+    // Most waits meet a rejected input, so only the first call of a trial is delayed by 30 s.
     const handlingUs = this.#hasAskedFilters ? momentUs : timeoutUs;
     const isTime = isScripted || hasRunOut || nowUs - wait.busyUs > handlingUs;
     if (filtered.length === 0 || !isTime) return false;
     this.#hasAskedFilters = true;
-    const untilUs = hasRunOut ? nowUs : Math.max(wait.cutoffUs!, nowUs - handlingUs);
+    const unconsumedUs = oldestUnconsumedUs(recordsOf(this.#subjects, wait.cutoffUs!));
+    const handledUs = Math.min(nowUs - handlingUs, unconsumedUs - 1);
+    const untilUs = hasRunOut ? nowUs : Math.max(wait.cutoffUs!, handledUs);
     for (const one of flows) if (one instanceof FlowCheck) one.askFilterUntil(untilUs);
     return true;
   }

@@ -17,6 +17,7 @@ export interface Subject {
 export interface Work extends Subject {
   readonly kind:
     | Lane['kind']
+    | 'accepted-input'
     | 'partition'
     | 'commit'
     | 'instance'
@@ -91,6 +92,8 @@ export interface AfterFault {
    * that is known to be missing, so a single write counts as proof that writing has resumed.
    */
   readonly isScripted: boolean;
+  /** Whether the load may send more inputs. */
+  readonly isLoading: boolean;
   readonly routes: readonly Lane[];
   readonly instances: readonly InstanceState[];
   /**
@@ -148,7 +151,11 @@ export function unfinishedWork(
   // Three searches for unfinished work, of which only the first with a result is used: a stalled
   // consumer explains missing commits, and missing commits explain missing results.
   const stages = records && [
-    () => [...stalledPartitions(state, records), ...stalledFlows(state, records)],
+    () => [
+      ...stalledPartitions(state, records),
+      ...stalledFlows(state, records),
+      ...awaitedInputs(state, records),
+    ],
     () => missingCommits(state, records),
     () => [...staleResults(records), ...silentDestinations(state, records)],
   ];
@@ -236,24 +243,43 @@ function stalledPartitions(state: AfterFault, { partitions, flows }: RecordsStat
 }
 
 /**
- * Returns the time of the input that a flow must get past. An input that its filter has rejected
- * shows no recovery, so the next one takes its place, if it comes within `timeoutUs`.
+ * Returns when the flow of `lane` got its first input since the fault that its filter has not
+ * rejected, or Infinity. Lanes without any output do not count, because they have nothing to
+ * recover. Without a filter, and before a scripted fault, it returns the usual cutoff.
  */
-function cutoffOfFlow(state: AfterFault, all: readonly Lane[], { filter }: Lane): Micros {
-  const { cutoffUs, faultEndUs, isScripted } = state;
-  if (filter === undefined || isScripted) return cutoffUs;
+function nextInputUs(state: AfterFault, all: readonly Lane[], { filter }: Lane): Micros {
+  if (filter === undefined || state.isScripted) return state.cutoffUs;
   const firstsUs = all
-    .filter((one) => one.filter === filter)
-    .flatMap(({ inputs }) => inputs.find(({ atUs }) => atUs >= faultEndUs)?.atUs ?? []);
-  return Math.max(cutoffUs, Math.min(...firstsUs, cutoffUs + timeoutUs));
+    .filter((one) => one.filter === filter && one.inputs.some(({ served }) => served))
+    .flatMap(({ inputs }) => inputs.find(({ atUs }) => atUs >= state.faultEndUs)?.atUs ?? []);
+  return Math.min(...firstsUs);
 }
+
+/** Returns the lanes that wait for an input that their filter accepts, for at most `timeoutUs`. */
+function awaitedInputs(state: AfterFault, { flows }: RecordsState): Work[] {
+  if (!state.isLoading || state.nowUs >= state.cutoffUs + timeoutUs) return [];
+  return flows
+    .filter((lane) => nextInputUs(state, flows, lane) === Infinity)
+    .flatMap((lane) => ofLane(state, lane))
+    .map(({ name, service, machine }) => ({ kind: 'accepted-input', name, service, machine }));
+}
+
+/** Returns when the oldest input of a filtered flow was written that a reader has not consumed. */
+export const oldestUnconsumedUs = ({ partitions, flows }: RecordsState): Micros =>
+  Math.min(
+    ...partitions
+      .filter((one) => flows.some((lane) => lane.filter && isFedBy(lane, one)))
+      .map(({ unpassedUs }) => unpassedUs),
+  );
 
 function stalledFlows(state: AfterFault, { flows }: RecordsState): Work[] {
   const { nowUs } = state;
   return flows.flatMap((lane) => {
-    const cutoffUs = cutoffOfFlow(state, flows, lane);
+    // An input that the filter has rejected shows no recovery, so the next one takes its place.
+    const nextUs = Math.min(nextInputUs(state, flows, lane), state.cutoffUs + timeoutUs);
+    const cutoffUs = Math.max(state.cutoffUs, nextUs);
     const waiting = unservedIn(lane);
-    if ((waiting[0]?.atUs ?? Infinity) > cutoffUs || isCatchingUp(lane, cutoffUs)) return [];
+    if ((waiting[0]?.atUs ?? Infinity) > cutoffUs || isCatchingUp(lane, state.cutoffUs)) return [];
     // Count these inputs as stalled only if one of those waiting requires an output or is recent.
     // Otherwise, the lack of outputs does not show whether the service works.
     const canShow = waiting.some(({ atUs, isRequired }) => isRequired || nowUs - atUs < usualUs);

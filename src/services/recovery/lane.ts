@@ -26,7 +26,7 @@ export interface Lane {
   /** Such as `POST http://api/orders on api1`, or `orders-0 to payments`. */
   readonly name: string;
   /**
-   * Set if the flow has a filter, to the same object for all its lanes. Until the filter is called,
+   * Identifies the flow's filter, if any. The lanes of one flow share it. Until the filter is called,
    * `inputs` includes those that need no output.
    */
   readonly filter?: object | undefined;

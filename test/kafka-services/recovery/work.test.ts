@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { unfinishedWork } from '../../../src/kafka-services/recovery/work.ts';
+import { oldestUnconsumedUs, unfinishedWork } from '../../../src/kafka-services/recovery/work.ts';
 import { billing, flowLane, input, partition, range, route, served, unserved, us } from './kit.ts';
 
 /** The fault ended at 9 s, and the first input after it came at 10 s. */
@@ -8,6 +8,7 @@ function afterFault({
   routes = [],
   instances = [],
   isScripted = false,
+  isLoading = true,
   counts,
   ...given
 }) {
@@ -32,6 +33,7 @@ function afterFault({
     after: 'fault',
     ...times,
     isScripted,
+    isLoading,
     routes,
     instances,
     records,
@@ -62,6 +64,29 @@ describe('after a fault, a flow whose filter has rejected the first input', () =
     ['is finished if the next input takes over 30 s to come', [lane(unserved([41]))], []],
   ])('%s', (_, flows, kinds) => {
     expect(kindsAfterFault({ flows })).toEqual(kinds);
+  });
+
+  it.each([
+    ['waits for an input while none has come', { now: 20 }, ['accepted-input']],
+    ['waits for an input for only 30 s', { now: 40 }, []],
+    ['waits for no input after the load has ended', { now: 20, isLoading: false }, []],
+  ])('%s', (_, given, kinds) => {
+    expect(kindsAfterFault({ flows: [lane()], ...given })).toEqual(kinds);
+  });
+
+  it('ignores the input of a partition that never had an output', () => {
+    const flows = [lane(), { ...other(), inputs: unserved([10]) }];
+    expect(kindsAfterFault({ flows, now: 20 })).toEqual(['accepted-input']);
+  });
+
+  it('is finished while it works off a backlog', () => {
+    const flows = [lane(input(2, 11), input(3, 17), unserved([4]))];
+    expect(kindsAfterFault({ flows, now: 20, isLoading: false })).toEqual([]);
+  });
+
+  it('has its filter held back only by its own partitions', () => {
+    const partitions = [partition({ unpassed: 12 }), partition({ name: 'audit-0', unpassed: 5 })];
+    expect(oldestUnconsumedUs({ partitions, flows: [lane()] })).toBe(us(12));
   });
 
   it('does not delay a scripted fault', () => {
