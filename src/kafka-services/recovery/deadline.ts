@@ -44,6 +44,8 @@ export type Terms = {
 /** When the trial stops waiting for the work. */
 export function deadlineOf(work: Work, terms: Terms): Micros {
   const { beganUs, sinceUs, longUs } = terms;
+  // A missing input is no fault of the service, and `unfinishedWork` lists it for only 30 s.
+  if (work.kind === 'accepted-input') return Infinity;
   if (work.optionalSinceUs !== undefined) return work.optionalSinceUs + 2 * intervalUs;
   // The wait continues past `catchUpWithinMs`, to distinguish a slow service from a stuck one.
   if (terms.after === 'fault') return Math.max(sinceUs + longUs, beganUs + timeoutUs);

@@ -123,3 +123,8 @@ describe('a wait for timers at 100 s', () => {
     expect([secondsOf(process), process.pendingTimerUs]).toEqual([null, us(1_000)]);
   });
 });
+
+it('a wait for an input that a filter accepts does not run out, even if the wait is short', () => {
+  const terms = { after: 'fault', beganUs: 0, sinceUs: 0, longUs: us(10) };
+  expect(deadlineOf({ kind: 'accepted-input' }, terms)).toBe(Infinity);
+});
