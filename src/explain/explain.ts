@@ -3,6 +3,7 @@
  * the trial again with changes, such as fewer faults. It cannot change the verdict.
  */
 
+import { hasControl } from '../trial/controls/control.ts';
 import { withSameInputs } from '../trial/controls/same-inputs.ts';
 import type { FinishedTrial } from '../trial/run/experiment.ts';
 import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
@@ -26,10 +27,11 @@ export async function explain(
   tests: Tests,
 ): Promise<TrialResult> {
   if (tests === 'none') return result;
-  const { needsFault } = (tests === 'all' ? await withSameInputs(done, true) : done).measured;
   const tested = await withTestedStories(done, result).catch((error: Error) =>
     explained(result, failed(done.start.scenario.name, 'a control', error)),
   );
+  const compared = tests === 'all' || hasControl(done) ? await withSameInputs(done, true) : done;
+  const { needsFault } = compared.measured;
   return { ...tested, ...(needsFault !== undefined && { needsFault }) };
 }
 

@@ -5,7 +5,7 @@
 
 import type { Micros } from '../base/ids.ts';
 import { microsToMs, msToMicros } from '../base/time.ts';
-import type { Disturbance } from '../services/observed/disturbance.ts';
+import { type Disturbance, roundingUs } from '../services/observed/disturbance.ts';
 import type { FaultReport } from '../trial/run/result.ts';
 import type { Controls } from './controls.ts';
 
@@ -48,7 +48,7 @@ export async function neededAmong(
   if (times.length === 0 || (await controls.withoutFaults(0)) !== 'passes') return [];
   // It passes with the faults of the first `low` times, and fails with those of the first `high`.
   let [low, high] = [0, times.length];
-  const guess = times.filter((atUs) => atUs <= decidedUs).length;
+  const guess = times.filter((atUs) => atUs <= decidedUs + roundingUs).length;
   for (let left = mostControls; high - low > 1; left--) {
     const count = [guess, guess - 1].find((one) => low < one && one < high) ?? (low + high) >> 1;
     const answer = left > 0 ? await controls.withoutFaults(times[count]!) : 'unknown';

@@ -82,7 +82,8 @@ export async function processLines(
   };
   let followed: string | undefined;
   for (const step of steps.slice(0, mostSteps)) {
-    const found = step.did === 'killed' && hasLine() ? undefined : await read(step);
+    const isFault = step.did === 'killed' || step.did === 'fault';
+    const found = isFault && hasLine() ? undefined : await read(step);
     if (found === undefined) break;
     if (found.canFollow) followed ??= step.machine;
     const site = lineIn(found.stacks, kindsOf(step)!);
@@ -162,6 +163,7 @@ async function stacksAt(
   const unwatched = {
     purpose: 'a replay for a source line',
     trace: null,
+    keepsTrace: undefined,
     coverage: null,
     hand: null,
     recordDigests: false,

@@ -121,6 +121,11 @@ export interface Running {
   readonly areFaultsOver?: ((plannedUs?: Micros) => boolean) | undefined;
   /** If present and true, a wait for recovery has run out, and chaos ends. */
   readonly isStuck?: () => boolean;
+  /**
+   * If present, `isDue` is called during chaos, at the same moments in each run, with the time that
+   * chaos has lasted. True ends chaos. Otherwise the call must change nothing.
+   */
+  readonly earlyEnd?: { isDue(lastedUs: Micros): boolean } | undefined;
   /** The time that Ordeal itself has added to the start, which does not count as warm-up. */
   warmUpDelayUs?(): number;
   /** The largest one, for progress lines. It is called at any time, and must change nothing. */

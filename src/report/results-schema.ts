@@ -187,6 +187,10 @@ const run = z.looseObject({
     .boolean()
     .optional()
     .describe('false if a service also fails on the same inputs without faults'),
+  chaosEndedAt: z
+    .number()
+    .optional()
+    .describe('the virtual time in ms at which a lost record ended chaos, before the last fault'),
   found: z
     .looseObject({ checked: z.int(), leftOut: z.array(z.string()) })
     .optional()

@@ -174,7 +174,8 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
       );
   const faults = record.faults.length;
   const effective = record.faults.filter((fault) => fault.tookEffect).length;
-  const plan = `  plan: ${counted(faults, 'fault')}, ${effective} took effect   ${identityOf(record)}\n`;
+  const ended = record.chaosEndedAt === undefined ? '' : ', none after the loss was noticed';
+  const plan = `  plan: ${counted(faults, 'fault')}, ${effective} took effect${ended}   ${identityOf(record)}\n`;
   return `\n${heads.join('')}${record.digest === '' ? '' : plan}  reproduce: ${reproduce}\n`;
 }
 

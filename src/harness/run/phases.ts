@@ -1,12 +1,16 @@
 /** The phases of a trial: set-up, warm-up, chaos, healing, steady state and final audit. */
 
+import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
-import { msToMicros } from '../../base/time.ts';
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { converges } from '../check/properties.ts';
 import { pointSettings } from '../scenario/plan.ts';
 import type { PhaseName } from '../trace/record.ts';
 import { injectManualFaults } from './manual-faults.ts';
 import { healthStepUs, type Trial } from './trial.ts';
+
+/** The shortest time between two calls of `earlyEnd.isDue`. */
+const leastLookUs = secondsToMicros(1);
 
 /** Throws Inconclusive, or EndedEarly. */
 export async function runPhases(trial: Trial): Promise<void> {
@@ -56,11 +60,24 @@ async function chaos(trial: Trial): Promise<void> {
   const chaosMs = plan.phases?.chaosMs ?? scenario.phases.chaosMs;
   const endUs = times.chaosUs + msToMicros(Math.max(chaosMs, ...ends));
   const leastUs = times.chaosUs + msToMicros(chaosMs);
-  const { areFaultsOver, isStuck } = trial.running;
-  await trial.runUntil(areFaultsOver === undefined ? endUs : leastUs);
+  const { areFaultsOver, isStuck, earlyEnd } = trial.running;
+  let lookUs = earlyEnd === undefined ? Infinity : Math.max(world.now, times.chaosUs + leastLookUs);
+  /** Returns false if chaos is to end before `untilUs`. */
+  const reaches = async (untilUs: Micros): Promise<boolean> => {
+    while (lookUs <= untilUs) {
+      await trial.runUntil(lookUs);
+      const lastedUs = lookUs - times.chaosUs;
+      if (earlyEnd!.isDue(lastedUs)) return false;
+      // A look reads every record, so its interval grows with the trial.
+      lookUs += leastLookUs * Math.ceil(lastedUs / leastLookUs / 20);
+    }
+    await trial.runUntil(untilUs);
+    return true;
+  };
+  if (!(await reaches(areFaultsOver === undefined ? endUs : leastUs))) return;
   while (isStuck?.() !== true) {
     const plannedUs = world.now - faults.timetable.delayUs;
     if (plannedUs >= endUs || (plannedUs >= leastUs && areFaultsOver?.(plannedUs))) return;
-    await trial.runUntil(world.now + Math.min(endUs - plannedUs, healthStepUs));
+    if (!(await reaches(world.now + Math.min(endUs - plannedUs, healthStepUs)))) return;
   }
 }

@@ -6,6 +6,7 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { microsToMs } from '../../base/time.ts';
+import { FlowCheck } from '../../services/checks/flow/check.ts';
 import { catchUpMsOf } from '../../services/context/machines.ts';
 import { awaitTimers } from '../../services/recovery/timers.ts';
 import { finishedReader } from '../checks/excuses.ts';
@@ -13,6 +14,7 @@ import { behindOf, isFinished, reportStuck, type Targets } from '../checks/progr
 import { nameOfReader, type Reader } from '../checks/readers.ts';
 import type { ObservedTransaction } from '../observe/transactions.ts';
 import { type KafkaServices, serviceChecks } from '../services.ts';
+import { awaitsOutput, type Question } from './awaited.ts';
 import { deadlineOf, isPatientWith, type Terms } from './deadline.ts';
 import { noteSlowness, type WaitStatus } from './recovery.ts';
 import { allowancesOf, hasOpenHang, mayStillArrive, partitionsOf } from './state.ts';
@@ -20,6 +22,13 @@ import { type AfterLoad, type PartitionState, unfinishedWork, type Work } from '
 
 const nameOfTransaction = ({ begin }: ObservedTransaction): string =>
   `transaction ${begin.transactionalId}`;
+
+/** The options of a run that shorten its wait for missing outputs. */
+export interface FinalWait {
+  /** The wait ends as soon as the services are idle. */
+  readonly shortWait?: boolean | undefined;
+  readonly question?: Question | undefined;
+}
 
 export class CatchUp {
   /**
@@ -29,6 +38,7 @@ export class CatchUp {
   readonly goal: string;
   readonly #services: KafkaServices;
   readonly #isShort: boolean;
+  readonly #question: Question;
   readonly #targets: Targets;
   readonly #open: readonly ObservedTransaction[];
   /**
@@ -58,16 +68,14 @@ export class CatchUp {
   #slow: string | undefined;
   #hasRunOut = false;
 
-  /**
-   * Starts a round of catching up. With `isShort`, it stops waiting for outputs as soon as the
-   * services are idle.
-   */
-  constructor(services: KafkaServices, settled: Set<string>, isShort: boolean) {
+  /** Starts a round of catching up. */
+  constructor(services: KafkaServices, settled: Set<string>, wait: FinalWait) {
     const { context, flows, readers } = services;
     const { processes, transactions } = context.observer;
     this.#services = services;
     this.#settled = settled;
-    this.#isShort = isShort;
+    this.#isShort = wait.shortWait === true;
+    this.#question = wait.question ?? {};
     this.#beganUs = this.#sinceUs = this.#busyUs = context.now();
     this.#targets = services.snapshot();
     this.#open = transactions.open.filter(({ begin }) => processes.of(begin) !== undefined);
@@ -128,11 +136,16 @@ export class CatchUp {
     if (others.length > 0) return others;
     // Look for missing outputs only when no other work is left, because that reads every record.
     for (const one of handled) context.isolated(one, () => one.observe());
-    const flow = flows.find((one) => context.isolated(one, () => one.isWaiting()));
+    const flow = flows.find((one) => context.isolated(one, () => this.#awaits(one)));
     const missingOutput = flow
       ? { name: flow.name, mayStillArrive: this.#mayStillArrive === true }
       : null;
     return unfinishedWork({ ...state, missingOutput }, ({ kind }) => kind === 'output');
+  }
+
+  #awaits(flow: KafkaServices['flows'][number]): boolean {
+    if (flow instanceof FlowCheck) return awaitsOutput(this.#services, flow, this.#question);
+    return this.#question.id === undefined && flow.isWaiting();
   }
 
   /**

@@ -184,6 +184,7 @@ export class RealDisk {
     if (path === null) this.#shared ??= call.path;
     else if (kind !== 'close')
       this.#mirror.apply({ ...call, path, source }, replaced, written, time);
+    if (kind !== 'close') this.#parts.watcher?.onChange();
     const name = readable(call.path).slice(1);
     const recorder = this.#parts.watcher?.recorderOf(`/${name}`);
     if (recorder === undefined) return;

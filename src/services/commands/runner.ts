@@ -18,6 +18,8 @@ export interface FileWatcher {
   before(call: string, path: string): (() => void) | undefined;
   /** Undefined for a file that is no output. */
   recorderOf(path: string): FileRecorder | undefined;
+  /** Called for each change of any file. */
+  onChange(): void;
   onEnd(): void;
 }
 

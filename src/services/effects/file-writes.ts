@@ -80,6 +80,11 @@ export class FileRecorder {
     return this.#writer.end === null && !this.#store.isFull;
   }
 
+  /** Notes a change of any file, even one whose content is not recorded. */
+  changed(): void {
+    this.#writer.changedFileUs = this.#context.now();
+  }
+
   created(handle: unknown): void {
     this.#open.set(handle, { rest: '' });
   }
@@ -174,6 +179,7 @@ export function recordingFiles(recorder: FileRecorder): HostSubscriber {
     sync: () => file.sync(),
     write(position, bytes, isCopy) {
       file.write(position, bytes);
+      recorder.changed();
       recorder.wrote(file.path, position, isCopy ? new Uint8Array() : bytes, file);
     },
     truncate(size) {
@@ -190,11 +196,17 @@ export function recordingFiles(recorder: FileRecorder): HostSubscriber {
       open(path, create) {
         const isNew = create === true && !disk.exists(path);
         const file = disk.open(path, create);
-        if (isNew) recorder.created(file);
+        if (isNew) {
+          recorder.changed();
+          recorder.created(file);
+        }
         return recorded(file);
       },
       exists: (path) => disk.exists(path),
-      makeDirectory: (path) => disk.makeDirectory(path),
+      makeDirectory(path) {
+        disk.makeDirectory(path);
+        recorder.changed();
+      },
       list: (path) => disk.list(path),
       syncDirectory: (path) => disk.syncDirectory(path),
       inode: (path) => disk.inode?.(path),
@@ -204,6 +216,7 @@ export function recordingFiles(recorder: FileRecorder): HostSubscriber {
       },
       rename(from, to) {
         disk.rename(from, to);
+        recorder.changed();
         recorder.renamed(from, to);
       },
     }),

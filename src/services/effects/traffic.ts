@@ -34,6 +34,7 @@ export function recordingTraffic(client: ServiceProcess, context: ServiceContext
         write(bytes) {
           if (traffic.bytesLeft < 0 || client.wasKilled) return next.write(bytes);
           count(bytes);
+          client.sentUs.set(server, context.now());
           if (!keepsBytes) return next.write(bytes);
           const cause = code.lastWrite(connection.port!);
           const origin = { machine, incarnation, atUs: context.now(), ...recorded(cause) };

@@ -44,6 +44,10 @@ export abstract class ServiceProcess {
   readonly code = new CodeLog();
   /** The machines that it has tried to connect to. */
   readonly peers = new Set<string>();
+  /** When it last sent bytes to each server other than a broker. */
+  readonly sentUs = new Map<string, Micros>();
+  /** When it last changed any file, even a temporary one; -1 if it never did. */
+  changedFileUs: Micros = -1;
   /** Addresses that refused a connection. */
   readonly refused = new Set<string>();
   /** The ports on which it has listened. */

@@ -17,6 +17,7 @@ export const portable = (request: NamedRequest): NamedRequest => {
     facts,
     ...(explores && { explores }),
     ...(strict && { strict }),
+    ...(request.runsInFull && { runsInFull: true }),
     ...(complete !== undefined && { complete }),
   };
 };

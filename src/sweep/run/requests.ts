@@ -38,13 +38,14 @@ export function countOf(selections: readonly Selection[]): number | null {
 
 /**
  * `done` has the `runKey` of each trial that a resumed sweep has already run. `bailed` has the
- * scenarios that get no further trial.
+ * scenarios that get no further trial. `muted` has those with a muted failure.
  */
 export function* requestsOf(
   selections: readonly Selection[],
   settings: Settings,
   done: ReadonlySet<string>,
   bailed: ReadonlySet<string> = new Set(),
+  muted: ReadonlySet<string> = new Set(),
 ): Generator<NamedRequest> {
   const { directory, keeps, counts, verifies, kafka, bug, strict, complete } = settings;
   let left = settings.budget.trials;
@@ -60,6 +61,7 @@ export function* requestsOf(
       ...(bug !== null && { bug }),
       ...(strict && { strict }),
       ...(complete !== undefined && { complete }),
+      ...(muted.has(name) && { runsInFull: true }),
       locates: true,
       announces: true,
       facts: counts ? ['reads', 'reached'] : ['reads'],

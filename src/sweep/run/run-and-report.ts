@@ -97,6 +97,7 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
 
   const replays = new Replays();
   const done = new Set(totals.records.map(runKey));
+  const muted = new Set(known.flatMap((one) => (one.muted === null ? [] : one.first.scenario)));
   const runs = start.runs === null ? null : start.runs - done.size;
   const progress = progressLine({ runs, wallMs: time.leftMs });
   const shorten = shortener();
@@ -107,7 +108,7 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
     );
   await runTrials(prepared, totals, replays, {
     interrupted,
-    requests: requestsOf(selections, settings, done, totals.bailed),
+    requests: requestsOf(selections, settings, done, totals.bailed, muted),
     stopped: () => totals.hasReachedBail || !time.allowsTrial(willShrink()),
     onResponse(full: TrialResponse) {
       const response = settings.keeps === 'all' ? full : shorten(full);

@@ -11,6 +11,8 @@ interface FailedSeed {
   /** Every property that its trial violated. */
   readonly violated: readonly string[];
   readonly subjects: readonly string[];
+  /** Whether a loss ended its chaos, so that its later faults are untested. */
+  readonly hasEndedEarly: boolean;
 }
 
 /** Seeds that fail alike. */
@@ -37,6 +39,7 @@ export class Failures {
       seed,
       violated: [...new Set(record.violations.map(({ property }) => property))],
       subjects: subjectsOf(record),
+      hasEndedEarly: record.chaosEndedAt !== undefined,
     });
     const first = known && compareSeeds(known.first, seed) < 0 ? known.first : seed;
     const simplest = known && !isSimpler(record, known.record) ? known : { ...failure, record };

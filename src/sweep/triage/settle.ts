@@ -100,10 +100,17 @@ function withMutedRuns(
   const newIn = ({ violated, subjects }: Alike['seeds'][number]): string[] =>
     violated.some(isNew) ? violated.filter(isNew) : subjects.filter(isNewSubject);
   const mutedRuns = seeds
-    .filter((one) => newIn(one).length === 0)
+    .filter((one) => newIn(one).length === 0 && !one.hasEndedEarly)
     .map(({ seed }) => runKey({ scenario, seed }));
   const other = seeds.find((one) => newIn(one).length > 0);
-  if (other === undefined) return { ...line, mutedRuns };
+  // Only a sweep that was resumed after the mute has such a seed.
+  const cut = seeds.find((one) => one.hasEndedEarly);
+  if (cut !== undefined)
+    onWarning(
+      `${line.id} is muted, but ${scenario} seed ${cut.seed} ran before that, and got no faults ` +
+        'after its loss. Run it again',
+    );
+  if (other === undefined) return { ...line, ...(cut && { status: 'known' }), mutedRuns };
   onWarning(
     `${line.id} is muted, but ${scenario} seed ${other.seed} also violates ` +
       `${newIn(other).join(', ')}. To accept that, mute it again`,

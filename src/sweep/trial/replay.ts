@@ -54,8 +54,11 @@ export async function replay(
   const folder = isKnown || result.verdict !== 'fail' ? null : (advice?.traceIn ?? null);
   if (result.realTime) return { result, tests: 'none', ...keptTraceIn(folder, done, result) };
   const need = needsReplay(done, result);
-  if (need !== 'replay')
-    return { result, tests: need, ...(recordsAll && { replay: { trace: null } }) };
+  if (need !== 'replay') {
+    if (!recordsAll) return { result, tests: need };
+    const located = { replay: { trace: null }, ...keptTraceIn(folder, done, result) };
+    return { result, tests: isKnown ? 'none' : need, ...located };
+  }
   if (isKnown && advice.callSites) return { result, tests: 'none' };
 
   const trace = openPageTrace(folder, done);
@@ -75,10 +78,12 @@ function isAmong({ known, callSites }: Advice, result: TrialResult, done: Finish
   return failure !== null && known.some((one) => breaks({ violations: [failure] }, one, callSites));
 }
 
-/** A real-time trial cannot be replayed, so this writes its in-memory trace for the report page. */
+/** Writes the trace for the report page, if the run has kept it in memory. */
 function keptTraceIn(folder: string | null, done: FinishedTrial, result: TrialResult): Located {
   const { trace: kept } = done.trial.options;
   if (!(kept instanceof KeptTrace) || result.violations.length === 0) return {};
+  // A replay has the whole trace, but a real-time run cannot be replayed.
+  if (kept.isFull && !result.realTime) return {};
   const trace = openPageTrace(folder, done);
   if (trace === null) return {};
   kept.copyTo(trace);

@@ -52,6 +52,8 @@ export interface TrialRequest<F extends Fact = Fact> {
   /** Whether the worker reports a failure before the runs that explain it. */
   readonly announces?: boolean;
   readonly advice?: Advice;
+  /** Whether the seed gets all its faults even after a loss, because that loss may be muted. */
+  readonly runsInFull?: boolean;
   /** The number of the event for the fact `eventLines`. */
   readonly traceEvent?: number;
   /** What the response must have in addition to the result. */

@@ -63,6 +63,7 @@ export async function runRequest<F extends Fact = never>(
     locates: request.locates || advice !== undefined,
     isOfSweep: advice !== undefined,
     advice,
+    runsInFull: request.runsInFull,
     // A shrink confirms only its smallest plan.
     confirmed: request.candidate ? 'any' : advice?.confirmed,
     announce: request.announces && report ? announcer(scenario, report) : undefined,

@@ -12,6 +12,7 @@ import type { Scenario } from '../../trial/scenario/scenario.ts';
 import { baseline } from '../../trial/steps/baseline.ts';
 import { confirm } from '../../trial/steps/confirm.ts';
 import { control } from '../../trial/steps/control.ts';
+import { inFull } from '../../trial/steps/in-full.ts';
 import { type Needs, plan } from '../../trial/steps/plan.ts';
 import { regression } from '../../trial/steps/regression.ts';
 import { trace } from '../../trial/steps/trace.ts';
@@ -40,6 +41,7 @@ export async function runSteps(
   let done = await runOnce(withKnownAddress(start));
   done = await usualAddress(done);
   done = await control(done);
+  done = await inFull(done);
   done = await confirm(done, course);
   done = await regression(done, course);
   done = await trace(done, course);

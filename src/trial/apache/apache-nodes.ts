@@ -85,6 +85,7 @@ export class ApacheNodes {
               : undefined;
           },
           recorderOf: () => undefined,
+          onChange() {},
           onEnd() {},
         },
         onOutput(line) {

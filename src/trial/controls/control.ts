@@ -17,6 +17,8 @@ const notInherited: readonly (keyof KafkaOptions)[] = [
   'keepsTrace',
   'until',
   'shortWait',
+  'endsAtLoss',
+  'question',
   'future',
   'hand',
   'rules',
@@ -26,7 +28,7 @@ const notInherited: readonly (keyof KafkaOptions)[] = [
 /** The options that differ in a run of `plan` without its faults. */
 export const controlOptions = (
   start: TrialStart,
-  { limp: _, points: __, ...plan }: Plan,
+  { limp: _, points: __, lossSeenAtMs: ___, ...plan }: Plan,
 ): KafkaOptions => ({
   ...unwatched(start),
   purpose: 'a control without faults',
@@ -47,17 +49,22 @@ type Control = Promise<FinishedTrial | Error>;
 
 const controls = new WeakMap<FinishedTrial['trial'], Control>();
 
+const metNoFault = ({ measured, experiment }: FinishedTrial): boolean =>
+  !measured.faults.some(({ tookEffect }) => tookEffect) && experiment.times.chaosUs >= 0;
+
+/** Whether `controlOf` needs no further run. */
+export const hasControl = (done: FinishedTrial): boolean =>
+  metNoFault(done) || controls.has(done.trial);
+
 /** The same inputs without any fault. A trial that met no fault is its own control. */
 export function controlOf(done: FinishedTrial): Control {
   const { start } = done;
   const {
     plan,
     services,
-    times,
     scenario: { phases },
   } = done.experiment;
-  if (!done.measured.faults.some(({ tookEffect }) => tookEffect) && times.chaosUs >= 0)
-    return Promise.resolve(done);
+  if (metNoFault(done)) return Promise.resolve(done);
   const load = start.scenario.load.map((one, index) => ({
     ...one,
     count: Math.max(1, services!.load.sent(index)),
@@ -85,7 +92,7 @@ const mostPrefixes = 2;
 /** The trial again, with the same events until `times` makes it differ. */
 export function prefixOf(
   { start, trial }: FinishedTrial,
-  times: Pick<KafkaOptions, 'noFaultFromUs' | 'syncsFromUs'>,
+  times: Pick<KafkaOptions, 'noFaultFromUs' | 'syncsFromUs' | 'question'>,
 ): Control {
   const kept = getOrCreate(prefixes, trial, () => new Map<string, Control>());
   const control = getOrCreate(kept, JSON.stringify(times), () =>

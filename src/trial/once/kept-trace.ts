@@ -1,4 +1,4 @@
-/** An in-memory trace for real-time runs, whose failures cannot be replayed to get a trace. */
+/** An in-memory trace for real processes, whose replay is slow or, in real time, impossible. */
 
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 
@@ -8,10 +8,13 @@ const mostEntries = 500_000;
 export class KeptTrace implements TraceSink {
   readonly #entries: TraceEntry[] = [];
 
+  get isFull(): boolean {
+    return this.#entries.length === mostEntries;
+  }
+
   write(entry: TraceEntry): void {
     const { is } = entry.fact;
-    if (is !== 'event' && is !== 'disk' && this.#entries.length < mostEntries)
-      this.#entries.push(entry);
+    if (is !== 'event' && is !== 'disk' && !this.isFull) this.#entries.push(entry);
   }
 
   copyTo(sink: TraceSink): void {

@@ -1,5 +1,6 @@
 /** `runOnce` is the only function that runs a Kafka trial's plan. Each call makes one run. */
 
+import { microsToMs } from '../../base/time.ts';
 import { finish } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import { lacksOfServices } from '../../services/checks/works.ts';
@@ -8,6 +9,7 @@ import { ApacheRunning } from '../phases/apache-running.ts';
 import type { KafkaRunning } from '../phases/running.ts';
 import type { FinishedTrial, TrialStart } from '../run/experiment.ts';
 import type { TrialResult } from '../run/result.ts';
+import { type Plan, withAllFaults } from '../scenario/plan.ts';
 import { outOfMemory, whyOutOfMemory } from '../services/memory.ts';
 import { kafka } from '../system.ts';
 import { deniedByTrial } from './denied.ts';
@@ -24,13 +26,21 @@ export async function runOnce(start: TrialStart): Promise<FinishedTrial> {
   const { scenario, seed, options } = start;
   const kept = options.keepsTrace && { trace: new KeptTrace() };
   const trial = new Trial(kafka, scenario, seed, { ...options, ...kept });
-  const { experiment } = trial.running as KafkaRunning;
+  const { experiment, earlyEnd } = trial.running as KafkaRunning;
   const { services, commands } = experiment;
   const { facts, measured } = await finish(trial).finally(() => {
     for (const dependency of services?.context.dependencies.values() ?? []) dependency.dispose?.();
     return commands?.close();
   });
   if (services?.load.invalid) throw services.load.invalid;
+  const { lossSeenAtMs } = earlyEnd ?? {};
+  if (lossSeenAtMs !== undefined || experiment.plan.lossSeenAtMs !== undefined) {
+    const plan: Plan = {
+      ...withAllFaults(trial.plan as Plan),
+      ...(lossSeenAtMs && { lossSeenAtMs }),
+    };
+    trial.amend(plan);
+  }
   for (const [service, why] of deniedByTrial(experiment))
     services!.context.findings.lacks.set(service, why);
   const lacks = services &&
@@ -52,6 +62,7 @@ export async function runOnce(start: TrialStart): Promise<FinishedTrial> {
       ...(added.length > 0 && {
         warnings: [...((measured as TrialResult).warnings ?? []), ...added],
       }),
+      ...(lossSeenAtMs && { chaosEndedAt: microsToMs(trial.times.healingUs) }),
       ...(commands?.whyInexact && { inexact: commands.whyInexact }),
       ...(commands?.snapshots?.size && { snapshots: true }),
       ...(scenario.snapshots && { asksForSnapshots: true }),

@@ -112,7 +112,7 @@ export class ApacheRunning extends KafkaRunning {
   override async finish(): Promise<void> {
     const { experiment } = this;
     const { services, times, world } = experiment;
-    await finishServices(experiment, times.calmUs <= world.now);
+    await finishServices(experiment, times.calmUs <= world.now, {});
     const isHealthy = this.whyUnhealthy() === null;
     const checkClosing = watchClosing(experiment);
     await closeMembers(experiment);

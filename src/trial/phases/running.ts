@@ -61,6 +61,7 @@ import {
 } from '../services/service-phases.ts';
 import { clusterParts } from './cluster-parts.ts';
 import { checksBrokers, checksOf } from './create-checks.ts';
+import { EarlyEnd } from './early-end.ts';
 import { withHostDevices } from './host-devices.ts';
 import { awaitedApis, overhear, subscribeObservers } from './overhear.ts';
 import { summarize } from './summary.ts';
@@ -80,6 +81,7 @@ export class KafkaRunning implements Running {
   readonly isHopeless: Running['isHopeless'];
   readonly areFaultsOver: Running['areFaultsOver'];
   readonly isStuck = (): boolean => this.experiment.services?.recovery.hasRunOut === true;
+  readonly earlyEnd: EarlyEnd | undefined;
   readonly warmUpDelayUs = (): number => this.experiment.services?.snapshotDelayUs ?? 0;
   readonly backlog = (): Backlog | undefined => this.experiment.services?.backlog;
   protected readonly options: KafkaOptions;
@@ -126,6 +128,8 @@ export class KafkaRunning implements Running {
     this.faults = this.usualFaults;
     this.promises = promisesOf(experiment.guarantees, experiment.model, properties);
     this.areFaultsOver = chaosEndOf(experiment);
+    const earlyEnd = new EarlyEnd(experiment, options);
+    this.earlyEnd = earlyEnd.isPossible ? earlyEnd : undefined;
     this.isHopeless =
       services === null ? undefined : () => services.isHopeless || this.#isOutOfMemory();
   }
@@ -222,7 +226,7 @@ export class KafkaRunning implements Running {
   async finish(): Promise<void> {
     const { experiment } = this;
     const { history, services, times, world } = experiment;
-    await finishServices(experiment, times.calmUs <= world.now, this.options.shortWait);
+    await finishServices(experiment, times.calmUs <= world.now, this.options);
     const isHealthy = this.whyUnhealthy() === null;
     if (isHealthy && history.groups.stays.length > 0)
       await lookAround(experiment, 'operator', ofGroups);

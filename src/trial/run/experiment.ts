@@ -5,6 +5,7 @@ import type { TrialOptions } from '../../harness/run/options.ts';
 import type { FaultContext } from '../../kafka-services/faults/context.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
 import type { Observer } from '../../kafka-services/observe/observer.ts';
+import type { Question } from '../../kafka-services/recovery/awaited.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import type { ClusterSetting } from '../../kafka-suite/run/setting.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
@@ -38,12 +39,16 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly callSites?: boolean;
   /** Whether a service's trial checks the brokers too. Default: with `callSites` or a trace. */
   readonly brokerChecks?: boolean;
-  /** In place of `trace`, the run keeps its trace in memory, because it cannot be replayed. */
+  /** In place of `trace`, the run keeps its trace in memory, so that it needs no replay. */
   readonly keepsTrace?: boolean;
   /** For a control: no fault begins from this time on. Until then, the run is the same. */
   readonly noFaultFromUs?: number;
   /** With `noFaultFromUs`: `at-each-effect` ends at that time, so the chaos phase is shorter. */
   readonly endsFaultsEarly?: boolean;
+  /** Whether chaos ends as soon as a record seems lost. See `lossSeenAtMs` of a plan. */
+  readonly endsAtLoss?: boolean;
+  /** For a control or a confirmation of a loss: it ends when this question is answered. */
+  readonly question?: Question;
   /** For a control: from this time on, a power loss spares the unsynced writes of services. */
   readonly syncsFromUs?: number;
   /** For a control: by entry of `load`, the number of the only input to send. Null sends all. */
@@ -118,6 +123,7 @@ export interface FinishedTrial extends Finished {
       | 'regression'
       | 'notChecked'
       | 'needsFault'
+      | 'chaosEndedAt'
       | 'warnings'
       | 'found'
       | 'apacheKafka'

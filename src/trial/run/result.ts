@@ -39,6 +39,8 @@ export interface TrialResult extends BaseResult {
    * run.
    */
   readonly needsFault?: boolean;
+  /** The time in ms at which a lost record ended chaos, if one did. */
+  readonly chaosEndedAt?: number;
   /** Set if the scenario has `leftOut`: how many inputs it checks, and what it does not check. */
   readonly found?: { readonly checked: number; readonly leftOut: readonly string[] };
   /** For the regression of a service: its trials, and those in which its situation held. */

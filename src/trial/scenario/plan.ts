@@ -43,10 +43,17 @@ export const planSchema = z.strictObject({
   limp: z.array(z.string().min(1).max(300)).max(mostLimping).optional(),
   /** Delay points that are active during chaos. */
   points: z.array(pointSchema).max(mostPoints).optional(),
+  /**
+   * How long chaos had lasted when a record first seemed lost. From then on, chaos ends as soon as
+   * a record seems lost. If the trial then loses none, the plan runs again with all its faults.
+   */
+  lossSeenAtMs: z.number().min(0).optional(),
 });
 
 /** The generated faults, workload and configuration of a trial: the content of `plan.json`. */
 export type Plan = z.output<typeof planSchema>;
+
+export const withAllFaults = ({ lossSeenAtMs: _, ...plan }: Plan): Plan => plan;
 
 /** The scenario as the plan has it run. Its `snapshots` is final, also for an edited plan. */
 export function configured(

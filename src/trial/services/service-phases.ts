@@ -10,7 +10,11 @@ import type { BaseFault } from '../../harness/faults/fields.ts';
 import { SpoiledRecords } from '../../kafka-services/load/spoiled.ts';
 import { topicCodecsOf } from '../../kafka-services/load/topic-schemas.ts';
 import type { ObservedTransaction } from '../../kafka-services/observe/transactions.ts';
-import { CatchUp, instancesPastLimit } from '../../kafka-services/recovery/catch-up.ts';
+import {
+  CatchUp,
+  type FinalWait,
+  instancesPastLimit,
+} from '../../kafka-services/recovery/catch-up.ts';
 import type { WaitStatus } from '../../kafka-services/recovery/recovery.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import { brokersOf, type Orders } from '../../kafka-suite/run/clients.ts';
@@ -134,7 +138,7 @@ async function awaitEnd(
 export async function finishServices(
   experiment: Experiment,
   isHealthy: boolean,
-  shortWait = false,
+  wait: FinalWait,
 ): Promise<void> {
   const { services, scenario, world, history } = experiment;
   if (services === null) return;
@@ -148,7 +152,7 @@ export async function finishServices(
   // declares.
   await experiment.runUntil(world.now + msToMicros(scenario.phases.calmMs));
   if (isHealthy) {
-    await catchUp(experiment, services, shortWait);
+    await catchUp(experiment, services, wait);
     services.checkPace(loadEndUs);
     const pastLimit = instancesPastLimit(services);
     for (const { name } of pastLimit) {
@@ -170,12 +174,12 @@ export async function finishServices(
 async function catchUp(
   experiment: Experiment,
   services: KafkaServices,
-  shortWait: boolean,
+  wait: FinalWait,
 ): Promise<void> {
   const settled = new Set<string>();
   let goal: string | null = null;
   for (let rounds = 0; rounds < mostRounds; rounds++) {
-    const round = new CatchUp(services, settled, shortWait);
+    const round = new CatchUp(services, settled, wait);
     if (round.goal === goal) return;
     goal = round.goal;
     if ((await awaitEnd(experiment, services, () => round.poll())) === 'ran-out') return;

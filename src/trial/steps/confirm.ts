@@ -3,23 +3,25 @@
  * restored from a snapshot share the random values of their start-up, such as an id, and their
  * clock jumps. Those artefacts must not fail a trial.
  *
- * If the same failure recurs, the quicker run with snapshots is reported. Otherwise the second run
- * is reported. If that run lacks the violation, it gets a gap, which makes it inconclusive,
- * because the failure may be real and depend on timing.
+ * If real starts violate the same properties, the quicker run with snapshots is reported. Otherwise
+ * the second run is reported. If that run lacks a violation, it gets a gap, which makes it
+ * inconclusive, because the failure may be real and depend on timing.
  */
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { ServiceStep } from '../../kafka-services/steps.ts';
+import { flowAtLeastOnce } from '../../services/checks/properties.ts';
 import { Warnings } from '../../services/findings/warnings.ts';
-import { roundingUs } from '../../services/observed/disturbance.ts';
 import { runOnce } from '../once/once.ts';
-import { changed } from '../once/rerun.ts';
-import type { FinishedTrial, KafkaOptions } from '../run/experiment.ts';
+import { type Change, changed } from '../once/rerun.ts';
+import type { FinishedTrial } from '../run/experiment.ts';
 import type { TrialResult, ViolationReport } from '../run/result.ts';
+import { withAllFaults } from '../scenario/plan.ts';
 import { withRealStarts } from '../scenario/snapshots.ts';
 import { breaks, failureOf } from '../search/shrink/signature.ts';
 import { control } from './control.ts';
+import { inFull } from './in-full.ts';
 import type { Course } from './plan.ts';
 import { verdict } from './verdict.ts';
 
@@ -39,36 +41,36 @@ export async function confirm(
   if (result.verdict === 'pass' && violations.length === 0) return first;
   const failure = failureOf(result, first.start.scenario.mayBreak);
   if (failure && isConfirmed(failure, confirmed)) return first;
-  // Each fault may cost a slow JVM restart, so first try a shorter run, which injects no faults
-  // after the last one that led to the failure.
+  // Each fault may cost a slow JVM restart, so first try a shorter run. It injects no faults after
+  // the last one that led to the failure, and does not repeat the wait for a lost record.
   const cutUs = ((failure && lastFaultUs(failure)) ?? Infinity) + marginUs;
-  if (result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
-    const more = { noFaultFromUs: cutUs, endsFaultsEarly: true };
-    const short = await runWithRealStarts(first, more).catch(() => null);
-    if (short && recurs(result, failure, verdict(short).result)) return first;
+  const isLoss = failure?.property === flowAtLeastOnce.name;
+  if (isLoss || result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
+    const short = await runWithRealStarts(first, {
+      ...(cutUs < Infinity && { noFaultFromUs: cutUs, endsFaultsEarly: true }),
+      ...(isLoss && { question: { noRetryFromUs: 0 }, endsAtLoss: true }),
+      keepsTrace: undefined,
+    }).catch(() => null);
+    if (short && confirms(result, verdict(short).result)) return first;
   }
-  const second = await runWithRealStarts(first);
-  const found = compareStarts(result, failure, verdict(second).result);
-  if (found === 'recurs') return first;
-  return found === 'alike' ? second : withGap(second, violations[0]!.property);
+  const second = await inFull(await runWithRealStarts(first));
+  if (confirms(result, verdict(second).result)) return first;
+  return violations.length === 0 ? second : withGap(second, violations[0]!.property);
 }
 
 /**
- * Compares a run with JVM snapshots (`restored`, which has `failure`) with a run without (`real`).
- * Returns `recurs` if `real` fails in the same way. Otherwise returns `alike` if `restored` has no
- * violation, or if `real` has the same verdict and violates all the same properties.
+ * Whether the run with real starts confirms the violations of the run with JVM snapshots: it has
+ * the same verdict, and each of those properties is violated by the same service. The records, the
+ * faults and the causes may differ, because all times do.
  */
-export function compareStarts(
-  restored: TrialResult,
-  failure: ViolationReport | null,
-  real: TrialResult,
-): 'recurs' | 'alike' | 'differs' {
-  if (recurs(restored, failure, real)) return 'recurs';
-  const { violations } = restored;
-  const isAlike =
+export function confirms(restored: TrialResult, real: TrialResult): boolean {
+  const keyOf = ({ property, about }: ViolationReport): string => `${property} ${about.service}`;
+  const recurring = real.violations.map(keyOf);
+  return (
     real.verdict === restored.verdict &&
-    violations.every(({ property }) => real.violations.some((one) => one.property === property));
-  return isAlike || violations.length === 0 ? 'alike' : 'differs';
+    restored.violations.length > 0 &&
+    restored.violations.every((one) => recurring.includes(keyOf(one)))
+  );
 }
 
 /**
@@ -85,31 +87,12 @@ export function isConfirmed(failure: ViolationReport, confirmed: Course['confirm
 
 async function runWithRealStarts(
   { start, experiment }: FinishedTrial,
-  more?: KafkaOptions,
+  more?: Change['options'],
 ): Promise<FinishedTrial> {
   const purpose = 'the confirmation with real starts';
-  const options = { purpose, plan: withRealStarts(experiment.plan), coverage: null, ...more };
+  const plan = withRealStarts(withAllFaults(experiment.plan));
+  const options = { purpose, plan, coverage: null, ...more };
   return control(await runOnce(changed(start, { options })));
-}
-
-/**
- * Whether the run `other` reproduces `result`: it has the same verdict and all its violations, and
- * `failure` occurs after the same number of faults.
- */
-function recurs(result: TrialResult, failure: ViolationReport | null, other: TrialResult): boolean {
-  if (failure === null) return false;
-  const keyOf = ({ property, about }: ViolationReport): string =>
-    `${property} ${about.service} ${about.cause}`;
-  const faultsBefore = ({ faults }: TrialResult, one: ViolationReport): number => {
-    const untilUs = (lastFaultUs(one) ?? msToMicros(one.at)) + roundingUs;
-    return faults.filter(({ at, tookEffect }) => tookEffect && msToMicros(at) <= untilUs).length;
-  };
-  const same = other.violations.filter((one) => keyOf(one) === keyOf(failure));
-  return (
-    other.verdict === result.verdict &&
-    result.violations.every((one) => other.violations.map(keyOf).includes(keyOf(one))) &&
-    same.some((one) => faultsBefore(other, one) === faultsBefore(result, failure))
-  );
 }
 
 const lastFaultUs = ({ evidence }: ViolationReport): Micros | undefined =>

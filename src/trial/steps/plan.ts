@@ -1,14 +1,18 @@
 /** The first step of a trial. It makes the plan, and decides which later steps apply. */
 
 import { planOfScenario } from '../../harness/scenario/regression.ts';
+import { isFlow } from '../../kafka-services/results/declare.ts';
+import { flowAtLeastOnce } from '../../services/checks/properties.ts';
 import { abilitiesOf } from '../../services/commands/abilities.ts';
 import { ownMachinesOf } from '../../services/context/machines.ts';
 import type { TraceSink } from '../../sim/trace.ts';
 import { isCovered } from '../generate/cover.ts';
 import { planOfSeed } from '../generate/plan.ts';
 import type { TrialStart } from '../run/experiment.ts';
+import { HeldTrace } from '../run/held-trace.ts';
 import { checkScenario } from '../scenario/check-plan.ts';
 import { configured, type Plan, planSchema } from '../scenario/plan.ts';
+import type { Scenario } from '../scenario/scenario.ts';
 import type { Signature } from '../search/shrink/signature.ts';
 import { checkFieldsInUse } from './idle-fields.ts';
 
@@ -25,6 +29,10 @@ export interface Needs {
    * for every failure.
    */
   readonly confirmed?: readonly Signature[] | 'any' | undefined;
+  /** Whether the seed gets all its faults even after a loss, because that loss may be muted. */
+  readonly runsInFull?: boolean | undefined;
+  /** `traceIn` is set if a failure's report needs a trace. */
+  readonly advice?: { readonly traceIn: string | null } | undefined;
 }
 
 /** The decisions made before a trial's first run: its plan, and which later steps apply. */
@@ -53,7 +61,8 @@ export interface Course {
  * Generates the fault plan from the seed unless one is supplied, and chooses the options of the
  * first run. Throws InvalidInputError for an invalid scenario.
  */
-export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: Needs): Course {
+export function plan(asked: TrialStart, needs: Needs): Course {
+  const { locates, isOfSweep, confirmed = [], runsInFull, advice } = needs;
   const { scenario, seed, options } = asked;
   const { trace = null, hand, engine } = options;
   checkFieldsInUse(scenario, options);
@@ -67,17 +76,28 @@ export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: 
   const mayBeReplaced = !isOnlyRun && generated && configured(scenario, generated, can).snapshots;
   const lateTrace = mayBeReplaced || !can.replays ? trace : null;
   const triesSituation = locates === true && isSituation(asked);
+  const machines = [...ownMachinesOf(scenario).keys()].map((name) => scenario.machines[name]!);
+  // Recording costs little beside real processes, and a replay would start them all again.
+  const isAllReal = machines.length > 0 && machines.every(({ command }) => command !== undefined);
   const recordsAll =
-    isOfSweep === true && can.replays && isCovered(scenario) && findsPlainBugs(generated);
+    isOfSweep === true &&
+    can.replays &&
+    ((isAllReal && !options.apache) || (isCovered(scenario) && findsPlainBugs(generated)));
+  const endsAtLoss = isGenerated && can.replays && !hand && !runsInFull && lossFails(scenario);
+  const mayEndEarly =
+    endsAtLoss || (!isGenerated && givenPlanOf(asked)?.lossSeenAtMs !== undefined);
   return {
     start: {
       ...asked,
       options: {
         ...options,
         ...(generated && { plan: generated }),
+        ...(endsAtLoss && { endsAtLoss }),
+        ...(trace && mayEndEarly && { trace: new HeldTrace(trace) }),
         ...(lateTrace && { trace: null }),
         ...(triesSituation && { findsPoints: true }),
         ...(recordsAll && { callSites: true, brokerChecks: true }),
+        ...(recordsAll && isAllReal && !trace && advice?.traceIn && { keepsTrace: true }),
         // A real-time run cannot be replayed, so it must record the trace and source lines itself.
         ...(!can.replays && (trace || isOfSweep) && { keepsTrace: true }),
         ...(!can.replays && locates && { callSites: true }),
@@ -91,6 +111,17 @@ export function plan(asked: TrialStart, { locates, isOfSweep, confirmed = [] }: 
     lateTrace,
   };
 }
+
+/** Whether a lost record fails the trial whatever later faults would show. */
+function lossFails({ breaks, mayBreak, machines, expect }: Scenario): boolean {
+  const lists = [mayBreak, ...Object.values(machines).map((one) => one.mayBreak ?? [])];
+  return (
+    breaks === undefined && expect.some(isFlow) && !lists.flat().includes(flowAtLeastOnce.name)
+  );
+}
+
+const givenPlanOf = ({ scenario, options }: TrialStart): Plan | undefined =>
+  (options.plan ?? planOfScenario(scenario, planSchema) ?? undefined) as Plan | undefined;
 
 /**
  * Whether the plan crashes a service after each of its side effects. That finds the simple bugs, so
@@ -107,11 +138,12 @@ const findsPlainBugs = (plan: Plan | null): boolean =>
  */
 const mostFaults = 3;
 
-function isSituation({ scenario, seed, options }: TrialStart): boolean {
+function isSituation(asked: TrialStart): boolean {
+  const { scenario, seed, options } = asked;
   const { plan, failedOn, isRegression } = options;
   const isExact = options.isExact || options.trace || (plan && !isRegression && !failedOn);
   if (isExact || scenario.breaks) return false;
-  const saved = plan ?? planOfScenario(scenario, planSchema);
+  const saved = givenPlanOf(asked);
   if (saved?.seed !== seed || saved.faults.length === 0) return false;
   const isShrunk = saved.faults.length <= mostFaults && ownMachinesOf(scenario).size > 0;
   return isShrunk || failedOn !== undefined;

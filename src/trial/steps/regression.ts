@@ -9,7 +9,7 @@ import { hasPointFaults, surveyOf } from '../../services/explore/survey.ts';
 import { runOnce } from '../once/once.ts';
 import { asError, changed } from '../once/rerun.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
-import { configured, type Plan } from '../scenario/plan.ts';
+import { configured, type Plan, withAllFaults } from '../scenario/plan.ts';
 import { nearbyPlans, plansAtEffects } from '../search/situation.ts';
 import { confirm } from './confirm.ts';
 import { control } from './control.ts';
@@ -36,7 +36,9 @@ async function runVariant(
 ): Promise<FinishedTrial> {
   const purpose = 'a variant of the regression';
   let done = await runOnce(
-    changed(start, { options: { purpose, plan, coverage: null, findsPoints: false } }),
+    changed(start, {
+      options: { purpose, plan: withAllFaults(plan), coverage: null, findsPoints: false },
+    }),
   );
   done = await usualAddress(done);
   done = await control(done);

@@ -20,7 +20,12 @@ export async function trace(
     kept.copyTo(lateTrace);
     return done;
   }
-  const options = { plan: done.experiment.plan, trace: lateTrace, coverage: null };
+  const options = {
+    plan: done.trial.plan,
+    endsAtLoss: undefined,
+    trace: lateTrace,
+    coverage: null,
+  };
   const again = await control(await runOnce(changed(start, { options })));
   // Keep the original run's warnings. Only they can say that the trial behaved differently with and
   // without JVM snapshots.

@@ -7,7 +7,7 @@ import { planOfSeed } from '../../../src/trial/generate/plan.ts';
 import { settingWarnings } from '../../../src/trial/once/setting-warnings.ts';
 import { configured } from '../../../src/trial/scenario/plan.ts';
 import { signatureOf } from '../../../src/trial/search/shrink/signature.ts';
-import { compareStarts, isConfirmed } from '../../../src/trial/steps/confirm.ts';
+import { confirms, isConfirmed } from '../../../src/trial/steps/confirm.ts';
 
 const scenarioWith = (fields) =>
   anyScenario({
@@ -54,20 +54,20 @@ it('does not warn of real starts if the scenario has not asked for snapshots', (
 });
 
 const faults = [1_000, 2_000].map((at) => ({ at, tookEffect: true }));
-const failsBy = (property, at) => ({
+const failsBy = (property, at, service = 'app') => ({
   verdict: 'fail',
   faults,
-  violations: [{ property, at, about: { service: 'app' }, evidence: [] }],
+  violations: [{ property, at, about: { service }, evidence: [] }],
 });
 
 it.each([
-  ['the same failure after the same fault', 'recurs', failsBy('service-runs', 1_600)],
-  ['the same failure after another fault', 'alike', failsBy('service-runs', 2_500)],
-  ['another violated property', 'differs', failsBy('service-stops', 1_500)],
-  ['a pass', 'differs', { verdict: 'pass', faults, violations: [] }],
-])('takes %s with real starts for "%s"', (_, expected, real) => {
-  const restored = failsBy('service-runs', 1_500);
-  expect(compareStarts(restored, restored.violations[0], real)).toBe(expected);
+  ['the same failure', true, failsBy('service-runs', 1_600)],
+  ['the same failure after another fault', true, failsBy('service-runs', 2_500)],
+  ['the failure of another service', false, failsBy('service-runs', 1_500, 'other')],
+  ['another violated property', false, failsBy('service-stops', 1_500)],
+  ['a pass', false, { verdict: 'pass', faults, violations: [] }],
+])('decides whether %s with real starts is a confirmation: %s', (_, expected, real) => {
+  expect(confirms(failsBy('service-runs', 1_500), real)).toBe(expected);
 });
 
 it('explores with real starts, unless the scenario asks for snapshots', () => {

@@ -21,7 +21,7 @@ import { writesSeen } from '../../flow/outlets.ts';
 import type { FlowCase } from '../../journey/effects.ts';
 import type { Lane } from '../../recovery/lane.ts';
 import { flowOrder, flowProperties } from '../properties.ts';
-import { lanesOfFlow } from './lanes.ts';
+import { lanesOfFlow, type Progress, progressOfFlow } from './lanes.ts';
 import { checkAges, checkMissing } from './loss.ts';
 import { checkOrder } from './order.ts';
 import { checkContent, checkRepeated, checkUnexpected } from './outputs.ts';
@@ -58,6 +58,10 @@ export class FlowCheck {
 
   get lanes(): Lane[] {
     return lanesOfFlow(this.#flow, this.#ends, this.#items, this.#filter);
+  }
+
+  get progress(): Progress {
+    return progressOfFlow(this.#flow, this.#ends, this.#items, this.#filter);
   }
 
   get reads(): CheckedRead[] {

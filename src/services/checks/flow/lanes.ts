@@ -3,13 +3,18 @@
  * inputs of one ordered source (such as a partition), with their outputs at one destination.
  */
 
-import type { End } from '../../context/end.ts';
+import type { End, Item } from '../../context/end.ts';
 import { type Ends, nameOfEnds } from '../../declared/ends.ts';
 import type { Flow } from '../../declared/flow.ts';
 import type { Filter } from '../../flow/filter.ts';
 import type { Items } from '../../flow/items.ts';
 import { tellItem } from '../../journey/effects.ts';
 import type { Lane } from '../../recovery/lane.ts';
+
+const isObserved = (ends: readonly End[]): boolean =>
+  ends.every(({ read, source }) => read === undefined && !source.problem && !source.unread);
+
+const isIntact = (one: Item): boolean => !one.spoiled && !one.isOptional && one.ids.length > 0;
 
 /**
  * Returns a lane for each pair of an input partition (or other ordered source) and a destination. A
@@ -23,12 +28,8 @@ export function lanesOfFlow(
   items: Items,
   filter: Filter,
 ): Lane[] {
-  const isObserved = (ends: readonly End[]): boolean =>
-    ends.every(({ read, source }) => read === undefined && !source.problem && !source.unread);
   try {
-    const intact = items
-      .at(from)
-      .filter((one) => !one.spoiled && !one.isOptional && one.ids.length > 0);
+    const intact = items.at(from).filter(isIntact);
     const dead = isObserved(deadLetter) ? items.firstsAt(deadLetter) : new Map();
     const mayLose = flow.delivery === 'at-most-once' || !isObserved(deadLetter);
     const due = filter.passingSoFar(intact);
@@ -57,5 +58,36 @@ export function lanesOfFlow(
   } catch {
     // Ignore the error here: `FlowCheck` reads the same records, and reports it.
     return [];
+  }
+}
+
+/** How far a flow has come with the inputs so far. */
+export interface Progress {
+  /** The inputs that are known to need an output. Empty if outputs cannot be seen yet. */
+  readonly inputs: readonly Item[];
+  /** Those of `inputs` that have an id which is not done. */
+  readonly open: readonly Item[];
+  /** Whether the id has a dead letter, or an output at each destination. */
+  isDone(id: string): boolean;
+}
+
+const noProgress: Progress = { inputs: [], open: [], isDone: () => false };
+
+export function progressOfFlow(
+  flow: Flow,
+  { from, to, deadLetter }: Ends<End>,
+  items: Items,
+  filter: Filter,
+): Progress {
+  if (flow.delivery === 'at-most-once' || ![...to, deadLetter].every(isObserved)) return noProgress;
+  try {
+    const intact = items.at(from).filter(isIntact);
+    const inputs = filter.passingSoFar(intact).filter((one) => !filter.awaits(one));
+    const [dead, outputs] = [items.firstsAt(deadLetter), to.map((ends) => items.firstsAt(ends))];
+    const isDone = (id: string): boolean => dead.has(id) || outputs.every((one) => one.has(id));
+    return { inputs, open: inputs.filter(({ ids }) => !ids.every(isDone)), isDone };
+  } catch {
+    // Ignore the error here: `FlowCheck` reads the same records, and reports it.
+    return noProgress;
   }
 }

@@ -33,6 +33,10 @@ export class ServiceFiles implements FileWatcher {
     return this.#counts(path) ? this.recorder : undefined;
   }
 
+  onChange(): void {
+    this.recorder?.changed();
+  }
+
   onEnd(): void {
     this.recorder?.closeAll();
   }
