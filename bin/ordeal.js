@@ -43,7 +43,8 @@ if ('Bun' in globalThis) {
   });
 }
 // Before the command's own modules, all of which Deno reads before it runs one.
-if (['run', 'try', 'replay', 'shrink', 'hunt', 'explore', 'explain'].includes(process.argv[2]))
+const withWorker = ['run', 'try', 'replay', 'shrink', 'hunt', 'explore', 'explain', 'audit'];
+if (withWorker.includes(process.argv[2]))
   (await import(`${place}/sweep/workers/spare-workers.${extension}`)).startSpares(1);
 // In a checkout this is also the process of a test's cluster.
 const main = process.argv[2] === '--ordeal-cluster' ? 'live/test-cluster/main' : 'cli/main';

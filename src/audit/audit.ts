@@ -4,16 +4,17 @@ import type { AuditedFault } from './faults.ts';
 import type { Input } from './files/entry.ts';
 import { parseSets } from './files/read.ts';
 import { findingOf, type Guarantee, isEffectOfLoss } from './guarantees.ts';
-import { findRemedy, type Search } from './remedy.ts';
-import { expectingBreach, saveReplay } from './replay-files.ts';
+import { findRemedy, type Search, type Tested } from './remedy.ts';
+import { askingFor, expectingBreach, saveReplay } from './replay-files.ts';
 import {
   type AuditResult,
   auditVersion,
   type Breach,
   type Cell,
   type Outcome,
+  type Step,
 } from './report/result.ts';
-import type { Runner } from './runner.ts';
+import type { AuditJob, Runner } from './runner.ts';
 import { isApplicable, type Selection, unmetRequirements } from './selection.ts';
 import { type Model, modelOf } from './settings/model.ts';
 import { shrinkBreach } from './shrink.ts';
@@ -34,6 +35,8 @@ export interface AuditOptions extends Selection {
   readonly shrinks: boolean;
   /** As the user gave it; null for the default. */
   readonly outputDirectory: string | null;
+  /** Is told each step of the audit, in an order that does not depend on the workers. */
+  readonly onStep?: (step: Step) => void;
 }
 
 interface Context extends Search {
@@ -51,7 +54,28 @@ export async function runAudit(runner: Runner, options: AuditOptions): Promise<A
     modelOf([...inputs, parseSets(settings)], topic);
   const model = modelWith([]);
   const context = { runner, rounds, shrinks, modelWith, model, outputDirectory };
-  const columns = await Promise.all(faults.map((fault) => columnOf(context, fault, guarantees)));
+  const started = faults.map((fault) => {
+    const trials = trialsOf(context, fault);
+    return {
+      fault,
+      trials,
+      column: trials.then((all) => columnOf(context, fault, guarantees, all)),
+    };
+  });
+  const tellSteps = async (): Promise<void> => {
+    for (const { fault, trials } of started) {
+      const all = await trials;
+      const broken = guarantees.filter((one) => breaksIn(context, one, all)).map(({ id }) => id);
+      options.onStep?.({ is: 'tried', fault: fault.id, trials: all.length, broken });
+    }
+    for (const { column } of started)
+      for (const cell of (await column).cells)
+        if (cell.status === 'breaks') options.onStep?.({ is: 'remedied', cell });
+  };
+  const [columns] = await Promise.all([
+    Promise.all(started.map(({ column }) => column)),
+    tellSteps(),
+  ]);
   const cells = guarantees.flatMap((_, row) => columns.map((column) => column.cells[row]!));
   const { given } = model;
   return {
@@ -73,17 +97,23 @@ export async function runAudit(runner: Runner, options: AuditOptions): Promise<A
   };
 }
 
+const trialsOf = (
+  { model, rounds, runner }: Context,
+  fault: AuditedFault,
+): Promise<FinishedTrial[]> =>
+  Promise.all(
+    planTrials(model, fault, rounds).map(async (trial) => ({
+      ...trial,
+      result: (await runner.run(jobOf(trial))).record,
+    })),
+  );
+
 async function columnOf(
   context: Context,
   fault: AuditedFault,
   guarantees: readonly Guarantee[],
+  trials: readonly FinishedTrial[],
 ): Promise<{ cells: Cell[]; warnings: string[] }> {
-  const trials = await Promise.all(
-    planTrials(context.model, fault, context.rounds).map(async (trial) => ({
-      ...trial,
-      result: (await context.runner.run(jobOf(trial))).record,
-    })),
-  );
   const cells = await Promise.all(
     guarantees.map(async (guarantee) => ({
       ...{ guarantee: guarantee.id, fault: fault.id },
@@ -99,6 +129,14 @@ async function columnOf(
   return { cells, warnings };
 }
 
+const breaksIn = (
+  { model }: Context,
+  guarantee: Guarantee,
+  trials: readonly FinishedTrial[],
+): boolean =>
+  (guarantee.whyUntestable?.(model) ?? null) === null &&
+  trials.some(({ result }) => findingOf(result, guarantee) !== null);
+
 async function outcomeOf(
   context: Context,
   guarantee: Guarantee,
@@ -106,12 +144,13 @@ async function outcomeOf(
   trials: readonly FinishedTrial[],
 ): Promise<Outcome> {
   const untestable = guarantee.whyUntestable?.(context.model) ?? null;
-  const evidence = trials.map((trial) => evidenceOf(trial, trial.result, guarantee));
-  const broken = [...evidence.keys()].filter((index) => evidence[index] === 'breaks');
-  if (untestable === null && broken.length > 0)
-    return breachOf(context, guarantee, fault, trials, broken);
+  const tested = trials.map((trial) => ({
+    trial,
+    evidence: evidenceOf(trial, trial.result, guarantee),
+  }));
+  if (breaksIn(context, guarantee, trials)) return breachOf(context, guarantee, fault, tested);
   if (!isApplicable(guarantee, fault)) return { status: 'not-applicable' };
-  const held = evidence.filter((one) => one === 'held').length;
+  const held = tested.filter(({ evidence }) => evidence === 'held').length;
   if (untestable === null && held > 0) return { status: 'held', trials: held };
   return { status: 'untested', reason: untestable ?? whyNoEvidence(trials, guarantee) };
 }
@@ -129,21 +168,25 @@ async function breachOf(
   context: Context,
   guarantee: Guarantee,
   fault: AuditedFault,
-  trials: readonly FinishedTrial[],
-  broken: readonly number[],
+  tested: readonly Tested[],
 ): Promise<Breach> {
   const { runner, outputDirectory } = context;
+  const broken = tested.filter(({ evidence }) => evidence === 'breaks').map(({ trial }) => trial);
   // The situation with the fewest faults is the likeliest in production.
-  const simplest = broken
-    .map((index) => trials[index]!)
-    .toSorted((a, b) => a.plan.faults.length - b.plan.faults.length)[0]!;
-  const [plan, remedy] = await Promise.all([
-    context.shrinks ? shrinkBreach(runner, simplest, guarantee) : simplest.plan,
-    findRemedy(context, guarantee, fault, broken),
+  const simplest = broken.toSorted((a, b) => a.plan.faults.length - b.plan.faults.length)[0]!;
+  const replayOf = async (): Promise<AuditJob> => {
+    const job = await askingFor(runner, jobOf(simplest), guarantee);
+    return context.shrinks ? { ...job, plan: await shrinkBreach(runner, job, guarantee) } : job;
+  };
+  const [job, remedy] = await Promise.all([
+    replayOf(),
+    findRemedy(context, guarantee, fault, tested),
   ]);
-  const job = { scenario: simplest.scenario, plan };
-  const { property, message } = findingOf((await runner.run(job)).record, guarantee)!;
-  const { record, ...expecting } = await expectingBreach(runner, job, guarantee);
+  const { record } = await runner.run(job);
+  const { property, message } =
+    findingOf(record, guarantee) ??
+    findingOf((await runner.run(jobOf(simplest))).record, guarantee)!;
+  const expecting = expectingBreach(job, record, guarantee);
   return {
     ...{ status: 'breaks', trials: broken.length, situation: simplest.situation.description },
     ...{ property, message, remedy, digest: record.digest },

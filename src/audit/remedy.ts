@@ -6,7 +6,8 @@ import type { Guarantee, Subject } from './guarantees.ts';
 import type { Remedy } from './report/result.ts';
 import type { Runner } from './runner.ts';
 import type { Model } from './settings/model.ts';
-import { evidenceOf, jobOf, planTrials } from './trials.ts';
+import type { Situation } from './situations.ts';
+import { type Evidence, evidenceOf, jobOf, type PlannedTrial, planTrials } from './trials.ts';
 
 /** Settings that go together, as `--set` takes them. */
 type Change = readonly string[];
@@ -70,26 +71,59 @@ function idempotence({ configuration: { workload }, given }: Model): Change[] {
   return [['enable.idempotence=true', ...acks, ...(tooMany ? [`${inFlight}=5`] : [])]];
 }
 
+/** A trial of the audited configuration, and what it showed about the guarantee. */
+export interface Tested {
+  readonly trial: PlannedTrial;
+  readonly evidence: Evidence;
+}
+
+/** They put replicas on other machines, where the same fault can do new harm. */
+const movesReplicas = (setting: string): boolean =>
+  /^(brokers|racks|(offsets\.topic\.)?replication\.factor)=/.test(setting);
+
 /**
- * A set of changes from which none can be left out; null if even all of them together fail.
- * `broken` are the indexes of the trials that broke the guarantee, which run first.
+ * The trials that test `settings`, with those that broke the guarantee first. A trial in which it
+ * held is not repeated with settings that only add safety to the same replicas.
  */
+export function trialsToVerify(
+  planned: readonly PlannedTrial[],
+  before: readonly Tested[],
+  { subject }: Guarantee,
+  settings: readonly string[],
+): PlannedTrial[] {
+  const evidenceIn = ({ situation, plan }: PlannedTrial): Evidence | undefined =>
+    before.find(({ trial }) => trial.situation === situation && trial.plan.seed === plan.seed)
+      ?.evidence;
+  const isMoved = settings.some(movesReplicas);
+  const isOpen = (one: PlannedTrial): boolean =>
+    one.situation.subjects.includes(subject) && (isMoved || evidenceIn(one) !== 'held');
+  const broken = planned.filter((one) => evidenceIn(one) === 'breaks');
+  return [...new Set([...broken, ...planned.filter(isOpen)])];
+}
+
+/** A set of changes from which none can be left out; null if even all of them together fail. */
 export async function findRemedy(
   search: Search,
   guarantee: Guarantee,
   fault: AuditedFault,
-  broken: readonly number[],
+  before: readonly Tested[],
 ): Promise<Remedy | null> {
+  /** The situations that refuted earlier changes. The last is the likeliest to refute the next. */
+  const refuting: Situation[] = [];
+  const rankOf = ({ situation }: PlannedTrial): number => refuting.lastIndexOf(situation);
   const verify = async (changes: readonly Change[]): Promise<Remedy | null> => {
     const settings = [...new Set(changes.flat())];
     const model = validModel(search, settings);
     if (model === null) return null;
-    const trials = planTrials(model, fault, search.rounds);
+    const planned = planTrials(model, fault, search.rounds);
+    const trials = trialsToVerify(planned, before, guarantee, settings);
     let heldIn = 0;
-    for (const index of new Set([...broken, ...trials.keys()])) {
-      const { record } = await search.runner.run(jobOf(trials[index]!));
-      const evidence = evidenceOf(trials[index]!, record, guarantee);
-      if (evidence === 'breaks') return null;
+    for (const trial of trials.toSorted((a, b) => rankOf(b) - rankOf(a))) {
+      const evidence = evidenceOf(trial, (await search.runner.run(jobOf(trial))).record, guarantee);
+      if (evidence === 'breaks') {
+        refuting.push(trial.situation);
+        return null;
+      }
       if (evidence === 'held') heldIn++;
     }
     return heldIn > 0 ? { settings, heldIn } : null;

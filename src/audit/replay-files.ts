@@ -24,19 +24,22 @@ export function saveFiles(folder: string, files: Readonly<Record<string, string>
  * The job with the breach as its expected violation. A replay then shows its evidence, also where
  * the configuration allows it. Checks do not change the events of a trial.
  */
-export async function expectingBreach(
+export async function askingFor(
   runner: Runner,
   job: AuditJob,
   guarantee: Guarantee,
-): Promise<AuditJob & { readonly record: RunRecord }> {
+): Promise<AuditJob> {
   const { reportedAs } = findingOf((await runner.run(job)).record, guarantee)!;
-  const asking = { ...job, scenario: { ...job.scenario, breaks: reportedAs } };
-  const { record } = await runner.run(asking);
+  return { ...job, scenario: { ...job.scenario, breaks: reportedAs } };
+}
+
+/** The job whose replay passes with the violations of `record`, the result of a job of `askingFor`. */
+export function expectingBreach(job: AuditJob, record: RunRecord, guarantee: Guarantee): AuditJob {
   // The property can be listed under a cause, once it is a violation.
-  const breaks = findingOf(record, guarantee)?.reportedAs ?? reportedAs;
+  const breaks = findingOf(record, guarantee)?.reportedAs ?? job.scenario.breaks;
   const others = new Set(record.violations.map(({ property }) => property));
   const mayBreak = [...others].filter((property) => property !== breaks);
-  return { plan: job.plan, scenario: { ...job.scenario, breaks, mayBreak }, record };
+  return { plan: job.plan, scenario: { ...job.scenario, breaks, mayBreak } };
 }
 
 /** Returns the replay command. The folder is named by content, so later audits leave it alone. */

@@ -11,12 +11,10 @@ export interface AuditJob {
   readonly plan: Plan;
 }
 
-type AuditTrial = TrialResponse<'chaosUs' | 'sent'>;
-
 export class Runner {
   readonly #trials: TrialRunner;
   readonly #onTrial: (count: number) => void;
-  readonly #results = new Map<string, Promise<AuditTrial>>();
+  readonly #results = new Map<string, Promise<TrialResponse>>();
   #finished = 0;
 
   constructor(trials: TrialRunner, onTrial: (count: number) => void = () => {}) {
@@ -28,10 +26,10 @@ export class Runner {
     return this.#finished;
   }
 
-  run({ scenario, plan }: AuditJob): Promise<AuditTrial> {
+  run({ scenario, plan }: AuditJob): Promise<TrialResponse> {
     return getOrCreate(this.#results, JSON.stringify([scenario, plan]), async () => {
       const { seed } = plan;
-      const trial = await this.#trials.run({ scenario, seed, plan, facts: ['chaosUs', 'sent'] });
+      const trial = await this.#trials.run({ scenario, seed, plan });
       this.#onTrial(++this.#finished);
       return trial;
     });

@@ -1,40 +1,19 @@
-/** Shrinks the plan that broke a guarantee. The audited configuration stays as it is. */
-import { microsToMs } from '../base/time.ts';
-import {
-  type Attempts,
-  each,
-  type Failing,
-  type NamedPass,
-  type Pass,
-} from '../harness/search/shrink/attempts.ts';
-import { cutAtFailure } from '../harness/search/shrink/cut.ts';
-import { shrink } from '../harness/search/shrink/shrink.ts';
-import { timesOf } from '../harness/search/shrink/times.ts';
+/**
+ * Shrinks the plan that broke a guarantee. The audited configuration stays as it is. A plan has only
+ * the faults of its situation, so few candidates suffice. `ordeal shrink` can take it further.
+ */
 import type { Plan } from '../trial/scenario/plan.ts';
-import { fewerRecords } from '../trial/search/shrink/records.ts';
 import { findingOf, type Guarantee } from './guarantees.ts';
 import type { AuditJob, Runner } from './runner.ts';
 import { tookEffect } from './trials.ts';
 
-/** The plans start with at most a few faults. `ordeal shrink` can take one further. */
-const mostRuns = 8;
-
-/** The first fault is the one that the cell is about, so it stays. */
-const fewerFaults = each<Plan>(({ faults }) =>
-  faults
-    .slice(1)
-    .toReversed()
-    .map((fault) => (plan: Plan) => [
-      { ...plan, faults: plan.faults.filter((one) => one !== fault) },
-    ]),
-);
-
-const passes: readonly NamedPass[] = [
-  { about: 'faults', pass: fewerFaults as unknown as Pass },
-  { about: 'time', pass: cutAtFailure },
-  { about: 'time', pass: each(timesOf) },
-  { about: 'records', pass: fewerRecords as unknown as Pass },
-];
+/** Each has the first fault, which the cell is about. The last fault is the group's handover. */
+function smallerPlans(plan: Plan): Plan[] {
+  const { faults } = plan;
+  const phases = { ...plan.phases!, chaosMs: 0, calmMs: 0 };
+  const counts = new Set([1, faults.length - 1, faults.length]);
+  return [...counts].map((count) => ({ ...plan, phases, faults: faults.slice(0, count) }));
+}
 
 /** `job` must break the guarantee. */
 export async function shrinkBreach(
@@ -42,28 +21,9 @@ export async function shrinkBreach(
   { scenario, plan }: AuditJob,
   guarantee: Guarantee,
 ): Promise<Plan> {
-  const failing = async (candidate: Plan): Promise<Failing<Plan> | null> => {
-    const { record, chaosUs, sent } = await runner.run({ scenario, plan: candidate });
-    const chaosAtMs = microsToMs(chaosUs);
-    const finding = findingOf(record, guarantee);
-    if (finding === null || (candidate !== plan && !tookEffect(record))) return null;
-    return {
-      plan: candidate,
-      result: record,
-      sent,
-      chaosAtMs,
-      brokeAtMs: Math.ceil(finding.atMs - chaosAtMs),
-    };
-  };
-  let runs = 0;
-  const attempts: Attempts = {
-    async first(candidates) {
-      for (const candidate of candidates) {
-        const found = runs++ < mostRuns ? await failing(candidate as Plan) : null;
-        if (found !== null) return found;
-      }
-      return null;
-    },
-  };
-  return (await shrink(passes, (await failing(plan))!, attempts)).plan as Plan;
+  for (const smaller of smallerPlans(plan)) {
+    const { record } = await runner.run({ scenario, plan: smaller });
+    if (findingOf(record, guarantee) !== null && tookEffect(record)) return smaller;
+  }
+  return plan;
 }

@@ -14,6 +14,10 @@ export interface Situation {
   readonly subjects: readonly Subject[];
   /** The first fault is the column's own. The others prepare or follow it. */
   script(model: Model, random: RandomStream): FaultInput[];
+  /** Default: it applies to every configuration. */
+  appliesTo?(model: Model): boolean;
+  /** The fault that has this situation too. Both then have the same trials, which run once. */
+  readonly sameAs?: string;
 }
 
 const partition = `${topicName}-0`;
@@ -144,13 +148,26 @@ const ofRacks = (situationOf: (target: string) => Situation): Situation[] =>
     },
   }));
 
-export const ofRack: Situation[] = [
+const ofSharedRacks: Situation[] = [
   ...ofRacks((rack) => ({
     ...longOutage(power, rack, 'a rack'),
     subjects: ['records', 'offsets', 'processing', 'availability'],
   })),
   ...ofRacks((rack) => afterLag(power, rack, 'a rack')),
   ...ofRacks((rack) => afterLag(power, rack, 'a rack', 'offsets')),
+];
+
+/** A rack that has one broker fails as that broker does. */
+const hasOwnRacks = ({ configuration: { cluster } }: Model): boolean =>
+  cluster.racks.length === cluster.brokers;
+
+export const ofRack: Situation[] = [
+  ...ofSharedRacks.map((one) => ({ ...one, appliesTo: (model: Model) => !hasOwnRacks(model) })),
+  ...ofOneBroker(power).map((one) => ({
+    ...one,
+    appliesTo: hasOwnRacks,
+    sameAs: 'power-loss-broker',
+  })),
 ];
 
 export const ofConsumer = (

@@ -5,7 +5,7 @@ import { SimRandom } from '../sim/random.ts';
 import type { FaultInput } from '../trial/faults/registry.ts';
 import type { TrialResult } from '../trial/run/result.ts';
 import { type Plan, planSchema } from '../trial/scenario/plan.ts';
-import type { AuditedFault } from './faults.ts';
+import { type AuditedFault, auditedFaults } from './faults.ts';
 import {
   failoverBoundMs,
   findingOf,
@@ -27,17 +27,12 @@ export interface PlannedTrial extends AuditJob {
  * One trial of each situation in each round. The trials of a round share a seed, and so a replica
  * placement: one of the racks that fail in turn holds the leader.
  */
-export function planTrials(
-  model: Model,
-  { id, situations }: AuditedFault,
-  rounds: number,
-): PlannedTrial[] {
+export function planTrials(model: Model, fault: AuditedFault, rounds: number): PlannedTrial[] {
   return Array.from({ length: rounds }, (_, round) => String(round + 1)).flatMap((seed) =>
-    situations.map((situation, index) => {
-      const script = situation.script(
-        model,
-        new SimRandom(seed, `${id}/${index}/`).stream('faults'),
-      );
+    fault.situations.flatMap((situation) => {
+      if (situation.appliesTo?.(model) === false) return [];
+      const random = new SimRandom(seed, streamOf(fault, situation)).stream('faults');
+      const script = situation.script(model, random);
       const withinMs = failoverBoundMs(model);
       const promise = { promise: 'availability', of: 'produce', withinMs } as const;
       const scenario = {
@@ -48,6 +43,15 @@ export function planTrials(
       return { situation, scenario, plan: planOf(model, seed, script) };
     }),
   );
+}
+
+function streamOf(fault: AuditedFault, situation: Situation): string {
+  const other = auditedFaults.find(({ id }) => id === situation.sameAs);
+  const { description } = situation;
+  const index = other
+    ? other.situations.findIndex((one) => one.description === description)
+    : fault.situations.indexOf(situation);
+  return `${(other ?? fault).id}/${index}/`;
 }
 
 function planOf(model: Model, seed: string, script: readonly FaultInput[]): Plan {

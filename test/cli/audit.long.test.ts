@@ -104,6 +104,9 @@ describe('ordeal audit', () => {
     const { code, stdout, stderr } = await audit(file, ...cell, '--require', 'no-loss');
     expect(code).toBe(1);
     expect(stdout).toMatch(/power-loss-all +BREAKS/);
+    expect(stdout).toMatch(
+      /^power-loss-all: 3 trials broke no-loss\nno-loss:power-loss-all: prevented by /,
+    );
     expect(stdout).toContain('prevented by log.flush.interval.messages=1');
     expect(stdout).toContain('ssl.keystore.password (');
 

@@ -57,6 +57,16 @@ export type Outcome =
 
 export type Cell = { readonly guarantee: string; readonly fault: string } & Outcome;
 
+/** What is known before the audit ends: the result of a fault's trials, and then each remedy. */
+export type Step =
+  | {
+      readonly is: 'tried';
+      readonly fault: string;
+      readonly trials: number;
+      readonly broken: readonly string[];
+    }
+  | { readonly is: 'remedied'; readonly cell: Cell & Breach };
+
 export interface AuditResult {
   readonly version: number;
   readonly guarantees: readonly (Heading & { readonly meaning: string })[];

@@ -1,7 +1,7 @@
 /** An audit in the terminal. */
 import { counted, table } from '../../report/format.ts';
 import { printable } from '../../report/printable.ts';
-import type { AuditResult } from './result.ts';
+import type { AuditResult, Step } from './result.ts';
 import {
   breachesOf,
   cellAt,
@@ -15,6 +15,13 @@ import {
 
 /** Longer lists are complete in the JSON and HTML files. */
 const mostLines = 60;
+
+export function stepLine(step: Step): string {
+  if (step.is === 'remedied')
+    return `${step.cell.guarantee}:${step.cell.fault}: ${remedyText(step.cell)}\n`;
+  const broken = step.broken.length === 0 ? 'nothing' : step.broken.join(', ');
+  return `${step.fault}: ${counted(step.trials, 'trial')} broke ${broken}\n`;
+}
 
 /** The matrix comes last, where it stays on the screen. Faults are its rows, to fit 100 columns. */
 export function auditText(result: AuditResult): string {

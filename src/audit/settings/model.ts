@@ -108,6 +108,9 @@ function clusterOf(given: GivenSettings): Pick<ScenarioInput, 'cluster' | 'topic
   const racks = Math.min(brokers, given.value<number>('audit', 'racks') ?? 3);
   given.assumptions.push(
     `Brokers: ${brokers}, racks: ${racks} (--set brokers=N, --set racks=N). Replicas are spread over the racks.`,
+    ...(racks === brokers
+      ? ['Each rack has one broker, so power-loss-rack shares its trials with power-loss-broker.']
+      : []),
     'Brokers behave as Kafka 4.1 or later with eligible leader replicas (KIP-966). Older ones can lose more.',
     'A separate controller fails only in the power loss of all machines.',
     ...(ofTopic

@@ -4,7 +4,7 @@ import { runAudit } from '../../audit/audit.ts';
 import { parseSets, readInput } from '../../audit/files/read.ts';
 import { auditFolder, saveFiles } from '../../audit/replay-files.ts';
 import { auditPage } from '../../audit/report/page.ts';
-import { auditText } from '../../audit/report/terminal.ts';
+import { auditText, stepLine } from '../../audit/report/terminal.ts';
 import { Runner } from '../../audit/runner.ts';
 import { exitCodeOf, type SelectionFlags, selectionOf } from '../../audit/selection.ts';
 import { rejectUnread } from '../../audit/settings/unread.ts';
@@ -43,11 +43,18 @@ export async function audit(files: readonly string[], flags: AuditFlags): Promis
   const workers = new Workers(workersOf(flags.workers), { atOnce: 0 });
   return withWorkers([workers], async () => {
     const runner = new Runner(workers, (count) => showProgress(counted(count, 'trial')));
-    const result = await runAudit(runner, options);
+    const steps = flags.json === true ? process.stderr : process.stdout;
+    const result = await runAudit(runner, {
+      ...options,
+      onStep(step) {
+        showProgress('');
+        steps.write(stepLine(step));
+      },
+    });
     showProgress('');
     const json = `${JSON.stringify(result, null, 2)}\n`;
     saveFiles(folder, { 'audit.json': json, 'audit.html': auditPage(result) });
-    const text = `${auditText(result)}report: ${join(folder, 'audit.html')}\n`;
+    const text = `\n${auditText(result)}report: ${join(folder, 'audit.html')}\n`;
     process.stdout.write(flags.json === true ? json : text);
     return exitCodeOf(result);
   }).finally(() => workers.kill());
