@@ -1,8 +1,8 @@
-import { existsSync } from 'node:fs';
+import { appendFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { captured } from './captured.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
-import { keepWorkersWarm } from './warm-workers.ts';
+import { capturedIn, keepWorkersWarm } from './warm-workers.ts';
 
 keepWorkersWarm();
 
@@ -41,6 +41,22 @@ describe('pages that tell why', () => {
     const { stdout } = await folder.ordeal(...words, '-j', '1');
     expect(stdout).toContain('0 passed, 3 did not');
     expect(stdout.match(/^report: .*/gm)).toEqual(['report: same/unhealed/1/replay/report.html']);
+  });
+
+  it('are written again only after a change of the scenario or the page', async () => {
+    const page = folder.file('same/unhealed/1/replay/report.html');
+    const isWritten = async (...words: string[]): Promise<boolean> => {
+      const before = statSync(page).ino;
+      const { code, stdout } = await capturedIn(folder, 'report', ...words);
+      expect([code, stdout.includes('same/unhealed/1/replay/report.html')]).toEqual([0, true]);
+      return statSync(page).ino !== before;
+    };
+    expect(await isWritten('same', '--pages', '1')).toBe(false);
+    expect(await isWritten('same/unhealed/1')).toBe(false);
+    writeFileSync(page, 'the page of another plan');
+    expect(await isWritten('same', '--pages', '1')).toBe(true);
+    appendFileSync(folder.file('unhealed.ts'), '// An edit.\n');
+    expect(await isWritten('same', '--pages', '1')).toBe(true);
   });
 
   it('are written of results that are kept', async () => {

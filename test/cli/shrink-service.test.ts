@@ -20,7 +20,7 @@ const crashed = [step('commit', 8_999), step('killed', 9_000, { fault: 'crash' }
 const paused = [step('commit', 2_999), step('fault', 3_000, { machine: 'b1' })];
 
 /** Shrinks a failure with this story. `fails` stands in for each trial. */
-async function shrunk(evidence, fails, mayCrash = false, fields = {}) {
+async function shrunk(evidence, fails, mayCrash = false, fields = {}, more = {}) {
   const violation = {
     property: 'lost',
     about: { service: 'app', cause: 'dropped' },
@@ -36,6 +36,7 @@ async function shrunk(evidence, fails, mayCrash = false, fields = {}) {
     timing: { chaosAtMs: 0, brokeAtMs: 15_000 },
     record: {
       wallMs: 1,
+      needsFault: more.needsFault,
       snapshots: plan.snapshots && isFailed !== 'with real starts',
       violations: isFailed ? [violation] : [],
       processes: [{ machine: 'app1' }],
@@ -48,8 +49,11 @@ async function shrunk(evidence, fails, mayCrash = false, fields = {}) {
     },
   });
   const tasks = [];
+  const time = { leftMs: more.leftMs ?? Infinity };
   async function run({ plan, options, candidate }) {
-    tasks.push(candidate ? 'attempt' : 'examine');
+    if (time.leftMs <= 0) throw new Error('the worker was killed');
+    time.leftMs -= 10;
+    tasks.push(candidate ? (candidate.isFinal ? 'final' : 'attempt') : 'examine');
     const start = resultOf(plan, fails(plan, options, candidate));
     return { record: start.record, start, chaosUs: 0 };
   }
@@ -58,10 +62,13 @@ async function shrunk(evidence, fails, mayCrash = false, fields = {}) {
     wallMs: Infinity,
     interrupted: new AbortController().signal,
     onlyFaults: true,
+    time,
   };
   const known = resultOf({ faults, phases: { chaosMs: 30_000 }, ...fields }, true);
-  const { plan } = await shrinkFailure({ count: 1, run }, {}, limits, undefined, known);
-  return { plan, tasks };
+  const subject = { plan: known.plan, locates: more.locates };
+  const start = { ...known, isRecorded: more.isRecorded };
+  const found = await shrinkFailure({ count: 1, run }, subject, limits, undefined, start);
+  return { plan: found?.plan, isConfirmed: found?.isConfirmed, tasks };
 }
 
 const withAnyFault = (plan) => plan.faults.length > 0;
@@ -71,11 +78,36 @@ const afterCommit = {
   when: { event: 'offset-commit-response', nth: 1 },
 };
 
-it('aims one crash at the request that the story names, in three short trials', async () => {
+it('aims one crash at the request that the story names, in two trials', async () => {
   expect(await shrunk(crashed, withAnyFault)).toMatchObject({
     plan: { faults: [afterCommit], phases: { chaosMs: 2_000 } },
-    tasks: ['attempt', 'attempt', 'examine'],
+    tasks: ['final', 'attempt'],
   });
+});
+
+it('tries no plan without faults if a control has passed without them', async () => {
+  const { tasks } = await shrunk(crashed, withAnyFault, false, {}, { needsFault: true });
+  expect(tasks).toEqual(['final']);
+});
+
+it('tries a long plan without faults although a short one has passed', async () => {
+  const fails = (plan) => plan.phases.chaosMs > 20_000;
+  expect((await shrunk([step('commit', 1)], fails)).plan.faults).toEqual([]);
+});
+
+it('spends the time of one run on the likeliest plan, and returns it unconfirmed', async () => {
+  const more = { leftMs: 10, locates: true };
+  expect(await shrunk(crashed, withAnyFault, false, {}, more)).toMatchObject({
+    plan: { faults: [afterCommit] },
+    isConfirmed: false,
+    tasks: ['attempt'],
+  });
+});
+
+it('finds nothing to shrink if a recorded failure has been fixed since', async () => {
+  const more = { isRecorded: true, locates: true };
+  const { plan, tasks } = await shrunk(crashed, () => false, false, {}, more);
+  expect([plan, tasks]).toEqual([undefined, ['attempt', 'attempt', 'attempt', 'examine']]);
 });
 
 it.each([
@@ -102,6 +134,9 @@ it('starts again if a plan fails only with the shortened wait', async () => {
   const { plan, tasks } = await shrunk(
     crashed,
     (one, { shortWait }) => shortWait || withAnyFault(one),
+    false,
+    {},
+    { locates: true },
   );
   expect(plan.faults).toMatchObject([afterCommit]);
   expect(tasks.filter((task) => task === 'examine')).toHaveLength(2);

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { captured } from './captured.ts';
+import { captured, capturedAfter } from './captured.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 import { keepWorkersWarm } from './warm-workers.ts';
 
@@ -46,6 +46,14 @@ describe('ordeal shrink', () => {
     const again = await here(...words);
     expect(again.code).toBe(1);
     expect(again.stdout).toContain('✗ converges  crowded');
+  });
+
+  it('stops the first trial when the budget ends', async () => {
+    const words = ['shrink', 'reference', '--seed', '1', '--budget', '1s', '-j', '1'];
+    expect(await capturedAfter(1_000, folder.named(words))).toMatchObject({
+      code: 2,
+      stdout: 'the budget ended before the failing trial had run. Raise --budget\n',
+    });
   });
 
   it('says so where nothing broke, and where no seed was named', async () => {

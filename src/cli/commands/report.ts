@@ -10,18 +10,20 @@ import { packageVersion } from '../../sweep/about.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
 import { otherArchitecture } from '../../sweep/results/foreign-failure.ts';
-import { latest, planName, runFolder } from '../../sweep/results/output.ts';
+import { latest, planName, resultName, runFolder } from '../../sweep/results/output.ts';
 import { pageAssets } from '../../sweep/results/pages/assets.ts';
-import { indexName, pagesFrom } from '../../sweep/results/pages/failure-file.ts';
+import { indexName, pageName, pagesFrom } from '../../sweep/results/pages/failure-file.ts';
 import {
   chosenForPages,
+  hasCurrentPage,
   replayDiffered,
   writePages,
 } from '../../sweep/results/pages/sweep-pages.ts';
 import { reportCommand, reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts';
-import { readSweepResults } from '../../sweep/results/result-file.ts';
+import { readResult, readSweepResults } from '../../sweep/results/result-file.ts';
 import { keptTrial, UnknownScenarioFile } from '../../sweep/results/result-folder.ts';
 import { parseCount } from '../../sweep/seeds.ts';
+import { addSpare, takeWorker } from '../../sweep/workers/spare-workers.ts';
 import { withWorkers } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 import type { RunRecord } from '../../trial/run/result.ts';
@@ -42,6 +44,7 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
   if (kept !== null) {
     const { scenario, seed, plan, strict = false, complete = false, bug } = kept;
     const outputDir = join(directory, '..', '..');
+    if (await reusesPage(directory, scenario, outputDir)) return exitCode.ok;
     const flags = outputDir === 'reports' ? { seed, plan } : { seed, plan, outputDir };
     const code = await replay(scenario, { ...flags, strict, complete, ...(bug && { bug }) });
     return code === exitCode.violated ? exitCode.ok : code;
@@ -90,6 +93,21 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
     process.stdout.write(`${join(folder, indexName)}\n`);
     return isWhole ? exitCode.ok : exitCode.internal;
   });
+}
+
+/** Prints a trial's failure and the path of its page, if the page that its sweep wrote is current. */
+async function reusesPage(trial: string, scenario: string, directory: string): Promise<boolean> {
+  const folder = join(trial, 'replay');
+  if (!existsSync(join(folder, pageName))) return false;
+  const { record } = readResult(join(trial, resultName));
+  const reproduce = reproducer(directory)(record);
+  const worker = takeWorker();
+  // A replay reports what is wrong with the scenario.
+  const described = await worker.request('describe', scenario, 30).catch(() => null);
+  addSpare(worker);
+  if (described === null || !hasCurrentPage(folder, described.code, reproduce)) return false;
+  process.stdout.write(`${describeFailure(record, reproduce)}report: ${join(folder, pageName)}\n`);
+  return true;
 }
 
 /** Null if the results are of format 1 and the scenario's file cannot be found. */

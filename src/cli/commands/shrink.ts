@@ -18,9 +18,11 @@ import { type KeptTrial, keptTrial } from '../../sweep/results/result-folder.ts'
 import { regressionsFolder, scenarioFile } from '../../sweep/scenarios.ts';
 import { parseCount, seedsOf } from '../../sweep/seeds.ts';
 import { shrinkingLine } from '../../sweep/shrink/progress.ts';
+import { recordedFailure } from '../../sweep/shrink/recorded.ts';
 import { regressionFile } from '../../sweep/shrink/regression-file.ts';
 import { type Shrunk, shrinkFailure } from '../../sweep/shrink/shrink-failure.ts';
 import { isKafkaPlan } from '../../sweep/systems.ts';
+import { TimeBudget } from '../../sweep/triage/time-budget.ts';
 import { impliesStrict } from '../../sweep/trial/injected-bugs.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
@@ -42,21 +44,25 @@ export interface ShrinkFlags {
 export async function shrink(asked: string, flags: ShrinkFlags): Promise<number> {
   const kept = keptTrial(asked);
   const { scenario, seed, plan: planFile } = kept ?? named(asked, flags);
-  const runs = parseCount(flags.runs, '--runs');
-  const { wallMs } = parseBudget(flags.budget);
+  const budget = parseBudget(flags.budget);
+  const runs = Math.min(parseCount(flags.runs, '--runs'), budget.trials);
+  const time = new TimeBudget(budget.wallMs);
   scenarioFile(scenario);
   const workers = new Workers(workersOf(flags.workers), {
     strict: flags.strict ?? kept?.strict ?? false,
   });
   const progress = shrinkingLine();
-  return withWorkers([workers], async (interrupted) => {
-    const { file, name, bringsCode } = await describe(workers, scenario);
+  const work = async (interrupted: AbortSignal): Promise<number> => {
+    const { file, name, bringsCode, code } = await describe(workers, scenario);
     const plan = planFile === null ? null : loadPlan(planFile, name, seed);
     const bug = flags.bug ?? (flags.kafka ? null : kept?.bug) ?? null;
     const subject = { scenario: file, seed, plan, bug, locates: true, counts: false };
-    const limits = { runs, wallMs, endMs: wallMs, interrupted };
+    const limits = { runs, wallMs: Infinity, time, interrupted };
+    const trial = kept === null ? runFolder(flags.outputDir ?? 'reports', name, seed, bug) : asked;
+    const isSame = !flags.kafka && (kept === null ? plan === null : bug === (kept.bug ?? null));
+    const known = isSame ? recordedFailure({ folder: trial, code }, workers.isStrict) : undefined;
     const runner = await onApacheKafka(workers, flags.kafka, kept);
-    const shrunk = await shrinkFailure(runner, subject, limits, progress.tell);
+    const shrunk = await shrinkFailure(runner, subject, limits, progress.tell, known);
     progress.clear();
     if (shrunk === null) {
       const folder = runFolder(flags.outputDir ?? 'reports', name, seed, bug);
@@ -71,15 +77,17 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
       if (kept !== null) process.stdout.write(failureNotRepeated(asked));
       return exitCode.ok;
     }
-    const trial = kept === null ? runFolder(flags.outputDir ?? 'reports', name, seed, bug) : asked;
+    if (!shrunk.isConfirmed && shrunk.plan === shrunk.before.plan)
+      return outOfTime('a smaller plan had failed');
     // Beside the result of another architecture, the new plan would count as that one's.
     const folder = foreignFailure(join(trial, planName)) ? join(trial, 'shrunk') : trial;
     const smallest = join(folder, smallestName);
     const regression = regressionFile(shrunk, bringsCode ? file : null);
+    const { isConfirmed } = shrunk;
     const problem = writeAside(folder, {
-      [smallestName]: planText(shrunk.plan, shrunk.record.digest),
+      [smallestName]: planText(shrunk.plan, isConfirmed ? shrunk.record.digest : ''),
       ...responsesFile(smallestName, shrunk.responses),
-      [`${regression.name}.ts`]: regression.text,
+      ...(isConfirmed && { [`${regression.name}.ts`]: regression.text }),
     });
     if (problem !== null) process.stderr.write(`ordeal: could not save the plan: ${problem}\n`);
     const outputDir = flags.outputDir ?? null;
@@ -87,11 +95,29 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
       shrunk.record.strict && !impliesStrict(bug),
       reproduceCommand(scenario, seed, smallest, outputDir, bug, flags.kafka),
     );
+    if (!isConfirmed) {
+      process.stdout.write(
+        `${sum(shrunk)}the budget ended before the plan was confirmed. To confirm it: ${again}\n`,
+      );
+      return problem === null ? exitCode.inconclusive : exitCode.internal;
+    }
     process.stdout.write(`${describeFailure(shrunk.record, again)}${sum(shrunk)}`);
     if (problem === null && (bug ?? flags.kafka) === undefined)
       process.stdout.write(keeping(join(folder, `${regression.name}.ts`)));
     return problem === null ? exitCode.ok : exitCode.internal;
-  }).finally(progress.clear);
+  };
+  return withWorkers([workers], (interrupted) =>
+    time.bound(workers, work(interrupted)).catch((error) => {
+      if (time.leftMs > 0 || interrupted.aborted) throw error;
+      progress.clear();
+      return outOfTime('the failing trial had run');
+    }),
+  ).finally(progress.clear);
+}
+
+function outOfTime(event: string): number {
+  process.stdout.write(`the budget ended before ${event}. Raise --budget\n`);
+  return exitCode.inconclusive;
 }
 
 function named(

@@ -6,6 +6,7 @@ import { breaks } from '../../trial/search/shrink/signature.ts';
 import { scriptedRecordsOf } from '../../trial/search/shrink/story.ts';
 import type { TrialRequest, TrialRunner } from '../trial/request.ts';
 import { share } from '../trial/sweep.ts';
+import { type Examined, examine } from './examine.ts';
 import { timingOf } from './start.ts';
 
 /** The request of each candidate, without its plan. */
@@ -27,16 +28,42 @@ export async function attempt(
   return { plan, result: record, sent, ...timingOf(record, chaosUs, signature.property) };
 }
 
+/** A failing candidate. `examined` is set if its run has confirmed it too. */
+export type Found = Failing & { readonly examined?: Examined };
+
+/** As `attempt`, but with the full wait and all checks. */
+async function finalAttempt(
+  runner: TrialRunner,
+  { candidate, options: { callSites = false }, ...request }: Attempt,
+  plan: BasePlan,
+): Promise<Found | null> {
+  const subject = { ...request, plan, candidate: { ...candidate, isFinal: true as const } };
+  const examined = await examine(runner, subject, { callSites });
+  const { record, sent } = examined;
+  if (!breaks(record, candidate.signature, callSites)) return null;
+  return { plan, result: record, sent, ...examined.timing, examined };
+}
+
 export interface Limits {
   readonly runs: number;
   readonly wallMs: number;
   readonly interrupted: AbortSignal;
 }
 
+interface AttemptLimits extends Limits {
+  /** Whether the remaining time is needed for other work. */
+  isLate?(): boolean;
+  /**
+   * Whether the first list of candidates runs with the full wait and all checks. That costs a passing
+   * candidate little, and saves confirming the failing one if no smaller plan is found.
+   */
+  readonly confirmsFirst?: boolean;
+}
+
 export class WorkerAttempts implements Attempts {
   readonly #runner: TrialRunner;
   readonly #request: Attempt;
-  readonly #limits: Limits;
+  readonly #limits: AttemptLimits;
   readonly #onRun: (runs: number) => void;
   readonly #beganMs = performance.now();
   /** By the text of its plan, each result. Some were tried ahead and never needed. */
@@ -46,7 +73,7 @@ export class WorkerAttempts implements Attempts {
   constructor(
     runner: TrialRunner,
     request: Attempt,
-    limits: Limits,
+    limits: AttemptLimits,
     onRun: (runs: number) => void,
   ) {
     this.#runner = runner;
@@ -66,20 +93,21 @@ export class WorkerAttempts implements Attempts {
   }
 
   get #isLate(): boolean {
-    const { interrupted, wallMs } = this.#limits;
-    return interrupted.aborted || performance.now() - this.#beganMs > wallMs;
+    const { interrupted, wallMs, isLate } = this.#limits;
+    return interrupted.aborted || isLate?.() === true || performance.now() - this.#beganMs > wallMs;
   }
 
   /** The first failing candidate in order, with any number of workers. */
   async first(candidates: readonly BasePlan[]): Promise<Failing | null> {
     const texts = this.#affordable(candidates.map((plan) => JSON.stringify(plan)));
+    const run = this.#limits.confirmsFirst && this.runs === 0 ? finalAttempt : attempt;
     let started = 0;
     let found = texts.length;
     const results: (Failing | null)[] = [];
     const stopped = (): boolean => started >= found || this.#isLate;
     await share(this.#runner, texts, stopped, async (text, at) => {
       started++;
-      const tried = this.#tried.get(text) ?? this.#try(candidates[at]!);
+      const tried = this.#tried.get(text) ?? this.#try(run, candidates[at]!);
       this.#tried.set(text, tried);
       results[at] = await tried;
       if (results[at] !== null) found = Math.min(found, at);
@@ -97,9 +125,9 @@ export class WorkerAttempts implements Attempts {
   }
 
   /** A plan that is rejected, throws or loses its worker does not show the same failure. */
-  async #try(plan: BasePlan): Promise<Failing | null> {
+  async #try(run: typeof attempt, plan: BasePlan): Promise<Failing | null> {
     try {
-      return await attempt(this.#runner, this.#request, plan);
+      return await run(this.#runner, this.#request, plan);
     } catch {
       return null;
     } finally {

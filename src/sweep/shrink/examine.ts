@@ -6,7 +6,10 @@ import type { TrialRequest, TrialRunner } from '../trial/request.ts';
 import type { Start } from './start.ts';
 
 export interface Subject
-  extends Pick<TrialRequest, 'scenario' | 'seed' | 'bug' | 'locates' | 'files' | 'complete'> {
+  extends Pick<
+    TrialRequest,
+    'scenario' | 'seed' | 'bug' | 'locates' | 'files' | 'complete' | 'candidate'
+  > {
   /** Null for the plan of the seed. */
   readonly plan: BasePlan | null;
   /** If false, coverage is not counted, and `atRisk` and `marks` are empty. */

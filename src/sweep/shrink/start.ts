@@ -18,6 +18,7 @@ import type { Signature } from '../../trial/search/shrink/signature.ts';
 import { failureOf, signatureOf } from '../../trial/search/shrink/signature.ts';
 import { UsageError } from '../exit.ts';
 import { type AnyOptions, type AnyScenario, isKafka } from '../systems.ts';
+import type { TrialRequest } from '../trial/request.ts';
 import type { TimedTrial } from '../trial/timed-trial.ts';
 
 export interface Start {
@@ -73,8 +74,7 @@ export function timingOf(record: RunRecord, chaosUs: Micros, property?: string):
 export function candidateOptions(
   scenario: AnyScenario,
   plan: BasePlan,
-  { property }: Signature,
-  survives: boolean,
+  { signature: { property }, survives, isFinal }: NonNullable<TrialRequest['candidate']>,
 ): Pick<AnyOptions, 'until'> {
   // The passes of other systems keep a plan valid.
   if (isKafka(scenario) && !fits(scenario, plan as Plan, survives))
@@ -83,5 +83,5 @@ export function candidateOptions(
     .properties as readonly OwnProperty[];
   // A violation whose cause may be detected later does not end the trial.
   const causes = propertyOf(property as PropertyName, custom)?.follows ?? [];
-  return { until: causes.length === 0 ? property : null };
+  return { until: causes.length === 0 && !isFinal ? property : null };
 }

@@ -15,7 +15,7 @@ import { overlaps, type Signature, signatureOf } from '../../trial/search/shrink
 import { scriptedRecordsOf, storyOf } from '../../trial/search/shrink/story.ts';
 import { reproduceCommand, strictIf } from '../results/reproduce.ts';
 import { shrinkingLine } from '../shrink/progress.ts';
-import { closingRuns, shrinkFailure } from '../shrink/shrink-failure.ts';
+import { shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { DescribedScenario } from '../workers/described.ts';
 import type { Workers } from '../workers/workers.ts';
 import { type Alike, keyOf } from './failures.ts';
@@ -194,9 +194,8 @@ interface Smallest {
 async function smallestOf(
   { scenario, plan, record, signature, start }: Alike,
   { workers, scenarios, shrinks, time, interrupted, onWarning }: Settling,
-  shareMs: number,
+  wallMs: number,
 ): Promise<Smallest> {
-  const wallMs = Math.min(shareMs, time.leftMs - (closingRuns + (start ? 0 : 1)) * record.wallMs);
   const whole = { plan, record, isShrunk: false, atRisk: false, marks: [] };
   // In real time each attempt takes minutes, so only `ordeal shrink` does it.
   if (record.realTime) return whole;
@@ -206,13 +205,13 @@ async function smallestOf(
   const { file } = scenarios.get(scenario)!;
   const subject = { scenario: file, seed: record.seed, plan, bug: null };
   try {
-    const limits = { runs: mostRuns, wallMs, interrupted, onlyFaults: true };
+    const limits = { runs: mostRuns, wallMs, time, interrupted, onlyFaults: true };
     const known = start && { ...start, signature, plan, record, sent: [] };
     const shrunk = await time.bound(
       workers,
       shrinkFailure(workers, subject, limits, progress.tell, known),
     );
-    return shrunk === null ? whole : { ...shrunk, isShrunk: true };
+    return shrunk?.isConfirmed ? { ...shrunk, isShrunk: true } : whole;
   } catch (error) {
     if (!interrupted.aborted && time.leftMs > 0) {
       onWarning(`could not shrink ${scenario} seed ${record.seed}: ${(error as Error).message}`);

@@ -15,7 +15,7 @@ import { planText } from '../results/plan-file.ts';
 import { reproduceCommand, strictIf } from '../results/reproduce.ts';
 import type { Settings } from '../run/settings.ts';
 import { shrinkingLine } from '../shrink/progress.ts';
-import { closingRuns, type Shrunk, shrinkFailure } from '../shrink/shrink-failure.ts';
+import { type Shrunk, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { impliesStrict } from '../trial/injected-bugs.ts';
 import type { TrialRunner } from '../trial/request.ts';
 import type { Alike } from './failures.ts';
@@ -58,18 +58,28 @@ async function shrink(
   { scenario, plan, record, signature, start }: Alike,
   { workers, scenarios, time, interrupted, kafka, onWarning }: Parts,
 ): Promise<Shrunk | null> {
-  const wallMs = time.leftMs - closingRuns * record.wallMs;
-  if (wallMs <= 0) return null;
+  if (time.leftMs <= 0) return null;
   const runner: TrialRunner = {
     count: workers.count,
     run: (request) => workers.run({ ...request, kafka }),
   };
   const subject = { scenario: scenarios.get(scenario)!.file, seed: record.seed, plan, bug: null };
-  const limits = { runs: mostRuns, wallMs, interrupted, passes: apachePasses, confirmsOnce: true };
+  const limits = {
+    runs: mostRuns,
+    wallMs: Infinity,
+    time,
+    interrupted,
+    passes: apachePasses,
+    confirmsOnce: true,
+  };
   const known = start && { ...start, signature, plan, record, sent: [] };
   const progress = shrinkingLine();
   try {
-    return await time.bound(workers, shrinkFailure(runner, subject, limits, progress.tell, known));
+    const shrunk = await time.bound(
+      workers,
+      shrinkFailure(runner, subject, limits, progress.tell, known),
+    );
+    return shrunk?.isConfirmed ? shrunk : null;
   } catch (error) {
     if (!interrupted.aborted && time.leftMs > 0)
       onWarning(`could not shrink ${scenario} seed ${record.seed}: ${(error as Error).message}`);

@@ -33,9 +33,14 @@ export interface TrialRequest<F extends Fact = Fact> {
   readonly kafka?: string | undefined;
   /**
    * Set if a shrink made the plan. The request is rejected unless the plan is valid and, with
-   * `survives`, within the fault budget. The trial can end at the violation.
+   * `survives`, within the fault budget. The trial can end at the violation, unless it `isFinal`:
+   * then it also confirms the plan.
    */
-  readonly candidate?: { readonly signature: Signature; readonly survives: boolean };
+  readonly candidate?: {
+    readonly signature: Signature;
+    readonly survives: boolean;
+    readonly isFinal?: true;
+  };
   readonly options?: Pick<
     AnyOptions,
     | 'until'

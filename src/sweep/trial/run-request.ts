@@ -1,6 +1,7 @@
 /** The worker's side of a trial request: loads the scenario, runs the trial, saves its files. */
 
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { BaseOutcome } from '../../harness/run/execute.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { recordOf, traceVersion } from '../../harness/trace/record.ts';
@@ -10,8 +11,9 @@ import { symptomOf } from '../../report/text/words.ts';
 import { traceLine } from '../../report/trace.ts';
 import type { TraceSink } from '../../sim/trace.ts';
 import { hasServices } from '../../trial/scenario/service-fields.ts';
-import { failureOf } from '../../trial/search/shrink/signature.ts';
+import { breaks, failureOf } from '../../trial/search/shrink/signature.ts';
 import { apacheKafkaIn } from '../apache-kafka.ts';
+import { scenarioDigest } from '../code-digest.ts';
 import { redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { explorationPlan } from '../explore/plan.ts';
@@ -19,13 +21,15 @@ import { mostKeptEvents } from '../results/events-file.ts';
 import { planName, saveDigests, saveRun } from '../results/output.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import { readResponses, responsesText } from '../results/responses-file.ts';
+import { saveNote } from '../results/reuse.ts';
 import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
 import { inFile, loadScenario, nameToGive } from '../scenarios.ts';
 import { candidateOptions } from '../shrink/start.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { anyScenario, checkTrial, isKafka, systemOf } from '../systems.ts';
-import { type Fact, type FinishedTrial, factsOf, failureIn } from './facts.ts';
+import { type Fact, type Failure, type FinishedTrial, factsOf, failureIn } from './facts.ts';
 import { impliesStrict, injectedRules, shadowRules } from './injected-bugs.ts';
+import type { Advice } from './replay.ts';
 import {
   comparedFolder,
   type TrialFiles,
@@ -65,7 +69,7 @@ export async function runRequest<F extends Fact = never>(
     advice,
     runsInFull: request.runsInFull,
     // A shrink confirms only its smallest plan.
-    confirmed: request.candidate ? 'any' : advice?.confirmed,
+    confirmed: request.candidate && !request.candidate.isFinal ? 'any' : advice?.confirmed,
     announce: request.announces && report ? announcer(scenario, report) : undefined,
   };
   const trace = files?.trace === undefined ? null : openTrace(files.trace, scenario, seed);
@@ -76,11 +80,13 @@ export async function runRequest<F extends Fact = never>(
     const record = request.bug ? { ...timed.record, bug: request.bug } : timed.record;
     const trial = { file, scenario, record, outcome, coverage, decidingBugs, eventLines };
     const { thrown } = outcome;
+    const [saved, failure] = [save(trial, files, trace), failureIn(trial)];
+    if (saved.isKept && advice) noteExplained(trial, files!.folder, advice, failure);
     return {
       record,
       replay,
-      ...save(trial, files, trace),
-      failure: failureIn(trial),
+      ...saved,
+      failure,
       thrown: thrown === null ? null : redactFor(scenario)(thrown.stack ?? thrown.message),
       internal: null,
       difference: null,
@@ -105,13 +111,16 @@ const announcer =
 
 async function scenarioOf({
   scenario: given,
-  breaks,
+  breaks: expected,
 }: TrialRequest): Promise<{ file: string; scenario: AnyScenario }> {
   const { file, scenario } =
     typeof given === 'string'
       ? await loadScenario(given)
       : { file: given.name, scenario: anyScenario(given) };
-  return { file, scenario: breaks ? ({ ...scenario, breaks } as AnyScenario) : scenario };
+  return {
+    file,
+    scenario: expected ? ({ ...scenario, breaks: expected } as AnyScenario) : scenario,
+  };
 }
 
 /** Null if the seed generates the plan. */
@@ -155,7 +164,7 @@ function optionsOf(
     ...injectedRules(bug ?? null),
     ...(recorded && { servers: { ...realServers, recorded } }),
     ...(explores && { findsPoints: true }),
-    ...(candidate && candidateOptions(scenario, plan!, candidate.signature, candidate.survives)),
+    ...(candidate && candidateOptions(scenario, plan!, candidate)),
     ...(kafka !== undefined && { apache: apacheKafkaIn(kafka) }),
   };
 }
@@ -184,6 +193,20 @@ function save(
   const problem = saveIn(files.folder);
   const unsaved = trace?.close() ?? problem;
   return { isKept: unsaved === null, unsaved };
+}
+
+/** A sweep does not test the story of a failure that an earlier seed had. */
+function noteExplained(
+  { file, scenario, record, outcome }: FinishedTrial,
+  folder: string,
+  { known, callSites }: Advice,
+  failure: Failure | null,
+): void {
+  if (record.violations.length === 0 || known.some((one) => breaks(record, one, callSites))) return;
+  // A shrink starts from the saved plan only if that has the whole configuration.
+  const { plan, ...start } = failure ?? {};
+  const note = isDeepStrictEqual(plan, outcome.plan) ? start : {};
+  saveNote({ folder, code: scenarioDigest(file, scenario) }, 'explained', note);
 }
 
 function openTrace(path: string, scenario: AnyScenario, seed: string): TraceFile {

@@ -10,7 +10,7 @@ import { saferSettings } from './safer-settings.ts';
 import { fromCause } from './shrink/cause.ts';
 import { differencesOf, differencesOfService, valuesOf } from './shrink/defaults.ts';
 import { groupsOfPlan, shareGroupsOfPlan, topicsOf } from './shrink/lists.ts';
-import { numbersOf } from './shrink/numbers.ts';
+import { numbersOf, numbersOfService } from './shrink/numbers.ts';
 import { plainerFaultsOf } from './shrink/plainer.ts';
 import { fewerRecords } from './shrink/records.ts';
 import type { Signature } from './shrink/signature.ts';
@@ -39,7 +39,7 @@ export const kafkaSearch: SearchRules = {
     pass('numbers', each(numbersOf)),
     { about: 'time', pass: each(timesOf) },
     pass('the remaining plan', each(plainerFaultsOf)),
-    pass('values', whole(each(valuesOf))),
+    pass('values', whole(each(valuesOf(differencesOf)))),
   ],
 };
 
@@ -68,8 +68,8 @@ export function servicePasses(
     pass('groups', fewer(groupsOfPlan)),
     pass('groups', fewer(shareGroupsOfPlan)),
     pass('records', fewerRecords),
+    pass('numbers', each(numbersOfService)),
     pass('configuration', fewer(differencesOfService)),
-    pass('numbers', each(numbersOf)),
-    pass('values', whole(each(valuesOf))),
+    pass('values', whole(each(valuesOf(differencesOfService)))),
   ];
 }

@@ -68,7 +68,7 @@ export class FailurePages {
       )!;
       const summary = summaryWith(scenario.summary, record.bug ?? null);
       const about = { record, trace, reproduce: reproduce(record), summary };
-      await this.#write(record, 0, (folder) => pageFromTrace({ ...about, folder }));
+      await this.#write(record, 0, (folder) => pageFromTrace({ ...about, folder }, scenario.code));
     }
   }
 

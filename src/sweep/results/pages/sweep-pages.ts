@@ -9,6 +9,7 @@ import { traceVersion } from '../../../harness/trace/record.ts';
 import { distinctFailures } from '../../../report/html/sweep-page.ts';
 import type { Reproduce } from '../../../report/reporter.ts';
 import type { RunRecord } from '../../../trial/run/result.ts';
+import { hasStory } from '../../../trial/steps/stories.ts';
 import { packageVersion } from '../../about.ts';
 import { makeFolder } from '../../files/make-folder.ts';
 import { problemOf } from '../../files/problem.ts';
@@ -25,6 +26,7 @@ import {
 } from '../output.ts';
 import { runIn } from '../recorded-run.ts';
 import { keptTrial } from '../result-folder.ts';
+import { currentNote, digestOfFiles, saveNote } from '../reuse.ts';
 import { openTraceFile } from '../trace-file.ts';
 import { pageName, type Replayed, writeFailurePage } from './failure-file.ts';
 import { summaryWith } from './summary.ts';
@@ -62,8 +64,23 @@ export async function* writePages(workers: Workers, wanted: PagesWanted): AsyncG
   }
 }
 
+/** Whether `folder`, that of a replay, has the page of the result beside it. */
+export function hasCurrentPage(folder: string, code: string, reproduce: string): boolean {
+  const note = currentNote({ folder: join(folder, '..'), code }, 'page');
+  return note?.reproduce === reproduce && note.digest === digestOfFiles(join(folder, pageName));
+}
+
+/** `code` is the digest of the scenario's code. Returns why there is no page, or null. */
+async function writeReusablePage(replayed: Replayed, code: string): Promise<string | null> {
+  const { folder, reproduce } = replayed;
+  const problem = await writeFailurePage(replayed);
+  const digest = problem === null && digestOfFiles(join(folder, pageName));
+  if (digest) saveNote({ folder: join(folder, '..'), code }, 'page', { digest, reproduce });
+  return problem;
+}
+
 /** For a trial that the sweep has already replayed. Returns why there is no page, or null. */
-export async function pageFromTrace(replayed: Replayed): Promise<string | null> {
+export async function pageFromTrace(replayed: Replayed, code: string): Promise<string | null> {
   const { folder } = replayed;
   try {
     makeFolder(folder);
@@ -72,7 +89,7 @@ export async function pageFromTrace(replayed: Replayed): Promise<string | null> 
   } catch (error) {
     return problemOf(error);
   }
-  return writeFailurePage(replayed);
+  return writeReusablePage(replayed, code);
 }
 
 /** Returns why there is no page, or null. */
@@ -88,22 +105,25 @@ export async function pageFor(
   const trace = join(folder, pageTraceName);
   try {
     makeFolder(folder);
-    const described = await describe(workers, kept.scenario, true);
+    const { code, ...described } = await describe(workers, kept.scenario, true);
     const summary = summaryWith(described.summary, record.bug ?? null);
+    const replayed = { record, folder, trace, reproduce: reproduce(record), summary };
+    if (hasCurrentPage(folder, code, replayed.reproduce)) return null;
     if (record.realTime || record.apacheKafka) {
       if (existsSync(join(folder, pageName)) && runIn(folder)?.digest === record.digest)
         return null;
       // A replay from here would be another run, so the page shows this one without a trace.
       openTraceFile(trace, { is: 'trace', version: traceVersion, scenario: name, seed }).close();
-      return await pageFromTrace({ record, folder, trace, reproduce: reproduce(record), summary });
+      return await pageFromTrace(replayed, code);
     }
     const files = { folder, keeps: 'all', trace } as const;
     const { scenario, plan: planFile, strict, complete, bug = null } = kept;
-    // A story with a line from a stack is complete, so its controls and replays are not repeated.
-    const isExplained = record.violations.some(({ evidence }) =>
-      evidence.some((step) => 'isFromStack' in step),
-    );
-    const again = await workers.run({
+    // The controls and replays of a tested story are not repeated. Only such a story has a line
+    // from a stack.
+    const isExplained =
+      currentNote({ folder: join(folder, '..'), code }, 'explained') !== null ||
+      record.violations.some(({ evidence }) => evidence.some((step) => 'isFromStack' in step));
+    const request = {
       scenario,
       seed,
       planFile,
@@ -112,14 +132,20 @@ export async function pageFor(
       bug,
       locates: !isExplained,
       files,
-    });
+    };
+    // With source lines in this run, a story needs no further replay. But recording them changes
+    // the trial of a service that sends its stack traces.
+    const options = { callSites: true, brokerChecks: true };
+    const needsLines = !isExplained && record.violations.some(hasStory);
+    let again = await workers.run(needsLines ? { ...request, options } : request);
+    if (again.record.digest !== record.digest && record.violations.some(hasStory))
+      again = await workers.run(needsLines ? request : { ...request, options });
     if (again.record.digest !== record.digest)
       return differenceOf(record, again.record, folder, trace);
     if (again.unsaved !== null) return again.unsaved;
-    const replayed = { record, folder, trace, reproduce: reproduce(record), summary };
     return await (isExplained
-      ? pageFromTrace(replayed)
-      : writeFailurePage({ ...replayed, record: again.record }));
+      ? pageFromTrace(replayed, code)
+      : writeReusablePage({ ...replayed, record: again.record }, code));
   } catch (error) {
     return problemOf(error);
   } finally {

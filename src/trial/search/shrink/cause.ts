@@ -30,7 +30,8 @@ export const fromCause =
     const lastMs = Math.max(...reports.map(({ at }) => at - chaosAtMs));
     const crash = crashInStory(result, steps, mayCrash);
     const candidates = [
-      only(plan, [], 0),
+      // If the story names a fault, the plan without faults is left to a later pass.
+      ...(named.length === 0 || result.needsFault === false ? [only(plan, [], 0)] : []),
       ...narrowed(plan, reports),
       ...(crash === null ? [] : [only(plan, [crash], 0)]),
       ...(named.length === 0 ? [] : [only(plan, earlier, lastMs - firstMs)]),

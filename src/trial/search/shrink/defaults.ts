@@ -35,25 +35,37 @@ export const differencesOf: ListOf<Path, Plan> = {
   },
 };
 
-const isTopicSize = (path: Path): boolean =>
-  ['offsetsTopicNumPartitions', 'transactionStateLogNumPartitions'].includes(String(path.at(-1)));
+/** Their defaults would make the cluster larger. */
+const ofInternalTopics =
+  /^(offsetsTopic|transactionStateLog)(NumPartitions|ReplicationFactor|MinIsr)$/;
+/** They aim a fault at one effect. Without them, it would hit that effect only by chance. */
+const aimOfFault = new Set(['operation', 'durationMs']);
 
-/** The trial of a service has small internal topics, which stay as they are. */
+function staysForService({ faults }: Plan, [part, index, ...rest]: Path): boolean {
+  const name = String(rest.at(-1));
+  if (part === 'cluster') return ofInternalTopics.test(name);
+  return part === 'faults' && faults[Number(index)]!.kind === 'at-effect' && aimOfFault.has(name);
+}
+
 export const differencesOfService: ListOf<Path, Plan> = {
-  read: (plan) => differencesOf.read(plan).filter((path) => !isTopicSize(path)),
-  write: (plan, kept) =>
-    differencesOf.write(plan, [...kept, ...differencesOf.read(plan).filter(isTopicSize)]),
+  read: (plan) => differencesOf.read(plan).filter((path) => !staysForService(plan, path)),
+  write(plan, kept) {
+    const staying = differencesOf.read(plan).filter((path) => staysForService(plan, path));
+    return differencesOf.write(plan, [...kept, ...staying]);
+  },
 };
 
 /** Values that cannot be at their default, each as near to it as it can be. */
-export const valuesOf: ChangesOf<Plan> = (plan) => {
-  const defaults = defaultsOf(plan);
-  return differences(plan, defaults, []).flatMap((path) => {
-    const [value, standard] = [at(plan, path), at(defaults, path)];
-    if (!Number.isInteger(value) || !Number.isInteger(standard)) return [];
-    return [(now: Plan) => nearer(now, standard as number, path)];
-  });
-};
+export const valuesOf =
+  (list: ListOf<Path, Plan>): ChangesOf<Plan> =>
+  (plan) => {
+    const defaults = defaultsOf(plan);
+    return list.read(plan).flatMap((path) => {
+      const [value, standard] = [at(plan, path), at(defaults, path)];
+      if (!Number.isInteger(value) || !Number.isInteger(standard)) return [];
+      return [(now: Plan) => nearer(now, standard as number, path)];
+    });
+  };
 
 function nearer(plan: Plan, standard: number, path: Path): Plan[] {
   const value = at(plan, path) as number;

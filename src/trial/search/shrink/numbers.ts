@@ -1,4 +1,4 @@
-import type { ChangesOf } from '../../../harness/search/shrink/attempts.ts';
+import type { Change, ChangesOf } from '../../../harness/search/shrink/attempts.ts';
 import { towards } from '../../../harness/search/shrink/towards.ts';
 import { groupsOf } from '../../../kafka-suite/config/group.ts';
 import { nodeSettings } from '../../../kafka-suite/config/settings.ts';
@@ -12,18 +12,23 @@ interface Knob {
 }
 
 /** Numbers of machines, partitions and so on. */
-export const numbersOf: ChangesOf<Plan> = (plan) =>
-  knobsOf(plan).map((knob) => (now) => {
-    return towards(knob.least, knob.read(now)).map((less) => knob.write(now, less));
-  });
+export const numbersOf: ChangesOf<Plan> = (plan) => changesOf(knobsOf(plan, true));
 
-function knobsOf({ topics = [], workload }: Plan): Knob[] {
+/** The code of a service relies on the partitions of its topics, so they stay. */
+export const numbersOfService: ChangesOf<Plan> = (plan) => changesOf(knobsOf(plan, false));
+
+const changesOf = (knobs: readonly Knob[]): Change<Plan>[] =>
+  knobs.map(
+    (knob) => (now) => towards(knob.least, knob.read(now)).map((less) => knob.write(now, less)),
+  );
+
+function knobsOf({ topics = [], workload }: Plan, hasOwnClients: boolean): Knob[] {
   const hasProducers = workload.producers > 0;
   return [
     ofWorkload('consumers', 0),
     ...(hasProducers ? [ofWorkload('producers', 1)] : []),
-    ...topics.map((_, index) => partitionsOf(index)),
-    brokers,
+    ...(hasOwnClients ? topics.map((_, index) => partitionsOf(index)) : []),
+    hasOwnClients ? brokers : brokersOfService,
     ...(hasProducers && workload.script === undefined ? [ofWorkload('recordsPerSecond', 1)] : []),
     ...(workload.groups ?? []).map((_, index) => membersOf('groups', index)),
     ...(workload.shareGroups ?? []).map((_, index) => membersOf('shareGroups', index)),
@@ -84,6 +89,25 @@ const brokers: Knob = {
     });
     const settings = { ...plan.cluster!.settings, ...fewerCopies(plan, count) };
     return { ...plan, topics, cluster: { ...plan.cluster!, brokers: count, settings } };
+  },
+};
+
+/** A plan does not say which coordinators a service needs, so all get as few replicas. */
+const brokersOfService: Knob = {
+  ...brokers,
+  write(plan, count) {
+    const fewer = brokers.write(plan, count);
+    const now = nodeSettings(fewer.cluster!.settings);
+    const settings = {
+      ...fewer.cluster!.settings,
+      offsetsTopicReplicationFactor: Math.min(now.offsetsTopicReplicationFactor, count),
+      transactionStateLogReplicationFactor: Math.min(
+        now.transactionStateLogReplicationFactor,
+        count,
+      ),
+      transactionStateLogMinIsr: Math.min(now.transactionStateLogMinIsr, count),
+    };
+    return { ...fewer, cluster: { ...fewer.cluster!, settings } };
   },
 };
 

@@ -25,7 +25,12 @@ const lists = [
   topicsOf,
 ] as readonly ListOf<unknown, Plan>[];
 
-const changes = [timesOf, numbersOf, plainerFaultsOf, valuesOf] as readonly ChangesOf<Plan>[];
+const changes = [
+  timesOf,
+  numbersOf,
+  plainerFaultsOf,
+  valuesOf(differencesOf),
+] as readonly ChangesOf<Plan>[];
 
 export function* smaller(plan: Plan): Generator<Plan> {
   const same = JSON.stringify(plan);
