@@ -1,6 +1,6 @@
 /**
- * Shrinks the plan that broke a guarantee. The audited configuration stays as it is. A plan has only
- * the faults of its situation, so few candidates suffice. `ordeal shrink` can take it further.
+ * Shrinks the plan that broke a guarantee. The audited configuration stays as it is. A plan has
+ * only the faults of its situation, so few candidates suffice. `ordeal shrink` can take it further.
  */
 import type { Plan } from '../trial/scenario/plan.ts';
 import { findingOf, type Guarantee } from './guarantees.ts';

@@ -54,8 +54,8 @@ interface AttemptLimits extends Limits {
   /** Whether the remaining time is needed for other work. */
   isLate?(): boolean;
   /**
-   * Whether the first list of candidates runs with the full wait and all checks. That costs a passing
-   * candidate little, and saves confirming the failing one if no smaller plan is found.
+   * Whether the first list of candidates runs with the full wait and all checks. That costs a
+   * passing candidate little, and saves confirming the failing one if no smaller plan is found.
    */
   readonly confirmsFirst?: boolean;
 }
