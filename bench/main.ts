@@ -17,6 +17,8 @@
  *   --scenario F with --against: measures only the CPU of Ordeal's own process, for the scenario
  *                file F and the plans of --plan
  *   --plan P     a plan that commit C has saved; it can be repeated
+ *   -- WORDS     with --against: measures the CPU of all processes of `ordeal WORDS`, in the
+ *                current directory
  */
 import { fork } from 'node:child_process';
 import { resolve } from 'node:path';
@@ -126,7 +128,8 @@ const parts: Readonly<Record<string, Part>> = {
 const partFlag = '--part';
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({
+  const { values, positionals: command } = parseArgs({
+    allowPositionals: true,
     options: {
       quick: { type: 'boolean', default: false },
       seeds: { type: 'string' },
@@ -151,6 +154,8 @@ async function main(): Promise<void> {
   const { scenario, plan: plans } = values;
   if ((scenario || plans) && !(scenario && plans && values.against && !values.only))
     usage('--scenario and --plan need each other and --against, and exclude --only');
+  if (command.length > 0 && (!values.against || values.only || scenario))
+    usage('a command needs --against, and excludes --only and --scenario');
   const known = Object.keys(values.against === undefined ? parts : measurements);
   const wanted = values.only?.split(',') ?? known;
   const unknown = wanted.find((name) => !known.includes(name));
@@ -168,7 +173,7 @@ async function main(): Promise<void> {
       scenario && plans
         ? { scenario: resolve(scenario), plans: plans.map((one) => resolve(one)) }
         : undefined;
-    return compare(commit, wanted, { pairs, seeds, checkout: values.checkout, saved });
+    return compare(commit, wanted, { pairs, seeds, checkout: values.checkout, saved, command });
   }
   console.log(`${runtime()}; a target stands beside its number`);
   for (const [name, part] of Object.entries(parts)) {

@@ -27,16 +27,21 @@ export function checkOut(commit: string, folder: string): void {
   cpSync(join(import.meta.dirname, 'trials.js'), join(folder, 'bench/against/trials.js'));
 }
 
-/** The wall seconds of one command, in a checkout or in a project that has the package. */
+/** The command's script, in a checkout or in a project that has the package. */
+export const ordealOf = (root: string): string =>
+  [join(root, 'node_modules/ordeal'), root]
+    .map((one) => join(one, 'bin/ordeal.js'))
+    .find((one) => existsSync(one))!;
+
+/** The wall seconds of one command. */
 export async function timeCommand(
   root: string,
   words: readonly string[],
   exitCode = 0,
 ): Promise<number> {
-  const ordeal = [join(root, 'node_modules/ordeal'), root].find((one) => existsSync(one))!;
   const output = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
   const { wallS } = await costOf(async () => {
-    const child = fork(join(ordeal, 'bin/ordeal.js'), [...words, '--output-dir', output], {
+    const child = fork(ordealOf(root), [...words, '--output-dir', output], {
       cwd: root,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });

@@ -8,10 +8,13 @@ import { print } from '../row.ts';
 import { checkOut, timeCommand } from './checkout.ts';
 import { type Comparison, measurements, savedPlans } from './measurements.ts';
 import { installProject } from './project.ts';
+import { anyCommand } from './waits.ts';
 
 interface Options extends Pick<Comparison, 'pairs' | 'seeds' | 'saved'> {
   /** Where the other commit's checkout is kept between runs. */
   readonly checkout: string | undefined;
+  /** The words of an `ordeal` command to measure, in place of the named measurements. */
+  readonly command: readonly string[];
 }
 
 /** Null if this repository has no such commit. */
@@ -23,7 +26,7 @@ export function resolveCommit(name: string): string | null {
 export async function compare(
   commit: string,
   wanted: readonly string[],
-  { pairs, seeds, checkout, saved }: Options,
+  { pairs, seeds, checkout, saved, command }: Options,
 ): Promise<void> {
   const temporary = mkdtempSync(join(tmpdir(), 'ordeal-against-'));
   const other = resolve(checkout ?? join(temporary, 'checkout'));
@@ -45,7 +48,11 @@ export async function compare(
     await warmUp(checkouts);
     const comparison = { checkouts, projects, pairs, seeds, saved };
     if (saved) print('saved plans', await savedPlans(comparison));
-    else for (const name of wanted) print(name, await measurements[name]!(comparison));
+    else if (command.length > 0) {
+      // npm runs its scripts in the package's folder.
+      const measure = anyCommand(command, process.env.INIT_CWD ?? process.cwd());
+      print(`ordeal ${command.join(' ')}`, await measure(comparison));
+    } else for (const name of wanted) print(name, await measurements[name]!(comparison));
   } finally {
     rmSync(temporary, { recursive: true, force: true });
   }

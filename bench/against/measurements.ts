@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { BenchRow } from '../row.ts';
 import { startRunner, type TrialRunner, timeCommand } from './checkout.ts';
 import { inPairs } from './pairs.ts';
+import { failingSeed, inExample } from './waits.ts';
 
 export interface Comparison {
   readonly checkouts: readonly string[];
@@ -16,12 +17,18 @@ export interface Comparison {
   readonly saved?: { readonly scenario: string; readonly plans: readonly string[] } | undefined;
 }
 
-type Measurement = (comparison: Comparison) => Promise<BenchRow[]>;
+export type Measurement = (comparison: Comparison) => Promise<BenchRow[]>;
 
 const warmUpSeeds = [1001, 1002, 1003];
 
 export const measurements: Readonly<Record<string, Measurement>> = {
   'quick-start': installed(['run', 'scenarios/orders.ts', '--runs', '5'], 1),
+  'quick-start-cpu': inExample('run', 'scenarios/orders.ts', '--runs', '5'),
+  'shrink-cpu': inExample('shrink', 'scenarios/orders.ts', '--seed', '1'),
+  'audit-cpu': inExample('audit'),
+  'failing-go': failingSeed('go'),
+  'failing-python': failingSeed('python'),
+  'failing-java': failingSeed('java'),
   billing: trials('examples/billing/billing'),
   'nest-orders': trials('examples/nest-orders/outbox'),
   'shrink-service': shrinking('examples/billing/scenarios/commit-first'),
