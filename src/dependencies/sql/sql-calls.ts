@@ -36,6 +36,7 @@ export function recordSql(context: ServiceContext, event: SqlEvent): void {
 class SqlCall implements Call {
   readonly origin: SqlEvent;
   readonly operation: string;
+  readonly mayWrite = true;
   readonly #context: ServiceContext;
   readonly #all: Transactions;
   readonly #own: Transaction;

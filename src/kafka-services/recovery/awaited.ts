@@ -51,7 +51,8 @@ export function isAnswered(subjects: Subjects, question: Question & { id: string
 function isSettled({ context }: Subjects, record: Released | null, question: Question): boolean {
   if (record === null) return false;
   const { machines, processes, now } = context;
-  if (now() >= (question.noRetryFromUs ?? Infinity) && isAbandoned(record, now())) return true;
+  const awaitsRetry = now() < (question.noRetryFromUs ?? Infinity);
+  if (!awaitsRetry && (isAbandoned(record, now()) || seemsLost(record, now()))) return true;
   // A stated limit or a pending timer may stand for a job that reads the topic again.
   const hasLimit = Object.values(machines).some(({ catchUpWithinMs }) => catchUpWithinMs);
   const hasTimer = processes.all.some(({ timersUs }) => timersUs?.().length);

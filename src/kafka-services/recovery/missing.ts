@@ -59,7 +59,7 @@ export function releasesIn(
         tableOf(context).some(
           (row) =>
             row.origin.atUs >= (input.sentUs ?? origin.atUs) &&
-            mayBeStored(context, row) &&
+            isCopy(row) &&
             !isSameRecord(row, input) &&
             ids.some((id) => mentions(`${row.text}\n${row.headers ?? ''}`, id)),
         ),
@@ -70,12 +70,17 @@ export function releasesIn(
   };
 }
 
-/** A read is no copy. But a service may keep whatever it is asked about. */
-function mayBeStored({ processes }: KafkaContext, { call, outcome }: EffectRow): boolean {
-  if (call === undefined) return outcome === 'kept' || outcome === 'unknown';
-  const isToService = processes.on(call.server).length > 0;
-  return isToService || (call.isWrite && (outcome === 'kept' || outcome === 'unknown'));
-}
+const isLive = ({ outcome }: EffectRow): boolean => outcome === 'kept' || outcome === 'unknown';
+
+/** Whether the row is a write that may have taken effect. A read is no copy. */
+const isCopy = (row: EffectRow): boolean =>
+  isLive(row) && (row.call === undefined || row.call.isWrite || row.to !== null);
+
+/** Another service may keep whatever it is sent, even if it responds with an error. */
+const mayBeStored = ({ processes }: KafkaContext, row: EffectRow): boolean =>
+  isCopy(row) ||
+  (isLive(row) && row.call?.mayWrite === true) ||
+  processes.on(row.call?.server ?? '').length > 0;
 
 const isSameRecord = ({ message }: EffectRow, { sequence, record }: Item): boolean =>
   message?.sequence === sequence && message.offset === record.offset;

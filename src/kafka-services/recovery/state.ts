@@ -221,7 +221,6 @@ export function mayStillArrive({ context, flows, readers }: Subjects): boolean {
   const stored = new StoredRecords(context);
   const missing = flows.flatMap((one) => (one instanceof FlowCheck ? one.missing : []));
   return (
-    stored.isPolled(context.now() - intervalUs) ||
-    missing.some((id) => stored.knownPlaceOf(id) !== null)
+    stored.isPolled(context.now() - intervalUs) || missing.some((id) => stored.placeOf(id) !== null)
   );
 }

@@ -22,6 +22,8 @@ export interface Call {
   /** It got an error or no reply. */
   readonly isFailed: boolean;
   readonly isWrite: boolean;
+  /** It can store data although it looks like a read, as a SELECT that calls a function does. */
+  readonly mayWrite?: boolean;
   /** It is part of a transaction that has not been committed. */
   readonly isUncommitted?: boolean;
   /** When a rollback undid it. */
