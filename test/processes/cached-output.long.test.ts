@@ -19,6 +19,16 @@ it.runIf(hasSupervisor())('keeps an output if another worker compiles the same s
   expect(cachedOutput(job, [input])).not.toBe(first);
 });
 
+it.runIf(hasSupervisor())('makes an output again after a build that keeps size and time', () => {
+  const input = join(writePackage({}), 'input');
+  const outputs = ['a', 'b'].map((text) => {
+    writeFileSync(input, text);
+    utimesSync(input, 1, 1);
+    return cachedOutput(job, [input]);
+  });
+  expect(outputs[1]).not.toBe(outputs[0]);
+});
+
 it.runIf(hasSupervisor())(
   'keeps apart the outputs of jobs with other files, variables or seeds',
   () => {

@@ -351,3 +351,7 @@ export function empty(folder: string): void {
   for (const name of fs.readdirSync(folder))
     fs.rmSync(join(folder, name), { recursive: true, force: true });
 }
+
+/** Changes with each write. A reproducible build gives all of its results one `mtime`. */
+export const versionOfFile = ({ size, mtimeMs, ctimeMs }: fs.Stats): string =>
+  `${size} ${mtimeMs} ${ctimeMs}`;

@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { addEntry } from '../../node-runtime/loader/disk-cache.ts';
 import type { Job } from '../../services/commands/runner.ts';
 import { scratchPath } from '../../services/declared/command-fields.ts';
+import { versionOfFile } from '../files/root.ts';
 import { imageOf } from '../images/opened.ts';
 import { cachePath, Workspace } from '../workspace.ts';
 import { supervisorFailure } from './availability.ts';
@@ -26,7 +27,7 @@ const wallMs = Date.UTC(2025, 0);
 export function cachedOutput(job: Job, inputs: readonly string[]): string | null {
   if (supervisorFailure('/') !== null) return null;
   // The supervisor's file time changes if several workers compile it at once.
-  const versions = [supervisorHash(), inputs.map((path) => Math.floor(fs.statSync(path).mtimeMs))];
+  const versions = [supervisorHash(), inputs.map((path) => versionOfFile(fs.statSync(path)))];
   const hashOf = (value: unknown): string =>
     createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
   const { description, command, env, files, seed } = job;

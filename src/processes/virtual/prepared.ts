@@ -14,7 +14,7 @@ import type { Launch } from '../../services/commands/wiring.ts';
 import { scratchPath } from '../../services/declared/command-fields.ts';
 import { asks, fileCallIn, reportsPaths } from '../disk/messages.ts';
 import type { InstanceFiles } from '../files/instance-files.ts';
-import { empty, isReadable, isWithin } from '../files/root.ts';
+import { empty, isReadable, isWithin, versionOfFile } from '../files/root.ts';
 import { removeTree } from '../images/store/tree.ts';
 import { findTool } from '../launch.ts';
 import { cachePath } from '../workspace.ts';
@@ -96,7 +96,7 @@ function versionOf(path: string, sandbox: Sandbox): string {
   const real = isProgram ? join(files.root.path, path) : files.onHost(path);
   if (notOfHost.test(real) || !isReadable(real)) return '';
   const file = fs.statSync(real);
-  if (!file.isDirectory()) return `${file.size} ${file.mtimeMs}`;
+  if (!file.isDirectory()) return versionOfFile(file);
   return files.isOfProject(path) ? fs.readdirSync(real).sort().join('/') : '/';
 }
 
