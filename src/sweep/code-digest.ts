@@ -144,9 +144,9 @@ class Walk {
   }
 }
 
-/** The files that the text of a module imports by name. */
-export const importsIn = (text: string, path: string): string[] =>
-  [...text.matchAll(specifiers)].flatMap(([, specifier]) => resolved(specifier!, path) || []);
+/** By specifier, the files that the text of a module imports. A built-in module has no path. */
+export const importsIn = (text: string, path: string): Map<string, string> =>
+  new Map([...text.matchAll(specifiers)].map(([, name]) => [name!, resolved(name!, path)]));
 
 /** Empty for a built-in module, and for text that only looks like an import. */
 function resolved(specifier: string, from: string): string {

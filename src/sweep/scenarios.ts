@@ -29,18 +29,19 @@ export function stockScenarioNames(): string[] {
 /** Where a user keeps scenarios that once failed, in the folder that the command is run in. */
 export const regressionsFolder = join('scenarios', 'regressions');
 
-/** The files that this process has imported, or has tried to. */
-export const loadedScenarios = new Set<string>();
+/** The files that this process has tried to import, and whether that has succeeded. */
+export const loadedScenarios = new Map<string, boolean>();
 
 /**
  * Loads a stock scenario by its name, or any scenario by the path of its file. Throws UsageError.
  */
 export async function loadScenario(nameOrPath: string): Promise<LoadedScenario> {
   const file = scenarioFile(nameOrPath);
-  loadedScenarios.add(file);
+  loadedScenarios.set(file, false);
   let loaded: unknown;
   try {
     loaded = defaultExportOf(await moduleOf(file));
+    loadedScenarios.set(file, true);
   } catch (error) {
     if (error instanceof InvalidInputError) throw new UsageError(`${file}: ${error.message}`);
     const problem = error instanceof Error ? error.message : String(error);

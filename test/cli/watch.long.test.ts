@@ -1,5 +1,6 @@
-import { renameSync } from 'node:fs';
+import { renameSync, utimesSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
+import { hasSupervisor } from '../processes/kit.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 
 it('reruns after each edit, on a warm worker where it can, with the results of a cold run', async () => {
@@ -52,3 +53,56 @@ it('reruns after each edit, on a warm worker where it can, with the results of a
   watch.process.kill('SIGINT');
   expect((await watch.ended).code).toBe(0);
 });
+
+it.runIf(hasSupervisor())(
+  'keeps its worker for an edited real process, and runs the new code',
+  async () => {
+    const folder = new ScenarioFolder();
+    onTestFinished(() => folder.remove());
+    // As in a reproducible build, each version has the same time.
+    const save = (name, text) => {
+      utimesSync(folder.write('.saving', text), 1e9, 1e9);
+      renameSync(folder.file('.saving'), folder.file(name));
+    };
+    const script = (word) => `exec node -e 'fetch("http://driver:7000/${word}").catch(() => {})'`;
+    const scenario = (imports, name) => `${imports}
+    console.error('scenario loaded');
+    const onData = (bytes) => console.error(${name}, 'got', String(Buffer.from(bytes)).split(' ')[1]);
+    const program = (host, { report }) => {
+      report('started');
+      host.network.listen(7000, () => ({ onData, onClose() {} }), () => {});
+      return { stop: () => host.exit(0, 'done') };
+    };
+    export default { name: 'real', description: 'A script calls.', cluster: false, faults: {},
+      acceptGaps: ['loss-not-checked'], phases: { warmUpMs: 0, chaosMs: 1000, calmMs: 0 },
+      machines: { driver: { program }, real: { command: ['sh', 'main.sh'], mayIdle: true } } };`;
+    save('main.sh', script('one'));
+    save('name.txt', 'first');
+    save('real.ts', scenario('', "'driver'"));
+    const watch = folder.start('run', 'real.ts', '--seed=1', '-j', '1', '--no-shrink', '--watch');
+    let printed = '';
+    watch.process.stderr.on('data', (text) => (printed += text));
+    const round = async () => {
+      await expect.poll(() => printed).toContain('waiting for changes');
+      const lines = new Set(printed.match(/scenario loaded|\w+ got \S+/g));
+      printed = '';
+      return [...lines];
+    };
+    expect(await round()).toEqual(['scenario loaded', 'driver got /one']);
+    save('main.sh', script('two'));
+    expect(await round()).toEqual(['driver got /two']);
+
+    save(
+      'real.ts',
+      scenario(
+        "import fs from 'node:fs'; const name = fs.readFileSync('name.txt', 'utf8');",
+        'name',
+      ),
+    );
+    expect(await round()).toEqual(['scenario loaded', 'first got /two']);
+    save('name.txt', 'other');
+    expect(await round()).toEqual(['scenario loaded', 'other got /two']);
+    watch.process.kill('SIGINT');
+    await watch.ended;
+  },
+);

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { getOrCreate } from '../../base/collections.ts';
+import { projectCache } from '../../base/project-cache.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { isFolder, upFrom } from '../files/root.ts';
 import { findProgram } from '../launch.ts';
@@ -52,7 +53,8 @@ const questions: [name: RegExp, args: string[], answer: RegExp, suffix: string][
   [/^python[\d.]*$/, ['-ISBc', 'import sys; print(sys.executable)'], /^(\/.*)/, ''],
   [/^java$/, ['-XshowSettings:properties', '-version'], /java\.home = (.*)/, '/bin/java'],
 ];
-const behindShims = new Map<string, string>();
+/** A file of the project, such as `.python-version`, chooses the interpreter. */
+const behindShims = projectCache<string>();
 
 /** The interpreter that a shim of pyenv, jenv or asdf would start. Any other program stays. */
 export function withoutShim(program: string, cwd: string): string {
