@@ -8,6 +8,7 @@
 #define IS_PRESENT_OR_SWAPPED (3UL << 62)
 #define IS_OF_FILE (1UL << 61)
 #define BATCH_PAGES 256
+#define HUGE_PAGE (2UL << 20)
 
 typedef struct {
   u64 from, to, offset;
@@ -126,6 +127,9 @@ static void restore_region(Thread *t, const Region *r, const char *path, const c
   get(&run, sizeof run);
   int protection = r->protection | (run.length > 0 ? PROT_WRITE : 0);
   map_region(t, r, path, protection);
+  /* Page faults take most of the time of the copy. The kernel may have no huge pages. */
+  if (run.length > 0 && *path != '/' && r->to - r->from >= HUGE_PAGE)
+    inject(t, syscall_site(), (Request){SYS_madvise, {r->from, r->to - r->from, MADV_HUGEPAGE}});
   for (; run.length > 0; get(&run, sizeof run)) {
     if (!(protection & PROT_EXEC ? poke_code : poke)(t, run.address, whole + ftell(image),
                                                      run.length))
