@@ -5,15 +5,17 @@
  *   thread that creates the first client waits for that end.
  * - Each process that is restored from one image would draw the same random values. So the
  *   generators of the JDK get new seeds, even one whose seed the program has chosen.
+ * - Each such process would load the Kafka client's classes again. So preload.c loads them before.
  */
 #include "agent.h"
 #include "../program.h"
 #include "instances.h"
+#include "preload.h"
 #include <asm/unistd.h>
 
 #define ATOMIC "java/util/concurrent/atomic/AtomicLong"
-/* The constructor of each client loads it. Shading changes only the start of the name. */
-#define CLIENT_CLASS "/kafka/clients/NetworkClient;"
+
+static Table own_vm;
 
 static int64_t new_seed(void) {
   int64_t seed = 0;
@@ -82,21 +84,25 @@ static void reseed(Table tool, Table java) {
 static void await_new_seed(Table tool, Table java, void *argument) {
   (void)argument;
   raw_call(__NR_clock_getres, AGENT_CLOCK, AWAIT_NEW_SEED);
-  SET_EVENT(tool, false, EVENT_CLASS_LOAD);
+  SET_EVENT(tool, false, EVENT_CLASS_PREPARE);
   reseed(tool, java);
   raw_call(__NR_clock_getres, AGENT_CLOCK, HAS_RESEEDED);
 }
 
+static void await_preload(Table tool, Table java, void *main_thread) {
+  (void)tool;
+  if (raw_call(__NR_clock_getres, AGENT_CLOCK, AWAIT_PRELOAD) == 1)
+    preload(own_vm, java, main_thread);
+}
+
+/* Shading changes only the start of the name. */
 static bool is_client(const char *name) {
-  for (; *name; name++) {
-    const char *rest = name, *wanted = CLIENT_CLASS;
-    while (*wanted && *rest == *wanted) rest++, wanted++;
-    if (!*wanted) return true;
-  }
+  for (; *name; name++)
+    if (has_prefix(name, CLIENT_CLASS ";")) return true;
   return false;
 }
 
-static void on_class_load(Table tool, Table java, Handle thread, Handle class) {
+static void on_class_prepare(Table tool, Table java, Handle thread, Handle class) {
   (void)java, (void)thread;
   char *name = nullptr;
   if (CLASS_NAME(tool, class, &name, nullptr)) return;
@@ -104,20 +110,25 @@ static void on_class_load(Table tool, Table java, Handle thread, Handle class) {
   DEALLOCATE(tool, name);
 }
 
-static void on_vm_init(Table tool, Table java, Handle first) {
-  (void)first;
+static Handle new_thread(Table java, const char *name) {
   Handle class = find_class(java, "java/lang/Thread");
   Handle constructor = FIND_METHOD(java, class, "<init>", "(Ljava/lang/String;)V");
-  Handle thread = NEW_OBJECT(java, class, constructor, NEW_STRING(java, "ordeal-reseed"));
-  SET_EVENT(tool, true, EVENT_CLASS_LOAD);
-  RUN_THREAD(tool, thread, await_new_seed, nullptr, NORMAL_PRIORITY);
+  return NEW_OBJECT(java, class, constructor, NEW_STRING(java, name));
+}
+
+static void on_vm_init(Table tool, Table java, Handle first) {
+  SET_EVENT(tool, true, EVENT_CLASS_PREPARE);
+  RUN_THREAD(tool, new_thread(java, "ordeal-reseed"), await_new_seed, nullptr, NORMAL_PRIORITY);
+  RUN_THREAD(tool, new_thread(java, "ordeal-preload"), await_preload, KEEP(java, first),
+             NORMAL_PRIORITY);
 }
 
 [[gnu::visibility("default")]] int Agent_OnLoad(Table vm, char *options, void *reserved) {
   static const uint32_t capabilities[4] = {CAN_TAG_OBJECTS};
-  static const Function callbacks[] = {(Function)on_vm_init, [EVENT_CLASS_LOAD - EVENT_VM_INIT] =
-                                                                 (Function)on_class_load};
+  static const Function callbacks[] = {(Function)on_vm_init, [EVENT_CLASS_PREPARE - EVENT_VM_INIT] =
+                                                                 (Function)on_class_prepare};
   (void)options, (void)reserved;
+  own_vm = vm;
   Table tool = nullptr;
   /* If the JVM has no JVMTI, the supervisor sees no agent, and writes no image. */
   if (GET_ENV(vm, &tool, JVMTI_1_2) || ADD_CAPABILITIES(tool, capabilities)) return 0;

@@ -10,5 +10,6 @@
 typedef enum {
   AWAIT_NEW_SEED, /* returns when the start-up ends, before any other thread runs */
   HAS_RESEEDED,
-  AWAIT_CLOCK, /* returns when the wall clock has the trial's time */
+  AWAIT_CLOCK,   /* returns when the wall clock has the trial's time */
+  AWAIT_PRELOAD, /* returns 1 before the first image is written, or 0 if the start-up ends first */
 } AgentRequest;

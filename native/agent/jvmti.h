@@ -21,6 +21,8 @@ typedef void *Handle;
 
 #define FIND_CLASS(java, name) CALL(java, 6, Handle, (Table, const char *), name)
 #define CLEAR_EXCEPTION(java) ((void (*)(Table))(*(java))[17])(java)
+#define KEEP(java, object) CALL(java, 21, Handle, (Table, Handle), object)
+#define FORGET(java, object) CALL(java, 23, void, (Table, Handle), object)
 #define NEW_OBJECT(java, ...) CALL(java, 28, Handle, (Table, Handle, Handle, ...), __VA_ARGS__)
 #define IS_INSTANCE(java, ...) CALL(java, 32, uint8_t, (Table, Handle, Handle), __VA_ARGS__)
 #define FIND_METHOD(java, ...) MEMBER(java, 33, __VA_ARGS__)
@@ -39,8 +41,10 @@ typedef void *Handle;
 
 #define JVMTI_1_2 0x30010200
 #define CAN_TAG_OBJECTS 1
+/* In the second word of the capabilities. */
+#define CAN_GET_CONSTANT_POOL 8
 #define EVENT_VM_INIT 50
-#define EVENT_CLASS_LOAD 55
+#define EVENT_CLASS_PREPARE 56
 #define TAGGED_OR_NOT 3
 #define CONTINUE_ITERATION 1
 #define NORMAL_PRIORITY 5
@@ -54,9 +58,14 @@ typedef int Visitor(int64_t class_tag, int64_t size, int64_t *tag, void *argumen
   CALL(tool, 11, int, (Table, Handle, ThreadBody *, void *, int), __VA_ARGS__)
 #define DEALLOCATE(tool, memory) CALL(tool, 46, int, (Table, void *), memory)
 #define CLASS_NAME(tool, ...) CALL(tool, 47, int, (Table, Handle, char **, char **), __VA_ARGS__)
+#define GET_TAG(tool, ...) CALL(tool, 105, int, (Table, Handle, int64_t *), __VA_ARGS__)
+#define SET_TAG(tool, ...) CALL(tool, 106, int, (Table, Handle, int64_t), __VA_ARGS__)
 #define VISIT_INSTANCES(tool, ...)                                                                 \
   CALL(tool, 111, int, (Table, Handle, int, Visitor *, void *), __VA_ARGS__)
 #define TAGGED_OBJECTS(tool, ...)                                                                  \
   CALL(tool, 113, int, (Table, int, const int64_t *, int *, Handle **, int64_t **), __VA_ARGS__)
 #define SET_CALLBACKS(tool, ...) CALL(tool, 121, int, (Table, const Function *, int), __VA_ARGS__)
+#define DISPOSE(tool) ((int (*)(Table))(*(tool))[126])(tool)
 #define ADD_CAPABILITIES(tool, bits) CALL(tool, 141, int, (Table, const uint32_t *), bits)
+#define CONSTANT_POOL(tool, ...)                                                                   \
+  CALL(tool, 145, int, (Table, Handle, int *, int *, uint8_t **), __VA_ARGS__)

@@ -1,5 +1,6 @@
 /* Creates TCP sockets, opens their connections, and reports their errors. */
 #include "../files/files.h"
+#include "../snapshot/snapshot.h"
 #include "network.h"
 #include <sys/ioctl.h>
 
@@ -64,6 +65,7 @@ static void connect_outside(Socket *s, int own) {
   else inet_ntop(AF_INET6, &s->peer.ip, ip, sizeof ip);
   flush_last_write();
   emit(M_CONNECT, last_id, s->peer.port, ip, strlen(ip));
+  begin_preload();
   report_timeouts(s);
 }
 

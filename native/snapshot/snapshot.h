@@ -12,6 +12,7 @@
 /* start-up.c */
 void defer_launch(const char *folders);
 bool is_starting_up();
+void begin_preload();
 void await_launch(char **words, char **variables);
 void start_up_message(const Message *m, const char *bytes);
 bool is_agent_call(const Thread *t);

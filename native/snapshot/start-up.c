@@ -23,6 +23,8 @@ static int folders[2];
 static char **own_words, **own_variables;
 /* Of the process when its agent started. 0 if it has no agent. */
 static KEPT u64 first_settings;
+/* Whether the program has connected or is creating a Kafka client, so that an image is near. */
+static KEPT bool may_preload;
 
 /* Call it before the root changes. */
 void defer_launch(const char *texts) {
@@ -69,18 +71,27 @@ bool is_agent_call(const Thread *t) {
   return number_of(t) == SYS_clock_getres && arg(t, 0) == AGENT_CLOCK;
 }
 
+static void wake_agent_calls() {
+  for (Thread *t = threads; t; t = t->next)
+    if (t->state == BLOCKED && t->call.is_open && is_agent_call(t)) t->state = READY;
+}
+
+/* The step goes on until the agent has loaded its classes, so each image has them. */
+void begin_preload() {
+  if (may_preload || !is_starting_up() || !first_settings) return;
+  may_preload = true;
+  wake_agent_calls();
+}
+
 Progress on_agent_call(Thread *t) {
   AgentRequest request = arg(t, 1);
+  if (request == AWAIT_CLOCK) begin_preload();
+  if (request == AWAIT_PRELOAD && may_preload) return respond(t, 1);
   if (request == HAS_RESEEDED) phase = ORDINARY;
   if (phase == ORDINARY || (phase == RESEEDING && request == AWAIT_NEW_SEED)) return respond(t, 0);
   if (request == AWAIT_NEW_SEED && !first_settings) first_settings = settings_of(t);
   if (request == AWAIT_CLOCK && !t->call.is_retry) emit(M_CLIENT, 0, 0, nullptr, 0);
   return WAITS;
-}
-
-static void wake_agent_calls() {
-  for (Thread *t = threads; t; t = t->next)
-    if (t->state == BLOCKED && t->call.is_open && is_agent_call(t)) t->state = READY;
 }
 
 /* Unlike at M_WALL, a wait for a time of the wall clock keeps its length. */

@@ -35,6 +35,14 @@ public class Probe {
 
   public static void main(String[] args) throws Exception {
     Map<String, Object> seen = new TreeMap<>();
+    Set<String> asked = new ConcurrentSkipListSet<>();
+    Thread.currentThread().setContextClassLoader(new ClassLoader() {
+      @Override
+      public Class<?> loadClass(String name) throws ClassNotFoundException {
+        if (name.contains(".consumer.")) asked.add(name.substring(name.lastIndexOf('.') + 1));
+        return super.loadClass(name);
+      }
+    });
     seen.put("generatedAtStart", UUID.randomUUID());
     seen.put("startedMs", System.currentTimeMillis());
     Map<String, Random> generators = Map.of("held", new Random(), "secure", new SecureRandom(),
@@ -69,11 +77,13 @@ public class Probe {
     BufferedReader in = new BufferedReader(new InputStreamReader(driver.getInputStream()));
     out.print("settings\n");
     seen.put("settings", in.readLine());
+    seen.put("preloaded", String.join(" ", asked));
     seen.put("generatedAfterInputs", Arrays.hashCode(SecureRandom.getSeed(8)));
 
     long deadlineMs = new org.apache.kafka.clients.NetworkClient().deadlineMs;
     Thread.sleep(500);
     seen.put("hasTimedOut", System.currentTimeMillis() > deadlineMs);
+    seen.put("initialized", System.getProperty("initialized", "none"));
     seen.put("nowMs", System.currentTimeMillis());
     generators.forEach((name, one) -> seen.put(name, one.nextLong()));
     seen.put("splittable", splittable.nextLong());

@@ -48,7 +48,7 @@ function digestsOfCommand(workers, prefix = []) {
 describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapshots', () => {
   beforeAll(() => {
     vi.stubEnv('XDG_CACHE_HOME', join(folder, 'cache'));
-    execFileSync('javac', ['-d', cwd, 'Probe.java', 'NetworkClient.java'], {
+    execFileSync('javac', ['-d', cwd, 'Probe.java', 'NetworkClient.java', 'KafkaConsumer.java'], {
       cwd: import.meta.dirname,
     });
   });
@@ -66,6 +66,10 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     for (const one of seen) {
       const same = { note: 'cdeftrue', hasInode: 'true', isLocked: 'true', selected: '1' };
       expect(one).toMatchObject({ ...same, hasTimedOut: 'false' });
+      expect(one).toMatchObject({
+        preloaded: 'Decoder Fetcher KafkaConsumer',
+        initialized: 'none',
+      });
       expect(Math.abs(one.atMs - one.nowMs)).toBeLessThan(200);
     }
     expect(seen.slice(0, 3).map(({ temporaries }) => temporaries)).toEqual(['1', '2', '3']);
@@ -142,13 +146,20 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
     expect((await run({ features: 'late' })).distinct('math')).toBe(4);
   });
 
-  it('starts anew when a symbolic link leads to another file', async () => {
-    for (const name of ['v1', 'v2']) fs.writeFileSync(join(cwd, name), name);
+  it('starts anew when a link leads to another file, or a build keeps size and time', async () => {
+    const build = (name, text) => {
+      fs.writeFileSync(join(cwd, name), text);
+      fs.utimesSync(join(cwd, name), 1e9, 1e9);
+    };
+    const once = { features: 'link', faults: {}, phases: { chaosMs: 1_000, calmMs: 0 } };
+    for (const name of ['v1', 'v2']) build(name, name);
     for (const name of ['v1', 'v2']) {
       fs.rmSync(join(cwd, 'current'), { force: true });
       fs.symlinkSync(name, join(cwd, 'current'));
-      expect((await run({ features: 'link' })).seen[0].linked).toBe(name);
+      expect((await run(once)).seen[0].linked).toBe(name);
     }
+    build('v2', 'v3');
+    expect((await run(once)).seen[0].linked).toBe('v3');
   });
 
   it('sees the time of a folder from its own trial, and not from an earlier seed', async () => {
