@@ -40,11 +40,24 @@ it('gives each effect each fault within ten seeds, also one that a process has o
     api.greeting ??= await send('greetings', record);
   });
   const all = given({ program: greets }, { topics: topics('orders', 'payments', 'greetings') });
-  const results = [];
-  for (const seed of [1, 2, 3, 4, 6, 7, 9]) results.push((await trial(all, { seed })).result);
+  const trials = [];
+  for (const seed of [1, 2, 3, 4, 6, 7, 9]) trials.push(await trial(all, { seed }));
+  const [results, last] = [trials.map(({ result }) => result), trials.at(-1).plan];
   expect(results.map(({ verdict }) => verdict)).toEqual(Array(7).fill('pass'));
   expect(effectLines(results)).toContain('services: 53 of 53 pairs');
   expect(effectLines(results.slice(0, 1))).toMatch(/greetings +met no fault.*--runs 10/s);
+
+  // Seed 9 of a real process has fewer crashes, and leaves no pair out.
+  const { skipsAtWork } = planOf('9', { machines: { billing: { command: ['billing'] } } })
+    .faults[0];
+  expect(skipsAtWork).toEqual(['crash-after', 'crash-before', 'sigterm', 'power-loss']);
+  expect(last.faults[0]).not.toHaveProperty('skipsAtWork');
+  const plan = { ...last, faults: last.faults.with(0, { ...last.faults[0], skipsAtWork }) };
+  const { result } = await trial(all, { plan });
+  const faultsAt = (name) => result.effects.find(({ operation }) => operation === name).faults;
+  expect(faultsAt('Produce payments')).toEqual(['crash-during-delay', 'crash-during-errors']);
+  expect(faultsAt('Produce greetings')).toEqual(['crash-after', 'crash-before', 'sigterm']);
+  expect(effectLines(results.with(-1, result))).toContain('services: 53 of 53 pairs');
 });
 
 it('aims at each write of a start-up, and in the first ten seeds at a sample of its reads', async () => {

@@ -57,6 +57,8 @@ export type Round =
       readonly actions: readonly TableAction[];
       readonly once: boolean;
       readonly samplesStartUp?: boolean;
+      /** The actions that a real process does not get again at its regular work. */
+      readonly skipsAtWork?: readonly TableAction[];
     }
   /** A seed of full size. It uses these parts of the mix, or its own choice if there are none. */
   | { readonly parts: readonly PartName[] };
@@ -115,3 +117,10 @@ export const rounds: readonly Round[] = [
   },
   { parts: ['scaling', 'crashes', 'pauses', 'cache-losses', 'bad-records', 'cluster-outages'] },
 ];
+
+/** The actions of that round which an earlier one, without restarts, has aimed at regular work. */
+export function repeatedIn(nth: number): TableAction[] {
+  const [round, earlier] = [rounds[nth], rounds.slice(0, nth)];
+  const done = earlier.flatMap((one) => ('actions' in one && !one.once ? one.actions : []));
+  return round && 'actions' in round ? round.actions.filter((one) => done.includes(one)) : [];
+}

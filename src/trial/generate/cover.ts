@@ -4,9 +4,15 @@ import type { RandomStream } from '../../host/random.ts';
 import { loadMachine } from '../../kafka-services/load/load.ts';
 import { hasPlacement } from '../../kafka-suite/config/placement.ts';
 import { clusterSchema } from '../../kafka-suite/config/scenario.ts';
-import { ownMachinesOf } from '../../services/context/machines.ts';
+import { isReal, ownMachinesOf } from '../../services/context/machines.ts';
 import { isHang } from '../../services/faults/actions.ts';
-import { needsWork, type Round, rounds, tableActions } from '../../services/faults/table.ts';
+import {
+  needsWork,
+  type Round,
+  repeatedIn,
+  rounds,
+  tableActions,
+} from '../../services/faults/table.ts';
 import type { MixedFault } from '../../services/observed/disturbance.ts';
 import { type Fault, faultSchema } from '../faults/registry.ts';
 import { hasCluster } from '../scenario/no-cluster.ts';
@@ -58,12 +64,14 @@ export function roundOf(
   const actions = round.actions.filter((action) => allowed.includes(action));
   const once = round.once && !without.includes('deploys');
   const sample = once && rounds.includes(round) && { samplesStartUp: true };
-  return actions.length === 0 ? { parts: [] } : { actions, once, ...sample };
+  const skipsAtWork = repeatedIn(rounds.indexOf(round)).filter((one) => actions.includes(one));
+  const skip = once && skipsAtWork.length > 0 && { skipsAtWork };
+  return actions.length === 0 ? { parts: [] } : { actions, once, ...sample, ...skip };
 }
 
 export function faultsOfRound(
   scenario: Scenario,
-  round: Extract<Round, { once: boolean }>,
+  { skipsAtWork, ...round }: Extract<Round, { once: boolean }>,
   random: RandomStream,
   isBrief = false,
 ): Fault[] {
@@ -77,6 +85,8 @@ export function faultsOfRound(
       kind: 'at-each-effect',
       target: `every ${name}`,
       ...round,
+      // A simulated process starts at little cost, so it gets a second sample of each moment.
+      ...(skipsAtWork && isReal(scenario.machines[name]!) && { skipsAtWork }),
       afterRecovery: !isBrief,
       choice: random.int(1_000_000),
       durationMs,

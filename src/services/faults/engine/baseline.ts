@@ -38,6 +38,18 @@ export const knownEffectSchema = z.strictObject({
 
 export type KnownEffect = z.output<typeof knownEffectSchema>;
 
+/** A fault without a baseline watches its service for 6 s, and must see an operation twice. */
+const frequentWithinMs = 2_000;
+
+/**
+ * Whether a fault without a baseline reaches that effect too. It does not wait for a rare
+ * operation, and cannot tell two paths to one operation apart.
+ */
+export const isPlainWork = (one: KnownEffect, all: readonly KnownEffect[]): boolean =>
+  one.isWork === true &&
+  one.withinMs <= frequentWithinMs &&
+  all.every((other) => other === one || other.operation !== one.operation);
+
 interface Visits extends Effect {
   readonly service: string;
   readonly place: string;

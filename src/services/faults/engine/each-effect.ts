@@ -13,7 +13,7 @@ import type { Machine } from '../../../sim/machine.ts';
 import { type EffectAction, infoOf, isHang } from '../actions.ts';
 import { needsWork, partsOf } from '../table.ts';
 import { type Announce, ArmedFault } from './armed.ts';
-import { type KnownEffect, knownEffectSchema, mostKnownEffects } from './baseline.ts';
+import { isPlainWork, type KnownEffect, knownEffectSchema, mostKnownEffects } from './baseline.ts';
 import {
   effectFaultFields,
   isDueAt,
@@ -39,6 +39,8 @@ export const eachEffectFields = {
   once: z.boolean().default(false),
   /** If true, each action is injected at only one of the service's start-up reads, not at each. */
   samplesStartUp: z.boolean().optional(),
+  /** The actions that are left out at the frequent operations in `effects` that have one path. */
+  skipsAtWork: effectFaultFields.actions.optional(),
   /**
    * The operations that the service performs in a run without faults. The fault waits for each of
    * them to occur.
@@ -89,6 +91,7 @@ export class EachEffect {
    */
   #isAtHangs = false;
   readonly #known = new Map<Seen, KnownEffect>();
+  readonly #plainWork = new Set<Seen>();
   /** Since when all instances have been ready and no injection has been active; otherwise null. */
   #readyUs: Micros | null = null;
   readonly #points: FaultPoints;
@@ -120,6 +123,7 @@ export class EachEffect {
       if (seen === undefined) continue;
       this.#known.set(seen, one);
       seen.isKnownWork = one.isWork === true;
+      if (isPlainWork(one, this.fault.effects!)) this.#plainWork.add(seen);
     }
     const turns = (): Turn[] =>
       this.tries.flatMap(({ armed: { actedOn, actedUs, beganUs, action, operation }, seen }) =>
@@ -341,6 +345,7 @@ export class EachEffect {
         (this.isOver || isHang(action) === this.#isAtHangs) &&
         isDueAt(action, seen) &&
         this.#isInSample(seen, nth) &&
+        !(this.#plainWork.has(seen) && this.fault.skipsAtWork?.includes(action)) &&
         own.length < mostMisses &&
         own.every(({ armed }) => armed.actedOn === null)
       );
