@@ -6,11 +6,15 @@ const collector = '__ordealCollectGarbage';
  * By default V8 lets the heap grow fourfold between full collections. With 30 % alone, a small heap
  * would be collected several times in each trial. Unused shapes stay for one collection: with none,
  * V8 optimizes the cluster's code again after each trial.
+ *
+ * By default V8 also optimizes much of PostgreSQL during a worker's first trial, which doubles that
+ * trial's cost. With the larger budget, it optimizes only what a long sweep keeps using.
  */
 const flags = [
   '--heap-growing-percent=30',
   '--initial-old-space-size=160',
   '--retain-maps-for-n-gc=1',
+  '--wasm-tiering-budget=1000000000',
   `--expose-gc-as=${collector}`,
 ];
 const largeBytes = 256 * 1_048_576;
