@@ -199,6 +199,8 @@ async function smallestOf(
   const whole = { plan, record, isShrunk: false, atRisk: false, marks: [] };
   // In real time each attempt takes minutes, so only `ordeal shrink` does it.
   if (record.realTime) return whole;
+  // Without `start`, a shrink must first run the whole trial again.
+  if (start === undefined && time.leftMs <= record.wallMs) return whole;
   if (!shrinks || wallMs <= 0 || interrupted.aborted || record.violations.length === 0)
     return whole;
   const progress = shrinkingLine();
