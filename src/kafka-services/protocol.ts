@@ -7,7 +7,7 @@ import { decodeRequest, encodeRequest, encodeResponse } from '../kafka/protocol/
 import { errorAnswer } from '../kafka/rpc/error-answers.ts';
 import type { EffectKind } from '../services/observed/effect-kinds.ts';
 import type { Protocol, RequestFrame } from '../services/observed/protocol.ts';
-import { contentsOf } from './observe/produces.ts';
+import { contentsOf } from './observe/contents.ts';
 import type { ShareRequest } from './observe/share-fetches.ts';
 
 type Handling = readonly [effect: EffectKind | null, retriable: number, fatal: number];

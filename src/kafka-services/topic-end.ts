@@ -12,6 +12,7 @@ import type { StoryStep } from '../services/story/steps.ts';
 import type { Story } from '../services/story/story.ts';
 import type { Targets } from './checks/progress.ts';
 import type { KafkaContext } from './context.ts';
+import { contentWith } from './observe/contents.ts';
 import type { ProduceEvent, RecordContent } from './observe/observed.ts';
 import type { LoggedRecord } from './observe/topic-logs.ts';
 import { RecordTrail, tellProduce } from './record-trail.ts';
@@ -82,7 +83,7 @@ export function flowRecordOf(
 ): FlowRecord {
   const { partition: name, machine } = write;
   const partition = Number.parseInt(name.slice(topicOf(name).length + 1), 10);
-  return { ...content, value: content.value!, topic: write.topic, partition, offset, machine };
+  return contentWith(content, { topic: write.topic, partition, offset, machine }) as FlowRecord;
 }
 
 /** The index of the record with this id in a batch that may never have been stored; else -1. */

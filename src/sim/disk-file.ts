@@ -1,11 +1,11 @@
 import { assert } from '../base/assert.ts';
 import type { Micros } from '../base/ids.ts';
+import { FileBytes } from './file-bytes.ts';
 
 /**
  * The bytes of one file as the page cache has them, and how to get back to what is durable: a list
- * of the unsynced changes with what they replaced. Reads hand out views of the buffer. A view never
- * changes: before a change below the end of any view the buffer is copied; appends, the usual case,
- * copy nothing. The zeros by which a file was extended take no memory.
+ * of the unsynced changes with what they replaced. What a read returns never changes. The zeros by
+ * which a file was extended take no memory.
  */
 export interface Change {
   readonly sequence: number;
@@ -35,11 +35,9 @@ export type Fate = (change: Change) => number;
 const empty = new Uint8Array(0);
 
 export class FileContent {
-  #bytes: Uint8Array = empty;
+  readonly #bytes = new FileBytes();
   #size = 0;
   #writtenTo = 0;
-  /** The end of all views of the present buffer. */
-  #viewedTo = 0;
   #sequence = 0;
   #changes: Change[] = [];
   #firstChange = 0;
@@ -80,14 +78,25 @@ export class FileContent {
     return this.#changes.slice(this.#firstChange);
   }
 
-  /** A view; null when a part of it cannot be read. */
+  /** Null when a part of it cannot be read. */
   read(position: number, length: number): Uint8Array | null {
     const end = Math.min(position + length, this.#size);
     if (end <= position) return empty;
     if (this.#damage.length > 0 && this.#unreadable(position, end)) return null;
-    if (end > this.#writtenTo) return this.#copyOf(position, end);
-    if (end > this.#viewedTo) this.#viewedTo = end;
-    return this.#bytes.subarray(position, end);
+    return end > this.#writtenTo
+      ? this.#bytes.copy(position, end)
+      : this.#bytes.read(position, end);
+  }
+
+  /** Whether all that was written can be read. */
+  get isReadable(): boolean {
+    return this.#writtenTo === 0 || !this.#unreadable(0, this.#writtenTo);
+  }
+
+  /** As many of the written bytes from `position` on as need no copy. It ignores damage. */
+  pieceAt(position: number): Uint8Array {
+    const end = Math.min(this.#writtenTo, this.#bytes.endOfBufferAt(position));
+    return end > position ? this.#bytes.read(position, end) : empty;
   }
 
   write(position: number, bytes: Uint8Array, time: Micros): void {
@@ -139,17 +148,15 @@ export class FileContent {
   /** Changes bytes behind the page cache's back: `mask` is xored to the byte at `position`. */
   flip(position: number, mask: number): void {
     assert(position < this.#size, 'flipped byte lies within the file');
-    this.#own(position);
-    this.#reserve(position + 1);
     if (position < this.unchangedTo) this.unchangedTo = position;
-    this.#bytes[position] = (this.#bytes[position] as number) ^ mask;
+    const flipped = this.#bytes.copy(position, position + 1).map((byte) => byte ^ mask);
+    this.#bytes.write(position, flipped, false);
     this.spoil({ kind: 'rot', position, length: 1 });
   }
 
   spoil(damage: Damage): void {
     this.#damage.push(damage);
     const end = Math.min(damage.position + damage.length, this.#size);
-    this.#reserve(end);
     if (end > this.#writtenTo) this.#writtenTo = end;
   }
 
@@ -209,7 +216,7 @@ export class FileContent {
     for (let i = changes.length - 1; i >= 0; i--) {
       const change = changes[i] as Change;
       const end = change.position + change.length;
-      undone.push([change, this.#bytes.slice(change.position, end)]);
+      undone.push([change, this.#bytes.copy(change.position, end)]);
       this.#resize(change.oldSize);
       if (change.old !== null) this.#put(change.position, change.old);
       this.#clearFrom(change.oldWrittenTo);
@@ -222,20 +229,13 @@ export class FileContent {
   /** What stands there now, safe from later changes. */
   #old(start: number, upTo: number): Uint8Array | null {
     if (start >= this.#writtenTo) return null;
-    const end = Math.min(upTo, this.#writtenTo);
-    if (this.#viewedTo > start) {
-      if (end > this.#viewedTo) this.#viewedTo = end;
-      return this.#bytes.subarray(start, end);
-    }
-    return this.#bytes.slice(start, end);
+    return this.#bytes.save(start, Math.min(upTo, this.#writtenTo));
   }
 
   #put(position: number, bytes: Uint8Array): void {
     const end = position + bytes.length;
     if (position < this.unchangedTo) this.unchangedTo = position;
-    this.#own(Math.min(position, this.#writtenTo));
-    this.#reserve(end);
-    this.#bytes.set(bytes, position);
+    this.#bytes.write(position, bytes, position >= this.#writtenTo);
     if (end > this.#size) this.#size = end;
     if (end > this.#writtenTo) this.#writtenTo = end;
   }
@@ -250,30 +250,8 @@ export class FileContent {
   #clearFrom(position: number): void {
     if (position >= this.#writtenTo) return;
     if (position < this.unchangedTo) this.unchangedTo = position;
-    this.#own(position);
-    this.#bytes.fill(0, position, this.#writtenTo);
+    this.#bytes.clear(position, this.#writtenTo);
     this.#writtenTo = position;
-  }
-
-  #copyOf(start: number, end: number): Uint8Array {
-    const copy = new Uint8Array(end - start);
-    copy.set(this.#bytes.subarray(start, Math.max(start, this.#writtenTo)));
-    return copy;
-  }
-
-  /** Makes sure that no view sees a change at or after `position`. */
-  #own(position: number): void {
-    if (position >= this.#viewedTo) return;
-    this.#bytes = this.#bytes.slice();
-    this.#viewedTo = 0;
-  }
-
-  #reserve(size: number): void {
-    if (size <= this.#bytes.length) return;
-    const grown = new Uint8Array(Math.max(256, size, this.#bytes.length * 2));
-    grown.set(this.#bytes);
-    this.#bytes = grown;
-    this.#viewedTo = 0;
   }
 
   #unreadable(start: number, end: number): boolean {

@@ -44,11 +44,15 @@ const defaultSyncLatency: LatencyModel = {
   tailPerMille: 2,
 };
 
+/** The entries of an index, which follow the write of a batch, are smaller. */
+const largeWriteBytes = 64;
+
 /**
  * Two syncs of a device do not overlap; they queue. How long one takes is generated when its turn
  * comes: a device that is slow no more is done with what waits as fast as ever.
  */
 export class SimDisk {
+  #largeWrite: { content: FileContent; position: number; length: number } | null = null;
   readonly machine: string;
   readonly faults: DiskFaults;
   readonly tree: DiskTree;
@@ -208,6 +212,16 @@ export class SimDisk {
       const file = this.tree.get(path);
       return (file instanceof FileContent && file.read(0, file.size)) || new Uint8Array();
     });
+  }
+
+  noteWrite(content: FileContent, position: number, length: number): void {
+    if (length >= largeWriteBytes) this.#largeWrite = { content, position, length };
+  }
+
+  /** What the file now has at the place of the latest large write. The result never changes. */
+  lastLargeWrite(): Uint8Array | null {
+    const last = this.#largeWrite;
+    return last?.content.read(last.position, last.length) ?? null;
   }
 
   /** The machine loses its power. */

@@ -172,6 +172,7 @@ class SimFile implements DiskFile {
     const target = faults.misdirect(this.path, content, position, bytes.length);
     if (target === position) {
       content.write(position, bytes, time);
+      this.#disk.noteWrite(content, position, bytes.length);
       return;
     }
     mark('write-misdirected');

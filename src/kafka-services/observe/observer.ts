@@ -21,6 +21,7 @@ import type { TrialHistory } from '../history.ts';
 import type { TopicCodecs } from '../load/topic-schemas.ts';
 import { type AdminOptions, observeAdmin, type RequestedTopics } from './admin.ts';
 import { observeCommits, type StartOffset } from './commits.ts';
+import { largeValueBytes } from './contents.ts';
 import { observeFetches } from './fetches.ts';
 import { observeGroups } from './groups.ts';
 import type { KafkaProcess } from './process-state.ts';
@@ -89,7 +90,12 @@ export class Observer {
     this.topics = new TopicLogs(logs, view);
     this.shares = new ShareGroups(this, options.shareSettings);
     history.isWrittenByOthers = (partition, { offset, value }) =>
-      own.includes(this.topics.writerOf(partition, offset, value) ?? '');
+      own.includes(this.topics.find(partition, offset, value)?.write.machine ?? '');
+    history.largeValueOf = (partition, { offset, value }) => {
+      if ((value?.length ?? 0) < largeValueBytes) return undefined;
+      const content = this.topics.find(partition, offset, value)?.content;
+      return content && (() => content.valueBytes);
+    };
     this.transactions = new TransactionObserver(this.recorder);
   }
 
@@ -141,7 +147,9 @@ export class Observer {
   observe(observation: Observation): void {
     const { keepsRecords, view } = this.#options;
     if (observation.kind === 'batch-appended') {
-      if (keepsRecords) this.topics.appended(observation);
+      const stored = (): Uint8Array | null =>
+        this.#options.world.machine(`b${observation.node}`).disk.lastLargeWrite();
+      if (keepsRecords) this.topics.appended(observation, stored);
     } else if (observation.kind === 'partition-committed') {
       if (keepsRecords) this.topics.committed(observation, this.recorder.now);
     } else if (observation.kind === 'topic-committed') {

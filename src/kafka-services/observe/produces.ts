@@ -2,9 +2,9 @@
 
 import type { ProduceRequest, ProduceResponse } from '../../kafka/protocol/apis/00-produce.ts';
 import { batchHeaderSize, crc, hasProducerId, recordCount } from '../../kafka/records/batch.ts';
-import { readRecords } from '../../kafka/records/reader.ts';
-import { type Codecs, type Decode, decoderOf } from '../load/schemas.ts';
-import type { ProduceEvent, RecordContent } from './observed.ts';
+import { type Codecs, decoderOf } from '../load/schemas.ts';
+import { noRecords } from './contents.ts';
+import type { ProduceEvent } from './observed.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 import type { TopicLogs } from './topic-logs.ts';
 
@@ -36,7 +36,7 @@ export function observeProduces(
           records:
             topics === null
               ? noRecords
-              : contentsOf(bytes, decoderOf(codecs, recorder.topicOf(topic))),
+              : topics.contents.of(bytes, decoderOf(codecs, recorder.topicOf(topic))),
           offset: -1,
           outcome: 'unknown',
           error: null,
@@ -67,26 +67,4 @@ export function observeProduces(
   }
 
   return { onRequest: { Produce: onRequest }, onResponse: { Produce: onResponse } };
-}
-
-const noRecords: readonly RecordContent[] = [];
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-const textOf = (bytes: Uint8Array | null): string | null =>
-  bytes === null ? null : decoder.decode(bytes);
-
-export function contentsOf(batch: Uint8Array, decode?: Decode): readonly RecordContent[] {
-  const decoded = (part: 'key' | 'value', bytes: Uint8Array | null): string | null =>
-    (bytes && decode?.(part, bytes)) ?? textOf(bytes);
-  try {
-    return readRecords(batch).map(({ key, value, headers }) => ({
-      key: decoded('key', key),
-      value: decoded('value', value),
-      headers: Object.fromEntries(headers.map((header) => [header.key, textOf(header.value)])),
-      keyBytes: key === null ? null : Uint8Array.from(key),
-      valueBytes: value === null ? null : Uint8Array.from(value),
-    }));
-  } catch {
-    // The broker rejects a malformed batch, and the event records that.
-    return noRecords;
-  }
 }

@@ -11,6 +11,7 @@ import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { ClusterLogs } from '../../kafka-suite/model/partition-logs.ts';
 import type { BatchFact } from '../../kafka-suite/model/replica-log.ts';
 import type { WriteFate } from '../steps.ts';
+import { Contents } from './contents.ts';
 import type { ProduceEvent, RecordContent } from './observed.ts';
 
 export interface LoggedRecord {
@@ -33,6 +34,12 @@ export interface PartitionLog {
   fateOf(write: ProduceEvent): WriteFate;
 }
 
+/** The first record at or after this offset. */
+export const recordFrom = (
+  records: PartitionLog['records'],
+  least: Offset,
+): LoggedRecord | undefined => records[prefixLength(records, ({ offset }) => offset < least)];
+
 interface Appended {
   readonly write: ProduceEvent;
   readonly records: readonly LoggedRecord[];
@@ -51,6 +58,7 @@ type BatchAppended = Extract<LogObservation, { kind: 'batch-appended' }>;
 const keyOf = ({ baseOffset, leaderEpoch }: BatchFact): string => `${baseOffset}/${leaderEpoch}`;
 
 export class TopicLogs {
+  readonly contents = new Contents();
   readonly #logs: ClusterLogs;
   readonly #view: ClusterView;
   /** Batches that a broker has received and not appended, by broker and partition. */
@@ -79,7 +87,8 @@ export class TopicLogs {
     if (at >= 0) pending.splice(at, 1);
   }
 
-  appended(batch: BatchAppended): void {
+  /** `stored` returns the bytes that the broker has just written to its disk, if they are known. */
+  appended(batch: BatchAppended, stored: () => Uint8Array | null = () => null): void {
     const { incarnations } = this.#logs;
     const partition = incarnations.nameOfPartition(batch.partition, batch.topicId);
     const pending = this.#pending.get(`${batch.node} ${partition}`);
@@ -95,6 +104,7 @@ export class TopicLogs {
     const { write } = pending.splice(at, 1)[0]!;
     write.offset = batch.baseOffset;
     this.#wereAppended.add(write);
+    this.contents.share(write.records, stored);
     const records = write.records.map((content, nth) => {
       return { content, offset: batch.baseOffset + nth, write };
     });
@@ -124,12 +134,11 @@ export class TopicLogs {
     return this.#logs.find(partition)?.committed.end ?? 0;
   }
 
-  /** The machine that wrote this value at this offset. */
-  writerOf(partition: string, offset: Offset, value: Uint8Array | null): string | undefined {
+  /** The record that was written with this value at this offset. */
+  find(partition: string, offset: Offset, value: Uint8Array | null): LoggedRecord | undefined {
     const isIt = ({ content: { valueBytes } }: LoggedRecord): boolean =>
-      valueBytes?.length === value?.length &&
-      (valueBytes ?? []).every((byte, at) => byte === value![at]);
-    return this.#byOffset.get(`${partition} ${offset}`)?.findLast(isIt)?.write.machine;
+      valueBytes && value ? Buffer.compare(valueBytes, value) === 0 : valueBytes === value;
+    return this.#byOffset.get(`${partition} ${offset}`)?.findLast(isIt);
   }
 
   /** False for a batch that the broker rejected, or acknowledged as a retry of another. */

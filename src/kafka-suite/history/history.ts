@@ -210,6 +210,11 @@ export class History {
     record: { offset: Offset; value: Uint8Array | null },
   ) => boolean = () => false;
 
+  /** If that record's value is large and is kept anyway, returns a function that reads it. */
+  largeValueOf: (
+    ...record: Parameters<History['isWrittenByOthers']>
+  ) => (() => Uint8Array | null) | undefined = () => undefined;
+
   finalRead(read: FinalRead): void {
     this.finalReads.push(read);
   }

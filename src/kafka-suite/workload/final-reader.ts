@@ -53,17 +53,24 @@ function keepOthers(
   partition: number,
   records: readonly StoredRecord[],
 ): void {
-  const text = (bytes: Uint8Array | null): string | null =>
-    bytes === null ? null : new TextDecoder().decode(bytes);
   for (const record of records) {
     const name = history.incarnations.newestOf(topic, partition);
     if (!history.isOthers(valueIn(record)) && !history.isWrittenByOthers(name, record)) continue;
     const { offset, timestamp } = record;
-    const [key, value] = [text(record.key), text(record.value)];
+    const large = history.largeValueOf(name, record);
+    const [key, value] = [textOf(record.key), large ? null : textOf(record.value)];
     const at = history.startMs && { atUs: msToMicros(timestamp - history.startMs) };
-    history.records.push({ topic, partition, offset, timestamp, key, value, ...at });
+    const kept = { topic, partition, offset, timestamp, key, value, ...at };
+    history.records.push(large ? withValueOf(kept, large) : kept);
   }
 }
+
+const decoder = new TextDecoder();
+const textOf = (bytes: Uint8Array | null): string | null => bytes && decoder.decode(bytes);
+
+/** Makes `value` a getter, so that the history holds no second copy of a large value. */
+const withValueOf = <T extends object>(record: T, read: () => Uint8Array | null): T =>
+  Object.defineProperty(record, 'value', { get: () => textOf(read()) });
 
 /** How often it looks whether retention has taken what it still waits for. */
 const lookEveryUs = microsPerSecond;

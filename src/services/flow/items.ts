@@ -94,6 +94,8 @@ const bytesOf = (text: string | null): Uint8Array | null =>
 
 export function withDefaults(end: End, entry: Entry, offset: number): Omit<Item, 'ids'> {
   const { origin, sequence = nameOfEnds([end]) } = entry;
+  // The record of a topic has every field, and a copy would read its value, which may be large.
+  if (end.kind === 'topic') return { ...entry, record: entry.record as FlowRecord, sequence, end };
   const { key = null, value, keyBytes = bytesOf(key), valueBytes = bytesOf(value) } = entry.record;
   const place = { topic: end.name, partition: 0, offset, machine: origin.machine };
   const record = { ...place, headers: {}, ...entry.record, key, keyBytes, valueBytes };

@@ -144,10 +144,7 @@ export class SimStorage implements Storage {
   ): void {
     const directory = this.#find(node, partition);
     if (directory === null) return;
-    for (const [, file] of segmentsOf(directory, range)) {
-      const bytes = file.read(0, file.writtenTo);
-      if (bytes !== null) walk(bytes, 0, visit);
-    }
+    for (const [, file] of segmentsOf(directory, range)) if (file.isReadable) walk(file, 0, visit);
   }
 
   pastOf(node: NodeId, partition: string | null): DiskPast {
@@ -175,17 +172,16 @@ export class SimStorage implements Storage {
     const found: StoredBatch[] = [];
     let brokenAt: string | null = null;
     for (const [base, file] of segmentsOf(directory, range)) {
-      const bytes = file.read(0, file.writtenTo);
-      if (bytes === null) return null;
-      const { batches, ends } = this.#readSegment(file, bytes);
+      if (!file.isReadable) return null;
+      const { batches, ends } = this.#readSegment(file);
       for (const batch of batches) found.push(batch);
       const end = ends.at(-1) ?? 0;
-      if (end < bytes.length) brokenAt ??= `byte ${end} of ${bytes.length} of segment ${base}`;
+      if (end < file.writtenTo) brokenAt ??= `byte ${end} of ${file.writtenTo} of segment ${base}`;
     }
     return { batches: found, brokenAt };
   }
 
-  #readSegment(file: FileContent, bytes: Uint8Array): ReadSegment {
+  #readSegment(file: FileContent): ReadSegment {
     const known = this.#segments.get(file);
     const read = known ?? { batches: [], ends: [] };
     if (known === undefined) this.#segments.set(file, read);
@@ -194,9 +190,9 @@ export class SimStorage implements Storage {
       ends.pop();
       batches.pop();
     }
-    file.unchangedTo = walk(bytes, ends.at(-1) ?? 0, (_, position) => {
+    file.unchangedTo = walk(file, ends.at(-1) ?? 0, (bytes, position) => {
       batches.push(batchAt(bytes, position));
-      ends.push(position + batch.sizeInBytes(bytes, position));
+      ends.push((ends.at(-1) ?? 0) + batch.sizeInBytes(bytes, position));
     });
     return read;
   }
@@ -240,16 +236,23 @@ function* segmentsOf(
 
 /** Visits the whole batches from a position on; answers where they end. */
 function walk(
-  bytes: Uint8Array,
+  file: FileContent,
   start: number,
   visit: (bytes: Uint8Array, position: number) => void,
 ): number {
-  let position = start;
-  while (position < bytes.length && batch.verifyHeader(bytes, position, bytes.length) === null) {
-    visit(bytes, position);
-    position += batch.sizeInBytes(bytes, position);
+  for (let from = start; ;) {
+    let bytes = file.pieceAt(from);
+    // A batch is in two pieces only after a fault.
+    if (batch.verifyHeader(bytes, 0, bytes.length) === 'partial')
+      bytes = file.read(from, file.writtenTo - from)!;
+    let position = 0;
+    while (batch.verifyHeader(bytes, position, bytes.length) === null) {
+      visit(bytes, position);
+      position += batch.sizeInBytes(bytes, position);
+    }
+    from += position;
+    if (position === 0 || from === file.writtenTo) return from;
   }
-  return position;
 }
 
 function batchAt(bytes: Uint8Array, position: number): StoredBatch {
