@@ -17,7 +17,7 @@ import { labelOf, Story } from '../../services/story/story.ts';
 import type { KafkaContext } from '../context.ts';
 import { isFinal } from '../observe/observed.ts';
 import type { KafkaProcess } from '../observe/process-state.ts';
-import type { LoggedRecord, PartitionLog } from '../observe/topic-logs.ts';
+import { type LoggedRecord, type PartitionLog, recordFrom } from '../observe/topic-logs.ts';
 import { RecordTrail, tellEviction, tellProduce } from '../record-trail.ts';
 import type { KafkaFacts } from '../steps.ts';
 import { groupReplaced } from './excuses.ts';
@@ -57,7 +57,7 @@ export function behindOf(context: KafkaContext, reader: Reader, targets: Targets
     // A client may have fetched further than its handler has come.
     const committed = reader.group === null ? -1 : context.committedOffset(reader.group, partition);
     const next = committed < 0 ? position : Math.max(committed, log.start);
-    return [{ reader, log, record: log.records.find(({ offset }) => offset >= next)! }];
+    return [{ reader, log, record: recordFrom(log.records, next)! }];
   });
 }
 

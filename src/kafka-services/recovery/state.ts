@@ -17,7 +17,8 @@ import { serviceMakesProgress } from '../checks/properties.ts';
 import { mayBeUnknown, nameOfReader, ownerOf, type Reader } from '../checks/readers.ts';
 import type { KafkaContext } from '../context.ts';
 import { loadMachine } from '../load/load.ts';
-import { isFinal } from '../observe/observed.ts';
+import { type CommitEvent, isFinal } from '../observe/observed.ts';
+import { recordFrom } from '../observe/topic-logs.ts';
 import { isStored } from '../record-trail.ts';
 import { ResultCheck } from '../results/check.ts';
 import { heldUntilUs } from '../waits.ts';
@@ -72,15 +73,15 @@ export function partitionsOf(
   const { service, group, partitions, processes } = reader;
   const behind = behindOf(context, reader, logs);
   if (behind.length > 0 && isFinished(context, reader, logs)) return [];
-  const commits = context.history.observed
-    .of('commit')
-    .filter((one) => one.group === group && isStored(one) && isFinal(one));
+  const commits = context.history.observed.of('commit');
+  const counts = (one: CommitEvent): boolean =>
+    one.group === group && isStored(one) && isFinal(one);
+  const hasCommitted = commits.some(counts);
   return partitions.map((name) => {
     const { records } = logs(name);
-    const writtenUs = (least: number): Micros =>
-      records.find(({ offset }) => offset >= least)?.write.atUs ?? Infinity;
+    const writtenUs = (least: number): Micros => recordFrom(records, least)?.write.atUs ?? Infinity;
     const unpassed = behind.find(({ log }) => log.partition === name)?.record;
-    const committed = commits.length > 0 ? context.committedOffset(group!, name) : -1;
+    const committed = hasCommitted ? context.committedOffset(group!, name) : -1;
     return {
       name,
       service,
@@ -91,7 +92,10 @@ export function partitionsOf(
       // Add 1, because some services commit the offset of the last record, not of the next one.
       uncommittedUs: committed < 0 ? Infinity : writtenUs(committed + 1),
       lastInputUs: records.at(-1)?.write.atUs ?? -Infinity,
-      commits: commits.filter(({ partition }) => partition === name),
+      // The polls after the load do not need them, and their number grows with the backlog.
+      get commits() {
+        return commits.filter((one) => one.partition === name && counts(one));
+      },
       mayBeUnknown: mayBeUnknown(context, reader, name),
     };
   });
