@@ -8,7 +8,7 @@
  *   --seeds N    so many seeds of the reference scenario; 200 show that memory does not grow
  *   --only PARTS some, with commas between them: kernel, codec, rpc, log, storage, groups,
  *                transactions, checkers, reference, grouped, size, sweep, trace, page, foreign,
- *                database, phases
+ *                database, phases, load, large
  *   --against C  compares the working tree with commit C. Then --only takes the names in
  *                against/measurements.ts, and --seeds is the number of trials in each measurement
  *                (default: 1)
@@ -38,7 +38,7 @@ import { benchPage } from './page.ts';
 import { benchPhases } from './phases.ts';
 import { benchGrouped, benchReference } from './reference.ts';
 import { type BenchRow, print } from './row.ts';
-import { benchSize } from './size.ts';
+import { benchLoad, benchSize } from './size.ts';
 import { benchStorage } from './storage.ts';
 import { benchSweep } from './sweep.ts';
 import { benchTrace } from './trace.ts';
@@ -102,6 +102,14 @@ const parts: Readonly<Record<string, Part>> = {
   size: {
     title: `Size: 3 to 100 brokers with ten partitions each, 50 records/s, one crash, all checkers`,
     run: ({ share }) => benchSize(share),
+  },
+  load: {
+    title: `Load: the README's example at 1,000 records/s, a hundred times its usual load`,
+    run: ({ share }) => benchLoad(share, 1_000, 0),
+  },
+  large: {
+    title: `Large records: the README's example with records of 900 KB, ten a second`,
+    run: ({ share }) => benchLoad(share, 10, 900_000),
   },
   sweep: {
     title: `Sweep: the command over the reference scenario, and how soon it answers`,

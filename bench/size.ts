@@ -1,5 +1,7 @@
 import { runTrial } from '../src/sweep/trial/steps.ts';
+import { runOnce } from '../src/trial/once/once.ts';
 import { scenario } from '../src/trial/scenario/validate.ts';
+import orders from '../templates/scenarios/orders.ts';
 import { costOf } from './cost.ts';
 import type { BenchRow } from './row.ts';
 
@@ -61,4 +63,67 @@ export async function benchSize(share: number): Promise<BenchRow[]> {
   const value = costs.at(-1)! / costs[0]!;
   const ratio = `cost per event, ${largest} brokers to 3`;
   return [...rows, { name: ratio, value, unit: '×', target: 1.3, atMost: true }];
+}
+
+/** The README's example with another load. Its one fault is a pause, which its bug survives. */
+const ordersAt = (perSecond: number, valueBytes: number) => {
+  const padding = 'x'.repeat(valueBytes);
+  const record = (n: number) => ({ key: `a${n % 8}`, value: { id: `o${n}`, padding } });
+  const pause = { kind: 'pause', target: 'billing1', atMs: 1_000, durationMs: 1_000 };
+  const { name, description, topics, machines, expect } = orders;
+  return scenario({
+    name,
+    description,
+    topics,
+    machines,
+    expect,
+    load: [{ topic: 'orders', perSecond, record }],
+    phases: { chaosMs: 30_000 },
+    faults: { script: [pause] },
+  } as never);
+};
+
+/** What the brokers store is the size of all files on their disks when the trial ends. */
+async function costOfLoad(perSecond: number, valueBytes: number) {
+  const start = { scenario: ordersAt(perSecond, valueBytes), seed: '1', options: {} };
+  const found = { inputs: 0, storedMb: 0 };
+  const { cpuS } = await costOf(async () => {
+    const { trial, experiment, facts } = await runOnce(start);
+    const problem = facts.violations?.[0]?.property ?? facts.unfinished ?? facts.unchecked;
+    if (problem) throw new Error(`${perSecond} records a second: ${problem}`);
+    found.inputs = experiment.services!.load.sent(0);
+    found.storedMb = trial.world.machines.reduce((sum, { disk }) => sum + disk.usedBytes, 0) / 1e6;
+  });
+  return { ...found, cpuS };
+}
+
+/**
+ * One trial at `perSecond`, with about `valueBytes` in each record. The peak is that of this process.
+ * A tenth of the load runs afterwards, on compiled code, to show whether the CPU grows linearly.
+ */
+export async function benchLoad(
+  share: number,
+  perSecond: number,
+  valueBytes: number,
+): Promise<BenchRow[]> {
+  // Even a small share takes too long.
+  if (share < 1) return [];
+  const full = await costOfLoad(perSecond, valueBytes);
+  const peakMb = (process.resourceUsage().maxRSS * 1_024) / 1e6;
+  const tenth = await costOfLoad(perSecond / 10, valueBytes);
+  const [beyondMb, atMost] = [peakMb - full.storedMb, true];
+  const growth = full.cpuS / full.inputs / (tenth.cpuS / tenth.inputs);
+  return [
+    { name: `${full.inputs} inputs`, value: full.cpuS, unit: 'CPU s' },
+    { name: 'peak memory', value: peakMb, unit: 'MB' },
+    { name: 'stored by the brokers', value: full.storedMb, unit: 'MB' },
+    { name: 'peak memory beyond that', value: beyondMb, unit: 'MB', target: 1_000, atMost },
+    {
+      name: 'CPU per input, to a tenth of the load',
+      value: growth,
+      unit: '×',
+      target: 1.3,
+      atMost,
+    },
+  ];
 }
