@@ -13,6 +13,8 @@ export interface Stage {
   readonly purpose: string;
   readonly phase: PhaseName;
   readonly backlog: Backlog | undefined;
+  /** The machine of the latest event. */
+  readonly machine?: string | undefined;
 }
 
 /** The inputs that a consumer has yet to handle. */

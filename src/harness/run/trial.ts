@@ -95,6 +95,7 @@ export class Trial implements TrialContext {
         purpose: options.purpose ?? 'the trial',
         phase: this.phase,
         backlog: this.running.backlog?.(),
+        machine: this.world.network.kernel.current?.machine,
       }),
     );
   }

@@ -1,5 +1,6 @@
 /** The response of a trial that threw, stalled or lost its worker. */
 
+import { relative } from 'node:path';
 import { verdictOf } from '../../harness/run/verdict.ts';
 import { atSecond } from '../../report/format.ts';
 import { TaskFailed, WorkerLost, WorkerStalled } from '../workers/worker-process.ts';
@@ -45,7 +46,10 @@ function causeOf(error: unknown): { unfinished: string; internal: string | null 
   if (error instanceof WorkerStalled) {
     const { message, virtualUs } = error;
     const where = virtualUs < 0 ? 'before the trial began' : `at ${atSecond(virtualUs / 1000)}`;
-    return { unfinished: `${message}, ${where}: the trial was stopped`, internal: null };
+    const { stage, blockedAt: site } = error.blocked ?? {};
+    const line = site ? `, at ${relative('', site.file)}:${site.line}` : '';
+    const loop = stage?.machine ? `. ${stage.machine} did not return from its code${line}` : '';
+    return { unfinished: `${message}, ${where}: the trial was stopped${loop}`, internal: null };
   }
   if (error instanceof WorkerLost && /\((SIGABRT|SIGTRAP|code 13[34])\)/.test(error.message)) {
     const unfinished = `${error.message}. The runtime aborts when its memory is used up: look for a service that allocates without end`;

@@ -1,9 +1,10 @@
 import { Worker } from 'node:worker_threads';
+import { stallWatch } from './stall-watch.ts';
 
 /**
  * Ends this process when its parent is gone, however that went and however busy this one is: a
  * thread looks now and then. It is plain JavaScript in a string, for a thread has no loader for
- * TypeScript on Node.
+ * TypeScript on Node. The same thread watches for stalls.
  */
 export function endWithParent(parent: number): void {
   const watch = `
@@ -16,8 +17,10 @@ export function endWithParent(parent: number): void {
         return error.code === 'ESRCH';
       }
     };
+    const watchStall = ${stallWatch.source};
     setInterval(() => {
+      watchStall();
       if (gone()) process.kill(process.pid, 'SIGKILL');
     }, 500);`;
-  new Worker(watch, { eval: true, execArgv: [] }).unref();
+  new Worker(watch, { eval: true, execArgv: [], workerData: stallWatch.data }).unref();
 }

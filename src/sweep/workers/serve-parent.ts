@@ -1,12 +1,14 @@
 /** The worker's side: runs the parent's tasks, one at a time, until the parent disconnects. */
 
 import { entryStarts } from '../../node-runtime/loader/disk-cache.ts';
+import { siteOfCaller } from '../../node-runtime/source/stacks.ts';
 import { UsageError } from '../exit.ts';
 import { runRequest } from '../trial/run-request.ts';
 import { refresh } from '../watch/refresh.ts';
 import { describeScenario } from './described.ts';
 import { endWithParent } from './end-with-parent.ts';
 import { play } from './play-session.ts';
+import { beat, watchStalls } from './stall-watch.ts';
 import type { Heartbeat, Request, Response, Tasks } from './tasks.ts';
 
 export function serveParent(parent: number, ofInit: Pick<Tasks, 'discover' | 'try'>): void {
@@ -43,7 +45,13 @@ async function serve(
   cancelled: AbortSignal,
 ): Promise<Response> {
   let state = (): Heartbeat => ({ virtualUs: -1 });
-  const heartbeats = setInterval(() => process.send!(state()), 1000);
+  const heartbeats = setInterval(() => {
+    beat();
+    process.send!(state());
+  }, 1000);
+  const stopWatching = watchStalls(() =>
+    process.send!({ ...state(), blockedAt: siteOfCaller() } satisfies Heartbeat),
+  );
   const onEntry = (): unknown =>
     process.send!({ ...state(), fillsCache: true } satisfies Heartbeat);
   entryStarts.subscribe(onEntry);
@@ -67,5 +75,6 @@ async function serve(
     cancelled.onabort = null;
     entryStarts.unsubscribe(onEntry);
     clearInterval(heartbeats);
+    stopWatching();
   }
 }

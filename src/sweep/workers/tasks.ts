@@ -1,6 +1,7 @@
 /** The tasks of a worker process, and the messages between it and its parent. */
 
 import type { Stage } from '../../harness/run/options.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { TrialRequest, TrialResponse } from '../trial/request.ts';
 import type { Watch } from '../trial/timed-trial.ts';
 import type { DescribedScenario } from './described.ts';
@@ -51,4 +52,6 @@ export interface Heartbeat {
   readonly opensImages?: boolean;
   /** Until the next one, the worker sets up PostgreSQL for its cache, which has no limit either. */
   readonly fillsCache?: boolean;
+  /** Set while a loop blocks the worker: the line of a service that runs, or null if none does. */
+  readonly blockedAt?: SourceSite | null;
 }

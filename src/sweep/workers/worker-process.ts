@@ -20,10 +20,13 @@ export class WorkerStalled extends Error {
   override readonly name = 'WorkerStalled';
   /** Where it stood; −1 before a trial began. */
   readonly virtualUs: number;
+  /** The last heartbeat, if the worker sent it from within a loop that blocked it. */
+  readonly blocked: Heartbeat | undefined;
 
-  constructor(virtualUs: number, seconds: number) {
+  constructor(virtualUs: number, seconds: number, blocked?: Heartbeat) {
     super(`no virtual progress for ${seconds} s of wall time`);
     this.virtualUs = virtualUs;
+    this.blocked = blocked;
   }
 }
 
@@ -72,6 +75,7 @@ export class WorkerProcess {
     const [child, id] = [this.#child, ++this.#requests];
     return new Promise((resolve, reject) => {
       let [virtualUs, hasNoLimit] = [-1, false];
+      let blocked: Heartbeat | undefined;
       const idle = new Idleness(child.pid ?? 0);
       const settle = (how: () => void): void => {
         this.#abandon = null;
@@ -89,7 +93,7 @@ export class WorkerProcess {
         if (hasNoLimit) idle.heard(true);
         if (idle.seconds < stallSeconds) return;
         this.kill();
-        settle(() => reject(new WorkerStalled(virtualUs, stallSeconds)));
+        settle(() => reject(new WorkerStalled(virtualUs, stallSeconds, blocked)));
       }, 1000);
       const listeners = {
         exit: (code: number | null, signal: string | null) => lose(signal ?? `code ${code}`),
@@ -98,7 +102,8 @@ export class WorkerProcess {
           if ('virtualUs' in message) {
             idle.heard(message.virtualUs !== virtualUs);
             virtualUs = message.virtualUs;
-            hasNoLimit = (message.opensImages ?? message.fillsCache) === true;
+            blocked = message.blockedAt === undefined ? undefined : message;
+            if (!blocked) hasNoLimit = (message.opensImages ?? message.fillsCache) === true;
             onHeartbeat?.(message);
           } else if (message.id === id)
             settle(() => settleBy(message, resolve as (result: unknown) => void, reject));
