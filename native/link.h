@@ -36,10 +36,11 @@ typedef enum {
   M_PREEMPTED,   /* the run is no longer exact */
   M_UNSUPPORTED, /* the last message. bytes: a name; value: 1 if it is a call that blocks */
   M_FAILURE,     /* the last message. bytes: the reason */
-  M_IDLE,        /* id: how far the clock is past M_RUN; value: the next deadline, or -1 */
+  M_IDLE,        /* id: how far the clock is past M_RUN; value: the next deadline, or -1;
+                    bytes: after M_RUN, its Activity */
   /* For stacks.c. */
   M_MAPPING, /* a request, or a response. id: a process; bytes: a line of its /proc/PID/maps */
-  M_EXECUTE, /* id: a process; bytes: the addresses of two functions, and a text for the second */
+  M_EXECUTE, /* id: a thread; bytes: the addresses of two functions, and a text for the second */
   M_HOLD,
   /* For disk/disk.h. */
   M_DISK,    /* to the supervisor. value: what it asks and reports */
@@ -69,6 +70,12 @@ typedef enum {
   /* For a machine from an image. */
   M_IDS,   /* the first message, if any. bytes: see `emulate_ids` */
   M_CHECK, /* texts: a health check. From the supervisor, value: its exit code; bytes: its output */
+  /* For busy loops. */
+  M_CPU_LIMIT,     /* value: the host's CPU time that the program may use without being idle, or 0.
+                      From the supervisor: the program has used it up */
+  M_BUSIEST,       /* a request, or a response. id: the busiest thread; value: its process; bytes:
+                      three lines with its name, its system call and the file of its code */
+  M_SIGNAL_THREAD, /* id: a thread; value: the signal */
 } MessageType;
 
 /* With MAY_BIND, a refused overlay becomes a read-only bind, and a failed bind is skipped. */

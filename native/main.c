@@ -60,7 +60,7 @@ static void set_up() {
 /* Returns when the program next has work, in whole microseconds. */
 static Nanos run_once(Nanos from) {
   static Nanos compared_at;
-  if (page->now < from) page->now = from;
+  if (page->now < from) pass_time(from);
   if (page->now - compared_at >= STORES_EVERY) {
     report_all_stores();
     compared_at = page->now;
@@ -76,7 +76,9 @@ static Nanos run_once(Nanos from) {
 static void run(Nanos from, Nanos quiet_until) {
   Nanos next = run_once(from);
   while (emitted_bytes() == 0 && next < quiet_until) next = run_once(next);
-  emit(M_IDLE, (int)((page->now - from) / US), next == NEVER ? -1 : next / US, nullptr, 0);
+  Activity activity = take_activity();
+  emit(M_IDLE, (int)((page->now - from) / US), next == NEVER ? -1 : next / US, &activity,
+       sizeof activity);
   if (trace) fflush(trace);
   release_core();
   flush_link();
@@ -85,6 +87,11 @@ static void run(Nanos from, Nanos quiet_until) {
 static void send_signal(pid_t pid, int signal) {
   const Thread *t = thread_of_process(pid);
   if (t && kill(pid, signal) == 0) notice_signals(t->process, 0);
+}
+
+static void signal_thread(pid_t tid, int signal) {
+  const Thread *t = thread_with_id(tid);
+  if (t && tgkill(t->process->pid, tid, signal) == 0) notice_signals(t->process, tid);
 }
 
 int main(int count, char **words) {
@@ -117,6 +124,9 @@ int main(int count, char **words) {
     case M_MAPPING: report_mappings(); break;
     case M_EXECUTE: execute_in(m.id, bytes, m.length); break;
     case M_HOLD: hold_writes(); break;
+    case M_CPU_LIMIT: set_cpu_limit((Nanos)m.value * US); break;
+    case M_BUSIEST: report_busiest(); break;
+    case M_SIGNAL_THREAD: signal_thread(m.id, (int)m.value); break;
     case M_STALL: set_stalls(bytes); break;
     case M_DISK: set_disk_mode((int)m.value); break;
     case M_PERMIT: permit(m.id, (int)m.value); break;

@@ -84,6 +84,7 @@ static void run_slice(Thread *t) {
     advance(t);
   } while (t->state == READY && page->now < page->slice_end);
   after_ends();
+  count_slice(t, page->now - from);
   t->cpu_time += page->now - from;
   t->process->cpu_time += page->now - from;
   fair_at += FAIR_SHARE * ((page->now - from) >> doublings);
@@ -162,6 +163,6 @@ Nanos run_until(Nanos limit) {
       continue;
     }
     if (must_return || next > limit || emitted_bytes() > 0) return next;
-    page->now = next;
+    pass_time(next);
   }
 }

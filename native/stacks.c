@@ -23,6 +23,12 @@ Thread *thread_of_process(pid_t pid) {
   return nullptr;
 }
 
+Thread *thread_with_id(pid_t tid) {
+  for (Thread *t = threads; t; t = t->next)
+    if (t->tid == tid && t->state != GONE) return t;
+  return nullptr;
+}
+
 void report_mappings() {
   for (const Thread *t = threads; t; t = t->next) {
     if (t != thread_of_process(t->process->pid)) continue;
@@ -39,7 +45,8 @@ void report_mappings() {
 
 static long map_code(Thread *t, u64 length) {
   u64 access = PROT_READ | PROT_WRITE | PROT_EXEC, kind = MAP_PRIVATE | MAP_ANONYMOUS;
-  return attempt(t, (Request){SYS_mmap, {0, length, access, kind, ~0UL, 0}});
+  Request request = {SYS_mmap, {0, length, access, kind, ~0UL, 0}};
+  return t->call.is_open ? attempt(t, request) : inject(t, syscall_site(), request);
 }
 
 /* Copies the JVM's agent into the process. Returns the address of its entry point, or 0. */
@@ -60,12 +67,14 @@ static u64 load_agent(Thread *t) {
 }
 
 /*
- * The first thread leaves the call in which it waits, and runs the code at `caller_start`. If the
- * address of the second function is 0, that function is the entry point of the JVM's agent.
+ * The thread leaves the call in which it waits, or the loop in which it is parked, and runs the
+ * code at `caller_start`. The id of a process stands for its first thread. If the address of the
+ * second function is 0, that function is the entry point of the JVM's agent.
  */
-void execute_in(pid_t pid, const void *arguments, size_t length) {
-  Thread *t = thread_of_process(pid);
-  if (!t || !t->call.is_open) return;
+void execute_in(pid_t id, const void *arguments, size_t length) {
+  Thread *t = thread_with_id(id) ? thread_with_id(id) : thread_of_process(id);
+  if (!t || (!t->call.is_open && t->call.wait == RESTS)) return;
+  if (!t->call.is_open) get_registers(t, &t->regs);
   u64 code = (u64)caller_end - (u64)caller_start, functions[2];
   memcpy(functions, arguments, sizeof functions);
   if (!functions[1] && !(functions[1] = load_agent(t))) return;

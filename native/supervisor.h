@@ -38,6 +38,8 @@ typedef struct Process {
   int pidfd;
   bool has_ended, is_jvm;
   Nanos cpu_time;
+  /* Its CPU time on the host, at the last tick of the watchdog that found it running. */
+  Nanos host_cpu_time;
   struct Process *parent;
   /* The thread that waits in vfork until this process ends or calls execve. */
   Thread *vforker;
@@ -57,6 +59,8 @@ typedef struct {
   bool is_held;
   /* The thread's deadline moves when the wall clock jumps. */
   bool follows_wall;
+  /* How it waits. It POLLS if it keeps waiting for next to nothing, or is parked in a spin loop. */
+  enum { RESTS, POLLS, IS_PREEMPTED } wait;
   /* The bytes that a blocking transfer has moved so far. */
   size_t moved;
   /* `address` is 0 unless it is queued. Waiters wake in the order of `turn`. */
@@ -98,6 +102,8 @@ struct Thread {
   /* Its consecutive waits that were next to nothing. */
   int short_waits;
   Nanos cpu_time;
+  /* Its time of running or spinning, of which older parts count less. */
+  Nanos recent_work;
   /* It does not run before then, although it is READY. */
   Nanos stalled_until;
   /* The host's core to which it is pinned, or -1. */
@@ -178,8 +184,9 @@ bool begins_stall(Thread *t);
 
 /* stacks.c */
 Thread *thread_of_process(pid_t pid);
+Thread *thread_with_id(pid_t tid);
 void report_mappings();
-void execute_in(pid_t pid, const void *arguments, size_t length);
+void execute_in(pid_t id, const void *arguments, size_t length);
 void hold_writes();
 bool must_hold(const Thread *t);
 
@@ -188,6 +195,19 @@ void start_watchdog();
 void reset_watchdog();
 bool needs_inspection(Thread *t);
 int inspect(Thread *t);
+void forget_preemptions();
+
+/* activity.c */
+typedef struct {
+  Nanos busy, idle;
+} Activity;
+void count_work(Thread *t, Nanos time);
+void count_slice(Thread *t, Nanos time);
+void pass_time(Nanos until);
+Activity take_activity();
+void set_cpu_limit(Nanos limit);
+void count_cpu(Nanos time);
+void report_busiest();
 
 /* spin.c */
 bool is_spinning(Thread *t, int *stop);

@@ -132,6 +132,7 @@ void on_clone(Thread *t, int event) {
   if (event != PTRACE_EVENT_VFORK) return;
   child->process->vforker = t;
   t->state = BLOCKED;
+  t->call.wait = RESTS;
   t->deadline = NEVER;
 }
 

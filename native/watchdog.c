@@ -10,10 +10,17 @@
 #define FIRST_INSPECTION (300 * MS)
 #define LONGEST_RUN (5 * SECOND)
 #define LONGEST_SLEEP (3 * SECOND)
+/*
+ * A preempted thread may wait for another one, so time passes quickly at first. After this long it
+ * passes slowly, or the trial could end while a thread is in an endless loop.
+ */
+#define LONGEST_QUICK_WAIT (10 * SECOND)
 
 /* Since the running thread's last call. `from` is its CPU time at the first tick. */
 static struct { Nanos from, inspected_after, asleep; } watch;
 static bool has_parked, has_preempted;
+/* For how long preempted threads have been parked since the program was last idle. */
+static Nanos preempted_for;
 
 static void on_tick(int) {}
 
@@ -34,6 +41,9 @@ bool needs_inspection(Thread *t) {
   struct timespec cpu;
   if (clock_getcpuclockid(t->process->pid, &clock) || clock_gettime(clock, &cpu)) return false;
   Nanos used = cpu.tv_sec * SECOND + cpu.tv_nsec;
+  /* An earlier tick may be long ago, and the program may have been idle since. */
+  count_cpu(LEAST(used - t->process->host_cpu_time, TICK));
+  t->process->host_cpu_time = used;
   if (watch.from == 0) watch.from = used;
   /* Stepping is slow, so inspections become rarer. */
   Nanos due = watch.inspected_after * 5 / 4 + (has_parked ? TICK / 2 : FIRST_INSPECTION);
@@ -45,9 +55,15 @@ bool needs_inspection(Thread *t) {
 static void park(Thread *t) {
   has_parked = true;
   t->state = BLOCKED;
-  t->deadline = page->now + (MS << LEAST(t->short_waits, 8));
+  Nanos wait = preempted_for < LONGEST_QUICK_WAIT ? MS << LEAST(t->short_waits, 8) : MS;
+  t->deadline = page->now + wait;
   t->short_waits++;
+  t->call.wait = has_preempted ? IS_PREEMPTED : POLLS;
+  if (has_preempted) preempted_for += wait;
+  count_work(t, wait);
 }
+
+void forget_preemptions() { preempted_for = 0; }
 
 /*
  * Parks an interrupted thread if it spins, or has run for too long. Returns the status of another

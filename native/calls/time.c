@@ -31,6 +31,7 @@ void set_timeout(Thread *t, Nanos timeout) {
   if (t->call.is_retry) return;
   t->short_waits = timeout < SHORT_WAIT ? LEAST(t->short_waits + 1, 30) : 0;
   Nanos least = t->short_waits < 5 ? 0 : US << t->short_waits / 3;
+  t->call.wait = least > 0 ? POLLS : RESTS;
   t->deadline = timeout == NEVER ? NEVER : page->now + (timeout < least ? least : timeout);
 }
 

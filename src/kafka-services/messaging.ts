@@ -5,6 +5,7 @@ import { topicOf } from '../kafka-suite/model/incarnations.ts';
 import type { Messaging } from '../services/context/messaging.ts';
 import { MessageRow } from '../services/effects/table/rows.ts';
 import { addRow } from '../services/effects/table/table.ts';
+import type { EventOrigin } from '../services/observed/effects.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
 import { messagesOf } from './messages.ts';
@@ -41,6 +42,15 @@ export function kafkaMessaging(
     },
     waitsOf: (of) => waitsOf(processes.of(of)!, settings),
     rejectionOf: (of) => rejectionOf(context, processes.of(of)!),
+    consumedSince(machine, sinceUs) {
+      const { observed } = context.history;
+      const isIt = (one: EventOrigin): boolean => one.machine === machine && one.atUs >= sinceUs;
+      const commits = observed.of('commit').filter(isIt);
+      return {
+        delivered: offsetsIn(observed.of('delivery').filter(isIt)),
+        committed: offsetsIn(commits.map((one) => ({ ...one, from: one.offset, to: one.offset }))),
+      };
+    },
     hasCommittedSince(of, atUs) {
       const { observed } = context.history;
       const commits = observed
@@ -67,4 +77,14 @@ export function kafkaMessaging(
     tellEviction: (...rest) => tellEviction(context, ...rest),
     ...messagesOf(context),
   };
+}
+
+/** For each partition, the distance from the lowest offset of these spans to the highest. */
+function offsetsIn(spans: readonly { partition: string; from: number; to: number }[]): number {
+  let count = 0;
+  for (const own of Map.groupBy(spans, ({ partition }) => partition).values())
+    count +=
+      own.reduce((most, { to }) => Math.max(most, to), -Infinity) -
+      own.reduce((least, { from }) => Math.min(least, from), Infinity);
+  return count;
 }

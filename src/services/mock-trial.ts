@@ -84,6 +84,7 @@ function emptyContext(world: World): Omit<ServiceContext, 'messaging'> {
 const noMessages: Messaging = {
   isServer: () => false,
   sharedIds: () => [],
+  consumedSince: () => ({ delivered: 0, committed: 0 }),
   hasCommittedSince: () => false,
   hint: () => undefined,
   hasDeleted: () => false,

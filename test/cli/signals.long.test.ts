@@ -1,7 +1,9 @@
 // @slowest
 /** Signals to a run and to its workers, in ordinary trials and in one that never ends. */
+
 import { type ChildProcess, execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
+import { runtime } from '../../src/sweep/self.ts';
 import { runSweep } from '../../src/sweep/trial/sweep.ts';
 import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
 import { Workers } from '../../src/sweep/workers/workers.ts';
@@ -117,6 +119,7 @@ describe('a sweep', () => {
     await filling.catch(() => {});
     expect(wasEnded).toBe(false);
     expect(results[0]).toMatch(/^endless: no virtual progress for 8 s of wall time, /);
+    if (runtime === 'node') expect(results[0]).toMatch(/\. \w+ did not return from its code$/);
     expect(results[1]).toBe('calm: null');
   });
 });

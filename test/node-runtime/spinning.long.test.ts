@@ -1,31 +1,57 @@
 // @slowest
-/** A service that never gives its event loop back is named in the verdict. */
+/** A service in a busy loop is named in the verdict, with the line of the loop. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { trial } from '../../src/index.ts';
-import { base } from '../kafka-services/kit.ts';
+import { causeOf } from '../../src/kafka-services/steps.ts';
 import { writePackage } from './stage.ts';
 
-async function spinners(code: string): Promise<unknown[]> {
-  // Only the first process spins, which keeps the test short.
-  const source = `setInterval(() => {}, 1000);
-    if (require('fs').mkdirSync('/started', { recursive: true })) setTimeout(() => { ${code} }, 100);`;
+/** Runs `code` as line 2 of a server. */
+async function spinners(code: string, chaosMs = 1_000): Promise<unknown[]> {
+  const source = `const net = require('net'); net.createServer().listen(3000, async () => {\n${code}\n});`;
   const entry = join(writePackage({ 'main.cjs': source, 'package.json': '{}' }), 'main.cjs');
-  const phases = { warmUpMs: 0, chaosMs: 1000, calmMs: 500 };
-  const { result } = await trial({ ...base, phases, machines: { app: { entry } } }, { seed: 1 });
-  return result.violations.filter((one) => one.property === 'no-busy-loop').map((one) => one.about);
+  const given = {
+    name: 'app',
+    description: 'It listens, and loops.',
+    cluster: false,
+    faults: {},
+    network: { latencyUs: 2_000 },
+    phases: { warmUpMs: 0, chaosMs, calmMs: 0 },
+    machines: {
+      app: { entry, mayIdle: true },
+      peer: { program: () => ({ stop() {} }), mayIdle: true, mayBreak: ['service-stops'] },
+    },
+  };
+  const { result } = await trial(given, { seed: 1 });
+  return result.violations
+    .filter((one) => one.property === 'no-busy-loop')
+    .map(({ about, evidence }) => ({ ...about, line: causeOf(evidence)?.site?.line }));
 }
 
 it.each([
   'let ready = false; setTimeout(() => { ready = true; }); while (!ready);',
+  "for (let attempt = 0; ; attempt++) console.log('waiting');",
   '(function again() { process.nextTick(again); })()',
   '(function again() { queueMicrotask(again); })()',
 ])('names %s', async (code) => {
-  expect(await spinners(code)).toMatchObject([{ machine: 'app' }]);
+  const line = code.includes('again') ? {} : { line: 2 };
+  expect(await spinners(code)).toMatchObject([{ machine: 'app', ...line }]);
 });
 
-it('does not name long work that ends', async () => {
-  const code =
-    'let n = 1e7; while (n > 1e5) n--; (function go() { if (n--) process.nextTick(go); })()';
-  expect(await spinners(code)).toEqual([]);
+const connect = (then: string): string =>
+  `(function again() { net.connect(1, 'peer').on('error', () => ${then}); })()`;
+
+it.each([
+  ['running', 'for (;;) await new Promise((done) => setImmediate(done));'],
+  ['requests', connect('again()')],
+])('names a loop that takes virtual time: %s', async (loop, code) => {
+  expect(await spinners(code, 60_000)).toMatchObject([{ machine: 'app', loop, line: 2 }]);
+});
+
+it.each([
+  'let n = 1e7; while (n > 1e5) n--; (function go() { if (n--) process.nextTick(go); })()',
+  'for (const end = Date.now() + 500; Date.now() < end; ) await new Promise(setImmediate);',
+  connect('setTimeout(again, 5)'),
+])('does not name %s', async (code) => {
+  expect(await spinners(code, 30_000)).toEqual([]);
 });

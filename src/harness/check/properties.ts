@@ -18,10 +18,17 @@ export const unhandledException = {
   say: (c: { machine: string; message: string }) => `${c.machine} threw: ${c.message}`,
 } as const satisfies BaseProperty<never>;
 
+/** `running`: it ran or polled. `requests`: it sent each request as soon as it had a response. */
+export type LoopKind = 'running' | 'requests';
+
 export const noBusyLoop = {
   name: 'no-busy-loop',
-  sentence: 'a process ran an endless loop that blocked all its other work',
-  risk: 'a process runs Node code from the scenario or from npm',
-  say: (c: { machine: string }) =>
-    `${c.machine} is in a busy loop: nothing that the loop awaits takes any time`,
+  sentence: 'a process was in a busy loop',
+  risk: 'a process runs code from the scenario or from npm',
+  say({ machine, loop, seconds }: { machine: string; loop?: LoopKind; seconds?: number }) {
+    if (loop === undefined)
+      return `${machine} is in a busy loop: nothing that the loop awaits takes any time`;
+    const what = loop === 'requests' ? 'sent requests without a back-off' : 'ran without waiting';
+    return `${machine} ${what} for ${seconds} s, with too few inputs and outputs to explain that`;
+  },
 } as const satisfies BaseProperty<never>;

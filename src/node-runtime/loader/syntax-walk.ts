@@ -124,7 +124,7 @@ export class Walk {
       (node.type === 'VariableDeclaration' && node.kind === 'await using');
     if (awaits && functions === 0) this.awaitsAtTop = true;
     if (awaits) for (const loop of this.#loops) this.turning.add(loop);
-    if (isLoop(node) && !('update' in node && node.update)) this.open.push(node);
+    if (isLoop(node) && !hasCounter(node)) this.open.push(node);
     const outer = this.#loops;
     if (isFunction(node)) this.#loops = [];
     else if (isLoop(node)) this.#loops = [...outer, node];
@@ -154,6 +154,12 @@ function mayStop(node: AnyNode): boolean {
 }
 
 const isLoop = (node: AnyNode): node is Loop => /^(While|DoWhile|For)Statement$/.test(node.type);
+
+/** Whether a `for` loop has an update and a comparison, unlike `for (let n = 0; !isDone; n++)`. */
+const hasCounter = (loop: Loop): boolean =>
+  loop.type === 'ForStatement' &&
+  !!loop.update &&
+  /^(Binary|Logical)Expression$/.test(loop.test?.type ?? '');
 
 const isFunction = ({ type }: AnyNode): boolean =>
   /Function|^PropertyDefinition$|^StaticBlock$/.test(type);

@@ -111,6 +111,13 @@ export interface CodeObservers {
   readonly onListen?: (port: number, server: object) => void;
   /** Gets a function that lists the microseconds until each long timer fires. Needs no probe. */
   readonly onTimers?: (pendingUs: () => number[]) => void;
+  /**
+   * Called for each event without a delay, such as an immediate. The time since the last call is
+   * `busyUs` if those events have followed each other, and otherwise `idleUs`. Needs no probe.
+   */
+  readonly onPolling?: (busyUs: number, idleUs: number) => void;
+  /** Called before the process is ended because it blocks its event loop. Needs no probe. */
+  readonly onBusyLoop?: (site: SourceSite | null) => void;
   /** Called with the salt and the result of each PBKDF2 derivation. Needs no probe. */
   readonly onKeyDerived?: (salt: Uint8Array, key: Uint8Array) => void;
   /** Called for each refused call, even if the program catches the error. Needs no probe. */

@@ -44,6 +44,8 @@ type Task = () => void;
 /** In one event: more than any work that comes to an end. */
 const mostTurns = 1_000_000;
 const mostLoopTurns = 500_000_000;
+/** Printing takes far longer than an empty turn of a loop. */
+const turnsPerOutput = 1_000;
 const longestBusyMs = 600_000;
 const noEvents: RealmEvents = { has: () => false, emit: () => {}, exitCode: () => undefined };
 
@@ -75,6 +77,7 @@ export class Realm {
   /** Events without a delay since the process was last idle, and when the latest is due. */
   #streak = 0;
   #streakEndUs = 0;
+  #polledUs = 0;
   /** Rejections that wait for the ticks of their event, which may still handle them. */
   readonly #rejections = new Map<unknown, unknown>();
   #tickRounds = 0;
@@ -187,6 +190,10 @@ export class Realm {
     this.#streak = nowUs > this.#streakEndUs + 2 ? 0 : this.#streak + 1;
     const delayUs = Math.min(1000, Math.floor(this.#streak / 1000));
     this.#streakEndUs = nowUs + delayUs;
+    const passedUs = nowUs - this.#polledUs;
+    this.#polledUs = nowUs;
+    if (this.#streak > 0) this.#observers.onPolling?.(passedUs, 0);
+    else this.#observers.onPolling?.(0, passedUs);
     return delayUs;
   }
 
@@ -218,6 +225,7 @@ export class Realm {
 
   #endSpinning(): true {
     if (!this.#hasEnded) {
+      this.#observers.onBusyLoop?.(siteOfCaller());
       this.output('stderr', 'a loop turns and turns, and nothing that it waits for takes time\n');
       this.end(137, spinning);
     }
@@ -273,6 +281,7 @@ export class Realm {
 
   output(stream: Output, text: string): void {
     if (this.#hasEnded) return;
+    this.#loopTurns += turnsPerOutput;
     this.probe?.printed(text);
     this.#onOutput(stream, text);
     this.host.log(stream === 'stdout' ? 'info' : 'warn', text.replace(/\n$/, ''));

@@ -8,13 +8,16 @@ import type { Runtime } from './runtime.ts';
 const sigabrt = 6;
 /** The `go` statement that created a goroutine counts as its outermost frame. */
 const frame = /^(\S+(?=\([^()\n]*\)$)|created by).*\n\t(.+?):(\d+)/gm;
+const isBusy = /^[^\n[]*\[(running|runnable|syscall)/;
 
 export const go: Runtime = {
   runs: ({ mappings, bytesOf }) => bytesOf(mappings[0]!).includes('\xff Go buildinf:', 0, 'latin1'),
 
-  stacksOf({ program, pid }) {
-    program.send('signal', pid, sigabrt);
-    const [, ...goroutines] = program.readUntil(/^rflags /m).split(/^goroutine \d+ /m);
+  stacksOf({ program, pid, thread }) {
+    // The stack of a goroutine that runs on another thread is not printed.
+    program.send(thread === undefined ? 'signal' : 'signal_thread', thread ?? pid, sigabrt);
+    const [, ...all] = program.readUntil(/^rflags /m).split(/^goroutine \d+ /m);
+    const goroutines = thread === undefined ? all : all.filter((text) => isBusy.test(text));
     return goroutines.map((text) =>
       [...text.matchAll(frame)]
         .map(([, name, path, line]) => ({

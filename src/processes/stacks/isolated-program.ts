@@ -57,7 +57,8 @@ export class IsolatedProgram {
     if (this.#hasEnded) return [];
     const messages = this.#link.run(Math.max(this.#link.nowUs, this.#nextUs));
     const last = messages.at(-1)!;
-    this.#hasEnded = last.type !== 'idle' || messages.some(({ type }) => type === 'exit');
+    this.#hasEnded =
+      last.type !== 'idle' || messages.some(({ type }) => /^(exit|cpu_limit)$/.test(type));
     this.#nextUs = last.value;
     return messages;
   }

@@ -24,10 +24,11 @@ const framesIn = (text: string): Frame[] =>
     return { name: name!, path: folder.replaceAll('.', '/') + source, line: Number(line) };
   });
 
-function platformStacks({ program, pid }: Target): Frame[][] {
+function platformStacks({ program, pid, thread }: Target): Frame[][] {
   program.send('signal', pid, sigquit);
   const [, ...threads] = program.readUntil(/^JNI global ref/m).split(/^"/m);
-  return threads.map(framesIn);
+  const isWanted = (text: string): boolean => Number(/ nid=(\w+)/.exec(text)?.[1]) === thread;
+  return (thread === undefined ? threads : threads.filter(isWanted)).map(framesIn);
 }
 
 /** In the agent's lines, a frame starts with its loader and module, as in `app//shop.Api.run(`. */
@@ -54,7 +55,11 @@ function virtualStacks({ program, pid, mappings, bytesOf }: Target): Frame[][] {
 export const jvm: Runtime = {
   runs: ({ mappings }) => mappings.some(isJvm),
 
-  stacksOf: (target) => [...platformStacks(target), ...virtualStacks(target)],
+  // A virtual thread that is running is printed with its carrier.
+  stacksOf: (target) => [
+    ...platformStacks(target),
+    ...(target.thread === undefined ? virtualStacks(target) : []),
+  ],
 
   /** The folders of a source file need not follow its package. */
   fileOf({ path }, sources) {

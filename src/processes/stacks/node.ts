@@ -43,6 +43,14 @@ const script = `(async (require) => {
   process._rawDebug('${marker}' + JSON.stringify([...stacks.values()]));
 })(require)`;
 
+/** The inspector interrupts a busy loop, so this runs on top of the loop's stack. */
+const runningScript = `process._rawDebug('${marker}' + JSON.stringify([
+  require('util').getCallSites(50).filter((one) => /^(file:|\\/)/.test(one.scriptName)).map((one) => ({
+    name: one.functionName,
+    path: one.scriptName.startsWith('/') ? one.scriptName : require('url').fileURLToPath(one.scriptName),
+    line: one.lineNumber,
+  }))]))`;
+
 /** A text frame of RFC 6455, with a 16-bit length and a mask of zeros. */
 const frameOf = (text: string): Buffer =>
   Buffer.from([0x81, 0xfe, text.length >> 8, text.length & 0xff, 0, 0, 0, 0, ...Buffer.from(text)]);
@@ -50,7 +58,7 @@ const frameOf = (text: string): Buffer =>
 export const node: Runtime = {
   runs: ({ mappings }) => mappings.some(({ path }) => /\/(node|libnode\.so[\d.]*)$/.test(path)),
 
-  stacksOf({ program, pid }) {
+  stacksOf({ program, pid, thread }) {
     const address = /ws:\/\/[\d.]+:(\d+)(\/\S+)\n/;
     program.send('signal', pid, sigusr1);
     const [, port, path] = address.exec(program.readUntil(address)) ?? [];
@@ -66,7 +74,8 @@ export const node: Runtime = {
     program.send('accept', connection, Number(port));
     program.send('data', connection, 0, Buffer.from(`${upgrade.join('\r\n')}\r\n\r\n`));
     program.readUntil(/\r\n\r\n/, connection);
-    const params = { expression: script, includeCommandLineAPI: true };
+    const expression = thread === undefined ? script : runningScript;
+    const params = { expression, includeCommandLineAPI: true };
     const request = JSON.stringify({ id: 1, method: 'Runtime.evaluate', params });
     program.send('data', connection, 0, frameOf(request));
     return printedStacks(program);

@@ -10,18 +10,18 @@ import { addressOf } from './elf.ts';
 import type { Mapping } from './isolated-program.ts';
 import { marker, printedStacks, type Runtime } from './runtime.ts';
 
-const script = `def ordeal_stacks():
+const scriptOf = (isOwnOnly: boolean): string => `def ordeal_stacks():
     import gc, sys
     describe = lambda f: {'name': '%s.%s' % (f.f_globals.get('__name__'), f.f_code.co_name),
                           'path': f.f_code.co_filename, 'line': f.f_lineno or 0}
     stacks = []
-    for frame in sys._current_frames().values():
+    for frame in ${isOwnOnly ? '[sys._getframe()]' : 'sys._current_frames().values()'}:
         stacks.append([])
         while frame:
             if frame.f_code.co_filename != '<string>':
                 stacks[-1].append(describe(frame))
             frame = frame.f_back
-    Task = getattr(sys.modules.get('asyncio'), 'Task', ())
+    Task = ${isOwnOnly ? '()' : "getattr(sys.modules.get('asyncio'), 'Task', ())"}
     for task in [one for one in gc.get_objects() if issubclass(type(one), Task)]:
         stacks.append([])
         call = task._coro
@@ -46,7 +46,7 @@ const hasPackages = (folder: string): boolean =>
 export const python: Runtime = {
   runs: ({ mappings }) => mappings.some(isInterpreter),
 
-  stacksOf({ program, pid, mappings, bytesOf }) {
+  stacksOf({ program, pid, thread, mappings, bytesOf }) {
     const [takeLock, run] = ['PyGILState_Ensure', 'PyRun_SimpleString'].map(
       (name) =>
         mappings
@@ -54,9 +54,10 @@ export const python: Runtime = {
           .flatMap((one) => addressOf(name, bytesOf(one), one.address) ?? [])[0],
     );
     if (takeLock === undefined || run === undefined) return [];
-    program.readUntil(null, 0, restsWithinUs);
+    if (thread === undefined) program.readUntil(null, 0, restsWithinUs);
     const functions = new Uint8Array(BigUint64Array.of(takeLock, run).buffer);
-    program.send('execute', pid, 0, Buffer.concat([functions, Buffer.from(`${script}\0`)]));
+    const script = Buffer.from(`${scriptOf(thread !== undefined)}\0`);
+    program.send('execute', thread ?? pid, 0, Buffer.concat([functions, script]));
     return printedStacks(program);
   },
 

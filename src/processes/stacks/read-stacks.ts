@@ -18,27 +18,37 @@ import { Sources } from './sources.ts';
 
 type Located = Frame & { readonly file: string | undefined };
 
+interface BusyThread {
+  readonly id: number;
+  readonly pid: number;
+  /** Reading ends when the program has used this much CPU. */
+  readonly mostCpuUs: number;
+}
+
 const runtimes = [jvm, python, node, go];
 const mostColumns = 200;
 
-/** The program cannot go on afterwards. */
+/** The program cannot go on afterwards. With `busy`, only the stack of that thread is read. */
 export function readStacks(
   link: ProgramLink,
   files: Sandbox['files'],
   followsDelivery: boolean,
+  busy?: BusyThread,
 ): Stacks {
   if (followsDelivery) link.send('hold', 0);
   else link.dropUnsent();
   link.send('disk', 0);
+  link.send('cpu_limit', 0, busy?.mostCpuUs ?? 0);
   const [program, sources] = [new IsolatedProgram(link), new Sources(files)];
   const bytesOf: Target['bytesOf'] = ({ path }) =>
     isReadable(files.onHost(path)) ? readFileSync(files.onHost(path)) : Buffer.alloc(0);
   // A launcher comes last, because the command ends with it.
   const targets = program
     .processes()
+    .filter(([first]) => busy === undefined || first!.pid === busy.pid)
     .reverse()
     .flatMap((mappings) => {
-      const target = { program, pid: mappings[0]!.pid, mappings, bytesOf };
+      const target = { program, pid: mappings[0]!.pid, thread: busy?.id, mappings, bytesOf };
       const runtime = runtimes.find((one) => one.runs(target));
       return runtime && (runtime === jvm || !followsDelivery) ? { target, runtime } : [];
     });

@@ -16,6 +16,8 @@ export interface Frame {
 export interface Target {
   readonly program: IsolatedProgram;
   readonly pid: number;
+  /** If set, only the stack of this thread is wanted, which is in a busy loop. */
+  readonly thread?: number | undefined;
   readonly mappings: readonly Mapping[];
   /** Empty for a file that only the trial has. */
   bytesOf(mapping: Mapping): Buffer;

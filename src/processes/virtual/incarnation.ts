@@ -3,6 +3,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { Micros } from '../../base/ids.ts';
 import type { Host, RunningProgram } from '../../host/host.ts';
+import type { LoopWatch } from '../../services/commands/loops.ts';
 import type { Kernel } from '../../sim/kernel.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { RealDisk } from '../disk/real-disk.ts';
@@ -25,6 +26,7 @@ export interface IncarnationParts {
   readonly hidesLoopback: boolean;
   readonly health: HealthCheck | undefined;
   readonly stopSignal: number;
+  readonly loops: LoopWatch | undefined;
   /** Whether its JVM is in a stored start-up, which a health check would cut short. */
   isAtSnapshot(): boolean;
   /** The commands that are still to run, in order. The last one is the machine's own. */
@@ -103,12 +105,15 @@ export class VirtualIncarnation implements RunningProgram {
 
   #launch(): void {
     const link = this.#parts.steps[0]!(this.#host.random.stream('supervisor').int(2 ** 31));
+    const { machine, disk, kernel, loops, isAtSnapshot } = this.#parts;
+    // A stored start-up does not run again, and any message would end it.
+    const watch = (): LoopWatch | undefined => (isAtSnapshot() ? undefined : loops);
     this.#stepper = new Stepper(
       this.#host,
       link,
       (message) => this.#apply(message),
       this.#parts.isFrozen,
-      new MachineState(this.#host, this.#parts.machine, this.#parts.disk, this.#parts.kernel),
+      new MachineState(this.#host, machine, disk, kernel, watch),
     );
   }
 
@@ -134,6 +139,7 @@ export class VirtualIncarnation implements RunningProgram {
     else if (type === 'ask' || type === 'changed')
       this.#parts.disk.apply(message, this.#host, this.#stepper!.send);
     else if (type === 'preempted') this.#parts.onPreempted();
+    else if (type === 'cpu_limit') this.#parts.loops!.onCpuLimit();
     else if (type === 'refused') this.#parts.onRefused(String(bytes));
     else if (type === 'unsupported' || type === 'failure') {
       this.kill();

@@ -14,6 +14,7 @@ export const messageTypes = [
   ...(['edit', 'flush', 'path', 'stall'] as const),
   ...(['defer', 'launch', 'save', 'release', 'version'] as const),
   ...(['touched', 'client', 'unrepeatable', 'fifos', 'fork', 'ids', 'check'] as const),
+  ...(['cpu_limit', 'busiest', 'signal_thread'] as const),
 ];
 
 export interface Message {

@@ -1,7 +1,8 @@
-/** Keeps one supervisor in step with the faults of its machine's disk and threads. */
+/** Keeps one supervisor in step with the faults of its machine's disk and threads, and with its watch for busy loops. */
 
 import type { Micros } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
+import type { LoopWatch } from '../../services/commands/loops.ts';
 import type { Kernel } from '../../sim/kernel.ts';
 import type { Machine, ThreadStalls } from '../../sim/machine.ts';
 import type { RealDisk } from '../disk/real-disk.ts';
@@ -14,10 +15,19 @@ export class MachineState {
   readonly #machine: Machine;
   readonly #disk: RealDisk;
   readonly #kernel: Kernel;
+  readonly #loops: () => LoopWatch | undefined;
+  #cpuLimitUs = 0;
   #diskMode = 0;
   #stalls: ThreadStalls | undefined;
 
-  constructor(host: Host, machine: Machine, disk: RealDisk, kernel: Kernel) {
+  constructor(
+    host: Host,
+    machine: Machine,
+    disk: RealDisk,
+    kernel: Kernel,
+    loops: () => LoopWatch | undefined,
+  ) {
+    this.#loops = loops;
     this.#kernel = kernel;
     this.#host = host;
     this.#machine = machine;
@@ -34,6 +44,9 @@ export class MachineState {
   beforeRun(send: Send, nowUs: Micros): void {
     if (this.#disk.mode !== this.#diskMode) send('disk', 0, this.#disk.mode);
     this.#diskMode = this.#disk.mode;
+    const cpuLimitUs = this.#loops()?.cpuLimitUs ?? 0;
+    if (cpuLimitUs !== this.#cpuLimitUs) send('cpu_limit', 0, cpuLimitUs);
+    this.#cpuLimitUs = cpuLimitUs;
     const stalls = this.#machine.threadStalls.at(-1);
     if (stalls === this.#stalls) return;
     this.#stalls = stalls;
@@ -47,6 +60,13 @@ export class MachineState {
       bytes.write(stalls.thread, 24, 15);
     }
     send('stall', 0, 0, bytes);
+  }
+
+  /** The layout of `activity` is that of `Activity` in native/supervisor.h. */
+  onIdle({ bytes: activity }: Message): void {
+    if (activity.length === 0) return;
+    const microsAt = (at: number): Micros => Number(activity.readBigInt64LE(at)) / 1000;
+    this.#loops()?.onActivity(microsAt(0), microsAt(8));
   }
 
   afterRun(messages: readonly Message[]): void {

@@ -78,9 +78,10 @@ export class Stepper {
     const messages = this.#link.run(this.#nowUs, this.#machine?.quietUs);
     this.#machine?.afterRun(messages);
     const { id: aheadUs, value: nextUs } = messages.at(-1)!;
-    if (messages.at(-1)!.type === 'idle') messages.pop();
+    const idle = messages.at(-1)!.type === 'idle' ? messages.pop() : undefined;
     const apply = (): void => {
       for (const message of messages) if (this.#state !== 'closed') this.#onMessage(message);
+      if (this.#state !== 'closed' && idle) this.#machine?.onIdle(idle);
       if (this.#state !== 'closed') this.#stepAt(this.#link.hasUnsent ? 0 : nextUs);
     };
     this.#state = 'ahead';

@@ -27,6 +27,7 @@ import { HealthCheck } from '../images/health-check.ts';
 import { checkCommands, launchesOf } from '../launch.ts';
 import { loopback, Ports } from '../ports.ts';
 import { SnapshotLauncher } from '../snapshots/launch.ts';
+import { locateLoop } from '../stacks/locate-loop.ts';
 import { readStacks } from '../stacks/read-stacks.ts';
 import { toolchainOf } from '../toolchain/record.ts';
 import { giveTo, otherUserOf } from '../user.ts';
@@ -112,6 +113,15 @@ export class VirtualProcesses implements CommandRunner {
         this.#running.has(name)
           ? this.#running.get(name)!.listeners.whyNotReady
           : 'it is not running',
+      locateLoop: () => {
+        const running = this.#running.get(name);
+        if (!running?.link) return undefined;
+        try {
+          return locateLoop(running.link, files);
+        } finally {
+          running.kill();
+        }
+      },
       whyUnhealthy: () => parts.health?.whyUnhealthy ?? null,
       program: (host) => {
         const { incarnation } = machine;
@@ -249,6 +259,7 @@ export class VirtualProcesses implements CommandRunner {
         expectedAt: isImage ? `port ${server.port} of an address other than loopback` : undefined,
         check: server.ready && check,
       },
+      loops: given.loops,
       hidesLoopback: isImage,
       health: health && new HealthCheck(health),
       isAtSnapshot: () => snapshots?.isStartingUp === true,

@@ -184,6 +184,10 @@ export function withoutSite(step: ServiceStep): string {
         : `a search for ${step.subject} finds no setting, so the client's default may apply`;
     case 'stack':
       return `${machine} has a thread or task at: ${step.site?.text}`;
+    case 'busy':
+      return `${machine} becomes busy`;
+    case 'loop':
+      return `${machine} is in the loop${step.where ? `, ${step.where}` : ''}`;
     case 'no-story':
       return `${step.machine} is involved, but Ordeal failed to explain how`;
     case 'no-output':

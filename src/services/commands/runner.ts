@@ -9,6 +9,7 @@ import type { RealMachine } from '../declared/command-fields.ts';
 import type { FileRecorder } from '../effects/file-writes.ts';
 import type { ResponseMask } from '../observed/protocol.ts';
 import type { Abilities } from './abilities.ts';
+import type { LoopPlace, LoopWatch } from './loops.ts';
 import type { Toolchain } from './toolchain.ts';
 import type { Wiring } from './wiring.ts';
 
@@ -37,6 +38,8 @@ export interface CommandMachine {
   /** On the virtual clock, its connections to its own name cross the simulated network too. */
   readonly showsOwnTraffic?: boolean;
   readonly fileWatcher?: FileWatcher;
+  /** Only the virtual clock uses it. */
+  readonly loops?: LoopWatch | undefined;
   /** Set if it is to start from snapshots. Each process gets new masks. */
   readonly snapshots?: { newMasks(): ResponseMask[] } | undefined;
   onOutput(line: string, incarnation: number): void;
@@ -55,6 +58,8 @@ export interface RunningCommand {
   whyNotReady(): string | null;
   /** Null once its `healthCheck` has succeeded, or if it has none. */
   whyUnhealthy?(): string | null;
+  /** On the virtual clock, says where the current process is busy. That ends the process. */
+  locateLoop?(): LoopPlace | undefined;
 }
 
 /** What the calls of a flow's `read` have done with files. */

@@ -77,6 +77,8 @@ export interface Messaging {
   tellResumed(story: Story, message: Position, service: string): void;
   /** Adds to the failure's timeline the service's settings that can lose writes to these topics. */
   tellSettings(story: Story, service: string, topics: readonly string[]): void;
+  /** Counts the different messages that the machine has got, and committed, from `sinceUs` on. */
+  consumedSince(machine: string, sinceUs: Micros): { delivered: number; committed: number };
   /** Whether the offset commits since `atUs` cover all records delivered to the process by then. */
   hasCommittedSince(of: ServiceProcess, atUs: Micros): boolean;
   /**

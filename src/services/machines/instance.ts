@@ -9,6 +9,7 @@ import { plainFacts } from '../../harness/run/process-history.ts';
 import type { Program } from '../../host/host.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/assertions.ts';
+import { LoopCheck } from '../checks/loops/check.ts';
 import { noteRefusal } from '../checks/works.ts';
 import type { RunningCommand } from '../commands/runner.ts';
 import { canUseSnapshots, hasOwnFiles } from '../commands/snapshots.ts';
@@ -56,6 +57,7 @@ export class Instance {
   /** The service has seen `finished()` return true, so it may exit. */
   #knowsOfEnd = false;
   readonly #files: ServiceFiles;
+  readonly #loops: LoopCheck;
   /** Set if the machine runs a real process. */
   #command: RunningCommand | undefined;
 
@@ -63,6 +65,15 @@ export class Instance {
     this.#parts = parts;
     this.#files = new ServiceFiles(parts.services.fileEnds);
     this.#settings = parts.trial.scenario.machines[parts.service]!;
+    this.#loops = new LoopCheck({
+      context: parts.services.context,
+      current: () => this.#current,
+      locate: () => this.#command?.locateLoop?.(),
+      isExact: () => (parts.trial.commands?.whyInexact ?? null) === null,
+      endTrial() {
+        parts.services.isHopeless = true;
+      },
+    });
   }
 
   get service(): string {
@@ -151,6 +162,7 @@ export class Instance {
         recordingFiles(this.#files.recorder),
         { onExit: (code, reason) => watched.end ?? this.#ends(code, reason) },
       ];
+      if (!watched.isRealTime) subscribers.unshift(this.#loops.subscriber());
       if (watched.log !== null) subscribers.unshift(refusingTls(services, machine.name));
       const { livenessProbe } = this.#settings;
       if (livenessProbe) this.#startProbing(livenessProbe, watched);
@@ -264,6 +276,7 @@ export class Instance {
         INSTANCE: String(instance),
       },
       fileWatcher: this.#files,
+      loops: this.#loops,
       snapshots:
         trial.scenario.snapshots &&
         canUseSnapshots(this.#settings) &&
@@ -323,6 +336,8 @@ export class Instance {
       provide: { 'ordeal/process': () => told, ...options.provide },
       counts: trial.codeCounts,
       onTimers: (timersUs) => void Object.assign(this.#current, { timersUs }),
+      onPolling: (busyUs, idleUs) => this.#loops.onActivity(busyUs, idleUs),
+      onBusyLoop: (site) => this.#loops.onBlockingLoop(site),
       onCrash: (crash) => void Object.assign(this.#current, { crash }),
       onExitCall: (_, exitSite) => void Object.assign(this.#current, { exitSite }),
       ...(trial.findsCallSites ? { probe } : {}),

@@ -63,6 +63,10 @@ export type ProcessFacts =
   | { readonly did: 'found'; readonly subject: string }
   /** Where a thread or a task of a real process is at that time. */
   | { readonly did: 'stack' }
+  /** From this time on, the process hardly waits. */
+  | { readonly did: 'busy' }
+  /** It is in a busy loop. `where` names the thread of a real process, and what that is in. */
+  | { readonly did: 'loop'; readonly where?: string }
   /** The only step of a violation whose story could not be built. */
   | { readonly did: 'no-story' }
   | { readonly did: 'no-output'; readonly record: string; readonly to: string };

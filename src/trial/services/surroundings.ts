@@ -80,7 +80,7 @@ export function surroundingsOf(
       };
     },
     onResponse: (server) => experiment.events.emit('http response', { server }),
-    onExit: (machine, code, reason) => onForeignExit(experiment, machine)(code, reason),
+    onExit: (machine, code, reason) => onForeignExit(experiment, machine, true)(code, reason),
     onEnd(machine) {
       operations.abandon(machine, world.now);
       removeDeadMembers(experiment, machine);
