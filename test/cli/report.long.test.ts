@@ -22,6 +22,7 @@ describe('pages that tell why', () => {
       '7',
       '-j',
       '1',
+      '--no-shrink',
       '--reporter',
       'html',
     );

@@ -30,7 +30,7 @@ folder.write(
 
 describe('ordeal shrink', () => {
   it('leaves the one fault that matters, whatever the number of workers, in a plan that replays', async () => {
-    await here('run', folder.file('crowded.ts'), '--seed', '3', '-j', '1');
+    await here('run', folder.file('crowded.ts'), '--seed', '3', '-j', '1', '--no-shrink');
     const { code, stdout } = await folder.ordeal('shrink', 'reports/crowded/3', '-j', '2');
     expect(stdout).toMatch(/^shrunk to 1 of 4 faults and 0 of \d+ records, in \d+ runs and /m);
     expect(code).toBe(0);

@@ -9,10 +9,15 @@ import {
   settingsOf,
   type Try,
 } from '../../harness/search/explain/needs.ts';
+import { faultKinds, serviceFaultKinds } from '../../trial/faults/registry.ts';
 import type { TrialResult } from '../../trial/run/result.ts';
 import { UsageError } from '../exit.ts';
 import { searchRulesOf } from '../systems.ts';
 import type { TrialRequest, TrialRunner } from '../trial/request.ts';
+
+const waitingKinds = [...faultKinds, ...serviceFaultKinds]
+  .filter(({ waits }) => waits)
+  .map(({ name }) => name);
 
 export interface Subject extends Pick<TrialRequest, 'scenario' | 'seed' | 'bug' | 'options'> {
   readonly plan: BasePlan;
@@ -48,7 +53,7 @@ export async function explainFailure(
   const run: Try = (plan) => vary({ plan });
   onStep('varying faults and settings');
   const [faults, settings] = await Promise.all([
-    needsOf(subject.plan, run, cutShort),
+    needsOf(subject.plan, run, cutShort, waitingKinds),
     settingsOf(searchRulesOf(subject.plan).saferSettings(subject.plan, hitsNodes), run, cutShort),
   ]);
   const from = (atUs: number): Promise<Futures | null> =>

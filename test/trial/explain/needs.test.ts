@@ -40,6 +40,11 @@ describe('what a failure needs', () => {
     ]);
   });
 
+  it('is not the time for which a fault waits for its moment', async () => {
+    const [, need] = (await needsOf(plan, breaksLate, undefined, ['crash']))!;
+    expect(need).toMatchObject({ isNeeded: true, lasting: null });
+  });
+
   it('is not looked for among faults that nobody has shrunk', async () => {
     const many = { ...plan, faults: Array.from({ length: 50 }, () => plan.faults[0]!) };
     expect(await needsOf(many, () => Promise.reject(new Error('it ran')))).toBeNull();

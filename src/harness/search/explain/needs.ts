@@ -46,15 +46,23 @@ export async function inTime<T>(
   }
 }
 
-/** Null where there are too many. */
+/**
+ * Null where there are too many. The `durationMs` of a kind in `waitingKinds` only limits its wait
+ * for a moment to act, so it is not varied.
+ */
 export const needsOf = async (
   plan: BasePlan,
   run: Try,
   onUnfinished: OnUnfinished = () => {},
+  waitingKinds: readonly string[] = [],
 ): Promise<FaultNeed[] | null> =>
   plan.faults.length > mostLeftOut
     ? null
-    : Promise.all(plan.faults.map((_, at) => needOf(plan, at, run, onUnfinished)));
+    : Promise.all(
+        plan.faults.map(({ kind }, at) =>
+          needOf(plan, at, run, onUnfinished, waitingKinds.includes(kind)),
+        ),
+      );
 
 /** Tries each change of a setting. */
 export async function settingsOf(
@@ -77,6 +85,7 @@ async function needOf(
   at: number,
   run: Try,
   onUnfinished: OnUnfinished,
+  waits: boolean,
 ): Promise<FaultNeed> {
   const { kind, target, atMs, durationMs, when } = plan.faults[at]!;
   const without = { ...plan, faults: plan.faults.filter((_, other) => other !== at) };
@@ -92,7 +101,7 @@ async function needOf(
   const latestMs = Math.max(atMs + laterMs, (plan.phases?.chaosMs ?? 0) - durationMs);
   const [parameters, lasting, times] = await Promise.all([
     limit(parametersOf(plan, at, run)),
-    limit(edge(durationMs, 1, (ms) => breaksWith({ durationMs: ms }))),
+    waits ? null : limit(edge(durationMs, 1, (ms) => breaksWith({ durationMs: ms }))),
     when === undefined
       ? limit(Promise.all([edge(atMs, 0, moved), edge(atMs, latestMs, moved)]))
       : null,

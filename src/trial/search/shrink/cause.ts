@@ -9,7 +9,7 @@ import type { ServiceStep } from '../../../kafka-services/steps.ts';
 import { infoOf } from '../../../services/faults/actions.ts';
 import { type Fault, faultSchema } from '../../faults/registry.ts';
 import type { FaultReport, TrialResult } from '../../run/result.ts';
-import type { Plan } from '../../scenario/plan.ts';
+import { type Plan, withAllFaults } from '../../scenario/plan.ts';
 import { type Signature, violationWith } from './signature.ts';
 
 /** Chaos goes on for this long after the last event that matters. */
@@ -118,7 +118,13 @@ function crashInStory(
 
 function only(plan: Plan, faults: Fault[], lastMs: number): Plan {
   const chaosMs = Math.min(plan.phases!.chaosMs, Math.ceil(Math.max(0, lastMs)) + spareMs);
-  return { ...plan, faults, phases: { ...plan.phases!, chaosMs } };
+  // Only a fault that takes turns goes on long after the loss.
+  const takesTurns = faults.some(({ kind }) => kind === 'at-each-effect');
+  return {
+    ...(takesTurns ? plan : withAllFaults(plan)),
+    faults,
+    phases: { ...plan.phases!, chaosMs },
+  };
 }
 
 /** A fault that takes turns counts as many. */
