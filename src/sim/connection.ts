@@ -206,7 +206,8 @@ export class SimConnection implements Connection, LinkWaiter {
   send(kind: segment.SegmentKind, bytes: Uint8Array | null, length: number): void {
     const other = this.other as SimConnection;
     const departure = this.owner.localNow();
-    let arrival = this.out.arrivalOf(length, departure);
+    const isSteady = this.node.hasSteadyLinks || other.node.hasSteadyLinks;
+    let arrival = this.out.arrivalOf(length, departure, isSteady);
     if (this.lagUs > 0) {
       arrival += this.lagUs;
       this.segmentsLagged++;

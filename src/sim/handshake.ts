@@ -46,7 +46,7 @@ export class Handshake {
       this.#lost();
       return;
     }
-    const arrival = from.out.arrivalOf(0, from.owner.localNow());
+    const arrival = from.out.arrivalOf(0, from.owner.localNow(), from.node.hasSteadyLinks);
     this.#network.kernel.at(arrival, requestKind, from.owner.id, this, null);
   }
 

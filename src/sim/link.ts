@@ -104,8 +104,9 @@ export class Link {
 
   /**
    * When a segment arrives that is handed over at `departure`. Segments leave one after the other.
+   * A steady one is spared the heavy tail of the latency.
    */
-  arrivalOf(length: number, departure: Micros): Micros {
+  arrivalOf(length: number, departure: Micros, isSteady = false): Micros {
     this.segments++;
     let left = departure;
     if (this.bytesPerSecond !== Infinity) {
@@ -113,7 +114,8 @@ export class Link {
       this.#busyUntil = start + (length * 1_000_000) / this.bytesPerSecond;
       left = Math.ceil(this.#busyUntil);
     }
-    return left + generateLatency(this.latency, this.#stream);
+    const latency = isSteady ? { ...this.latency, tailPerMille: 0 } : this.latency;
+    return left + generateLatency(latency, this.#stream);
   }
 
   #open(bit: number): void {

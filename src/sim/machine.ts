@@ -101,6 +101,11 @@ export class Machine {
     return this.#node.powered ? 'dead' : 'off';
   }
 
+  /** While that is set, no segment from or to this machine gets the heavy tail of its latency. */
+  setSteadyLinks(isSteady: boolean): void {
+    this.#node.hasSteadyLinks = isSteady;
+  }
+
   /** Null while none runs. */
   get process(): SimProcess | null {
     return this.#owner;

@@ -12,6 +12,7 @@ const lastPort = 60_999;
 export class SimNode {
   readonly name: string;
   powered = false;
+  hasSteadyLinks = false;
   readonly listeners = new Map<number, SimListener>();
   readonly ends = new Set<SimConnection>();
   /** Ends that are gone, for which bytes came while the machine had no power. */

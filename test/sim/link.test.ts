@@ -161,6 +161,19 @@ describe('a clogged link', () => {
 describe('latency', () => {
   const model: LatencyModel = { baseUs: 1000, jitterUs: 100, tailUs: 5000, tailPerMille: 20 };
 
+  it.each(['a', 'b'])('has no heavy tail while machine %s has steady links', async (name) => {
+    const latency = { baseUs: 1000, jitterUs: 0, tailUs: 1_000_000, tailPerMille: 1000 };
+    const { world, client, server } = await pair();
+    world.network.link('a', 'b').latency = latency;
+    const machine = world.machines.find((one) => one.name === name)!;
+    for (const isSteady of [true, false]) {
+      machine.setSteadyLinks(isSteady);
+      client.connection.write(text(`${isSteady}`));
+      await elapse(world, 2000);
+    }
+    expect(server.text).toBe('true');
+  });
+
   it('has its base as minimum, its jitter as mean, and a rare heavy tail', () => {
     const stream = new SimRandomStream('1', 'latency');
     const generates = Array.from({ length: 20_000 }, () => generateLatency(model, stream));

@@ -7,11 +7,12 @@ import type { Micros } from '../../base/ids.ts';
 import { bootsAheadUs, firstStartsEveryUs } from '../../services/commands/snapshots.ts';
 import type { Launch } from '../../services/commands/wiring.ts';
 import type { ResponseMask } from '../../services/observed/protocol.ts';
+import type { Machine } from '../../sim/machine.ts';
 import { supervisorHash } from '../virtual/executable.ts';
 import { withJvmOptions } from '../virtual/jvm-options.ts';
 import type { ProgramLink } from '../virtual/link.ts';
 import { processorFeatures, processorName } from '../virtual/processor.ts';
-import type { Sandbox, SandboxParts } from '../virtual/sandbox.ts';
+import type { Sandbox } from '../virtual/sandbox.ts';
 import { packageFile } from '../workspace.ts';
 import { SnapshotCache, snapshotFolder } from './cache.ts';
 import { Leftovers } from './files.ts';
@@ -34,22 +35,22 @@ export class SnapshotLauncher {
   isAtFirstStart = false;
   /** Whether its latest process is starting up. */
   isStartingUp = false;
+  readonly #machine: Machine;
   readonly #sandbox: Sandbox;
-  readonly #parts: SandboxParts;
   readonly #newMasks: () => ResponseMask[];
   readonly #leftovers = new Leftovers();
   #starts = 0;
 
-  constructor(sandbox: Sandbox, parts: SandboxParts, newMasks: () => ResponseMask[]) {
+  constructor(machine: Machine, sandbox: Sandbox, newMasks: () => ResponseMask[]) {
+    this.#machine = machine;
     this.#sandbox = sandbox;
-    this.#parts = parts;
     this.#newMasks = newMasks;
   }
 
   /** Call it when the machine begins a process, and when that has ended. */
   setRunning(isRunning: boolean): void {
     this.isAtFirstStart = isRunning && this.#starts === 0;
-    this.isStartingUp = false;
+    this.#setStartingUp(false);
   }
 
   /** How long the next start must wait. Only a first start waits, for at most `bootsAheadUs`. */
@@ -61,13 +62,13 @@ export class SnapshotLauncher {
   start(given: Launch, seed: number): ProgramLink {
     const sandbox = this.#sandbox;
     if (this.whyNot !== undefined) return sandbox.start(given, seed);
-    const { machine, startDateMs, user, workspace, settings } = this.#parts;
+    const { machine, startDateMs, user, workspace, settings } = sandbox.parts;
     const launch = withJvmOptions(given, flags);
     const cache = new SnapshotCache(snapshotFolder());
     const spareFolder = workspace.numberedFolder();
     const facts = [machine, startDateMs, user, sandbox.files.cwd, sandbox.host.placed(launch)];
     this.#starts++;
-    this.isStartingUp = true;
+    this.#setStartingUp(true);
     return new StartUp({
       identity: hashOf(JSON.stringify([hostIdentity(), facts, settings.image, settings.user])),
       cache,
@@ -79,10 +80,17 @@ export class SnapshotLauncher {
       masks: this.#newMasks(),
       leftovers: this.#leftovers,
       onEnd: (whyNoImage) => {
-        this.isAtFirstStart = this.isStartingUp = false;
+        this.isAtFirstStart = false;
+        this.#setStartingUp(false);
         this.whyNot ??= whyNoImage;
       },
     });
+  }
+
+  /** A response that misses its beat by chance would make the rest of the start-up run for real. */
+  #setStartingUp(isStartingUp: boolean): void {
+    this.isStartingUp = isStartingUp;
+    this.#machine.setSteadyLinks(isStartingUp);
   }
 }
 

@@ -229,7 +229,7 @@ export class VirtualProcesses implements CommandRunner {
         (error: unknown) => `server.ready threw ${String(error)}`,
       );
     const snapshots =
-      given.snapshots && new SnapshotLauncher(sandbox, sandboxParts, given.snapshots.newMasks);
+      given.snapshots && new SnapshotLauncher(given.machine, sandbox, given.snapshots.newMasks);
     if (snapshots) this.#launchers.set(name, snapshots);
     const stepOf = (launch: Launch) => (seed: number) => (snapshots ?? sandbox).start(launch, seed);
     const steps = first.map(stepOf);

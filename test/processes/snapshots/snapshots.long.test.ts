@@ -58,7 +58,10 @@ describe.runIf(hasSupervisor() && findProgram('javac', '/'))('a JVM with snapsho
   });
 
   it('is restored with its files, locks, pipes and sockets, and new random values', async () => {
-    const { result, plan, seen, distinct } = await run();
+    const network = { latencyUs: 1_000, tailPerMille: 1_000 };
+    const { result, plan, seen, distinct } = await run({ network });
+    // No long delay of that network has made a start-up differ.
+    expect(images().length).toBe(2);
     expect([result.verdict, plan.snapshots, seen.length]).toEqual(['pass', true, 4]);
     expect([distinct('generatedAtStart'), distinct('startedMs')]).toEqual([1, 1]);
     const generated = 'held secure drbg local splittable math uuid ofNewThread ofVirtualThread';
