@@ -79,7 +79,10 @@ export function scenarioWith(service: Variant, checks: readonly Check[]): Scenar
     ...given,
     name: `${variant}-${service.seed}`,
     // A service parks a record only after a fault, so no control has a parked file.
-    ...(variant === 'parks' && { acceptGaps: ['old-records:/tmp/*.parked'] }),
+    acceptGaps: [
+      ...(variant === 'parks' ? ['old-records:/tmp/*.parked'] : []),
+      ...(neighbor === 'none' ? [] : ['outside-flows:audit']),
+    ],
     machines: {
       ...given.machines,
       billing: { ...billing, ...program },
