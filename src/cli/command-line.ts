@@ -222,7 +222,12 @@ function addShrink(ordeal: Command, done: Done): void {
     )
     .addOption(onApacheKafka().conflicts('bug'))
     .addOption(single('--runs <count>', 'maximum number of plans to try').default('1000'))
-    .addOption(single('--budget <time>', 'time limit, such as 90s or 10m').default('2m'))
+    .addOption(
+      single(
+        '--budget <time>',
+        'time limit, such as 90s (default: 2m of search, and time to confirm)',
+      ),
+    )
     .addOption(outputDir())
     .action(async (name: string, flags: ShrinkFlags) => {
       const { shrink } = await import('./commands/shrink.ts');

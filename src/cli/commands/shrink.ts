@@ -37,16 +37,19 @@ export interface ShrinkFlags {
   readonly kafka?: string;
   readonly workers?: string;
   readonly runs: string;
-  readonly budget: string;
+  readonly budget?: string;
   readonly outputDir?: string;
 }
 
 export async function shrink(asked: string, flags: ShrinkFlags): Promise<number> {
   const kept = keptTrial(asked);
   const { scenario, seed, plan: planFile } = kept ?? named(asked, flags);
-  const budget = parseBudget(flags.budget);
+  const budget = parseBudget(flags.budget ?? '2m');
   const runs = Math.min(parseCount(flags.runs, '--runs'), budget.trials);
-  const time = new TimeBudget(budget.wallMs);
+  // The default limits only the search, so that a slow service still gets a confirmed plan.
+  const [wallMs, totalMs] =
+    flags.budget === undefined ? [budget.wallMs, Infinity] : [Infinity, budget.wallMs];
+  const time = new TimeBudget(totalMs);
   scenarioFile(scenario);
   const workers = new Workers(workersOf(flags.workers), {
     strict: flags.strict ?? kept?.strict ?? false,
@@ -57,7 +60,7 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     const plan = planFile === null ? null : loadPlan(planFile, name, seed);
     const bug = flags.bug ?? (flags.kafka ? null : kept?.bug) ?? null;
     const subject = { scenario: file, seed, plan, bug, locates: true, counts: false };
-    const limits = { runs, wallMs: Infinity, time, interrupted };
+    const limits = { runs, wallMs, time, interrupted };
     const trial = kept === null ? runFolder(flags.outputDir ?? 'reports', name, seed, bug) : asked;
     const isSame = !flags.kafka && (kept === null ? plan === null : bug === (kept.bug ?? null));
     const known = isSame ? recordedFailure({ folder: trial, code }, workers.isStrict) : undefined;
