@@ -109,8 +109,10 @@ export const isEffectOfLoss = (result: TrialResult, guarantee: Guarantee): boole
   guarantee.subject === 'records' && guarantee !== noLoss && anomalyOf(result, noLoss) !== null;
 
 function anomalyOf(result: TrialResult, { properties }: Guarantee): Finding | null {
+  // The audit is not strict, so the violation of a diagnostic is listed as a suspicion.
+  const found = [...result.violations, ...(result.suspicions ?? [])];
   for (const property of properties) {
-    const violation = result.violations.find((one) => one.property === property);
+    const violation = found.find((one) => one.property === property);
     if (violation !== undefined)
       return {
         property,
@@ -126,7 +128,7 @@ function anomalyOf(result: TrialResult, { properties }: Guarantee): Finding | nu
         atMs: allowed.first.at,
         message: allowed.first.message,
       };
-    const cause = result.violations.find(({ brokeWith }) => brokeWith.some((p) => p === property));
+    const cause = found.find(({ brokeWith }) => brokeWith.some((p) => p === property));
     if (cause !== undefined) {
       const message = `${property} follows from this: ${violationInWords(cause)}`;
       return { property, reportedAs: cause.property, atMs: cause.at, message };

@@ -118,7 +118,12 @@ export async function findRemedy(
     const planned = planTrials(model, fault, search.rounds);
     const trials = trialsToVerify(planned, before, guarantee, settings);
     let heldIn = 0;
-    for (const trial of trials.toSorted((a, b) => rankOf(b) - rankOf(a))) {
+    for (const trial of new Set([
+      ...trials.toSorted((a, b) => rankOf(b) - rankOf(a)),
+      ...planned,
+    ])) {
+      // The other trials run only as long as there is no evidence.
+      if (heldIn > 0 && !trials.includes(trial)) break;
       const evidence = evidenceOf(trial, (await search.runner.run(jobOf(trial))).record, guarantee);
       if (evidence === 'breaks') {
         refuting.push(trial.situation);

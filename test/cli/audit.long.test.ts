@@ -105,7 +105,7 @@ describe('ordeal audit', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/power-loss-all +BREAKS/);
     expect(stdout).toMatch(
-      /^power-loss-all: 3 trials broke no-loss\nno-loss:power-loss-all: prevented by /,
+      /^power-loss-all: 3 trials; broken: no-loss\nno-loss:power-loss-all: prevented by /,
     );
     expect(stdout).toContain('prevented by log.flush.interval.messages=1');
     expect(stdout).toContain('ssl.keystore.password (');
@@ -125,6 +125,19 @@ describe('ordeal audit', () => {
     const replayed = await captured(...replay.slice(replay.indexOf('replay ')).split(' '));
     expect(replayed.stdout).toContain(message);
     expect(replayed.stdout).toContain(`digest ${digest}`);
+  });
+
+  it('finds the loss of records that the group had already read', async () => {
+    const fixtures = ['server', 'producer', 'consumer'].map((name) =>
+      join(import.meta.dirname, `../fixtures/audit/${name}.properties`),
+    );
+    const { code, stdout } = await audit(
+      ...fixtures,
+      ...['--set', 'replication.factor=1', '--set', 'min.insync.replicas=1'],
+      ...['--guarantees', 'no-loss', '--faults', 'power-loss-broker'],
+    );
+    expect(stdout).toMatch(/power-loss-broker +BREAKS/);
+    expect(code).toBe(1);
   });
 
   it('does not require availability while every machine is off', async () => {

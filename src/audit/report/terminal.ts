@@ -19,8 +19,8 @@ const mostLines = 60;
 export function stepLine(step: Step): string {
   if (step.is === 'remedied')
     return `${step.cell.guarantee}:${step.cell.fault}: ${remedyText(step.cell)}\n`;
-  const broken = step.broken.length === 0 ? 'nothing' : step.broken.join(', ');
-  return `${step.fault}: ${counted(step.trials, 'trial')} broke ${broken}\n`;
+  const broken = step.broken.length === 0 ? 'none' : step.broken.join(', ');
+  return `${step.fault}: ${counted(step.trials, 'trial')}; broken: ${broken}\n`;
 }
 
 /** The matrix comes last, where it stays on the screen. Faults are its rows, to fit 100 columns. */
