@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { trial } from '../../src/index.ts';
 import { causeOf } from '../../src/kafka-services/steps.ts';
+import { billing, order, paid, passes, run } from '../kafka-services/kit.ts';
 import { writePackage } from './stage.ts';
 
 /** Runs `code` as line 2 of a server. */
@@ -54,4 +55,11 @@ it.each([
   connect('setTimeout(again, 5)'),
 ])('does not name %s', async (code) => {
   expect(await spinners(code, 30_000)).toEqual([]);
+});
+
+it('does not name a consumer whose Fetch requests wait for only 10 ms', async () => {
+  const load = [{ topic: 'orders', perSecond: 1, record: order }];
+  const phases = { warmUpMs: 0, chaosMs: 30_000, calmMs: 0 };
+  const service = billing(undefined, { maxWaitMs: 10 });
+  expect(await run(service, { load, phases, expect: paid() })).toMatchObject(passes);
 });

@@ -9,6 +9,7 @@
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
+import { reported } from '../../../harness/check/exit.ts';
 import { type LoopKind, noBusyLoop } from '../../../harness/check/properties.ts';
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
 import { siteOfCaller } from '../../../node-runtime/source/stacks.ts';
@@ -60,7 +61,7 @@ export class LoopCheck implements LoopWatch {
   }
 
   onActivity(busyUs: Micros, idleUs: Micros): void {
-    if (this.#isOver) return;
+    if (this.#isOver) return reported;
     const countedUs = busyUs > 0 ? busyUs / this.#slack : 0;
     if (this.#running.add(this.#parts.context.now(), countedUs, idleUs))
       this.#onLoop('running', this.#running);
@@ -78,7 +79,7 @@ export class LoopCheck implements LoopWatch {
 
   /** Watches the connections of one process. */
   subscriber(): HostSubscriber {
-    const { now } = this.#parts.context;
+    const { now, messaging } = this.#parts.context;
     let lastUs = Number.NEGATIVE_INFINITY;
     let last: 'request' | 'response' = 'response';
     let isDue = false;
@@ -89,7 +90,14 @@ export class LoopCheck implements LoopWatch {
       // At a request, the code of the loop is on the stack.
       if (isDue && event === 'request') this.#onLoop('requests', this.#requesting);
     };
-    const client: Stage = (next) => ({
+    // A consumer may ask a broker to hold each Fetch for only a few milliseconds, which is no loop.
+    const ofBroker: Stage = (next) => ({
+      onClose(reason) {
+        note('response');
+        next.onClose(reason);
+      },
+    });
+    const client: Stage = (next, connection) => ({
       write(bytes) {
         note('request');
         return next.write(bytes);
@@ -98,15 +106,12 @@ export class LoopCheck implements LoopWatch {
         note('response');
         next.onData(bytes);
       },
-      onClose(reason) {
-        note('response');
-        next.onClose(reason);
-      },
+      ...ofBroker(next, connection),
     });
     return {
-      connect() {
+      connect({ host }) {
         note('request');
-        return client;
+        return messaging.isServer(host) ? ofBroker : client;
       },
       accept: (next) => ({
         onData: (bytes) => {
@@ -129,7 +134,7 @@ export class LoopCheck implements LoopWatch {
   }
 
   #onLoop(loop: LoopKind, meter: BusyMeter): void {
-    if (this.#isOver) return;
+    if (this.#isOver) return reported;
     if (this.#parts.isExact() || this.#isAllowed) this.#report(loop, meter.sinceUs);
     else this.#giveUp(`was busy for ${secondsSince(this.#parts.context, meter.sinceUs)} s`);
   }
