@@ -84,12 +84,13 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
       return outOfTime('a smaller plan had failed');
     // Beside the result of another architecture, the new plan would count as that one's.
     const folder = foreignFailure(join(trial, planName)) ? join(trial, 'shrunk') : trial;
-    const smallest = join(folder, smallestName);
-    const regression = regressionFile(shrunk, bringsCode ? file : null);
     const { isConfirmed } = shrunk;
+    const saved = isConfirmed ? smallestName : 'plan.unconfirmed.json';
+    const smallest = join(folder, saved);
+    const regression = regressionFile(shrunk, bringsCode ? file : null);
     const problem = writeAside(folder, {
-      [smallestName]: planText(shrunk.plan, isConfirmed ? shrunk.record.digest : ''),
-      ...responsesFile(smallestName, shrunk.responses),
+      [saved]: planText(shrunk.plan, isConfirmed ? shrunk.record.digest : ''),
+      ...responsesFile(saved, shrunk.responses),
       ...(isConfirmed && { [`${regression.name}.ts`]: regression.text }),
     });
     if (problem !== null) process.stderr.write(`ordeal: could not save the plan: ${problem}\n`);
