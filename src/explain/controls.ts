@@ -1,15 +1,13 @@
 /** The questions that an explanation asks about one violation. Each costs a run of its trial. */
 
 import type { Micros } from '../base/ids.ts';
-import type { ServiceStep } from '../kafka-services/steps.ts';
 import { FlowCheck } from '../services/checks/flow/check.ts';
 import { flowAtLeastOnce } from '../services/checks/properties.ts';
 import { keyOfFlow } from '../services/findings/findings.ts';
 import { roundingUs } from '../services/observed/disturbance.ts';
-import { momentUs, usualUs } from '../services/recovery/times.ts';
 import { controlOf, prefixOf } from '../trial/controls/control.ts';
 import { lagsIn, recursIn } from '../trial/controls/guesses.ts';
-import type { FinishedTrial, KafkaOptions } from '../trial/run/experiment.ts';
+import type { FinishedTrial } from '../trial/run/experiment.ts';
 import type { ViolationReport } from '../trial/run/result.ts';
 import { isOfFlow } from '../trial/search/shrink/signature.ts';
 
@@ -28,7 +26,8 @@ export interface Controls {
 export function controlsOf(done: FinishedTrial, violation: ViolationReport): Controls {
   const ask = async (control: Promise<FinishedTrial | Error>, forAny = false): Promise<Answer> =>
     answerOf(await control, violation, forAny);
-  const asked = questionOf(done, violation);
+  const isLoss = violation.property === flowAtLeastOnce.name;
+  const asked = isLoss && { asksAbout: String(violation.about.id) };
   return {
     withoutFaults: (fromUs) =>
       fromUs === 0
@@ -43,32 +42,6 @@ export function controlsOf(done: FinishedTrial, violation: ViolationReport): Con
         }),
       ),
   };
-}
-
-/**
- * A control of a loss asks only about its record. If each process that had the record lived through
- * the trial's wait, no retry came from its memory. The control then waits for none either, once it is
- * past the trial's faults and all that the story shows of the record.
- */
-function questionOf(
-  { experiment: { services, times } }: FinishedTrial,
-  { property, about, evidence }: ViolationReport,
-): Pick<KafkaOptions, 'question'> {
-  if (property !== flowAtLeastOnce.name) return {};
-  const steps = (evidence as readonly ServiceStep[]).filter(({ did }) => did !== 'no-output');
-  const holders = steps.flatMap(({ did, machine, atUs }) =>
-    did === 'receive' || did === 'accept'
-      ? (services!.context.processes.on(machine).findLast((one) => one.startedUs <= atUs) ?? [])
-      : [],
-  );
-  const hasWaited =
-    holders.length > 0 &&
-    holders.every(
-      ({ end, sigtermUs }) => (sigtermUs ?? end?.atUs ?? Infinity) > times.calmUs + usualUs,
-    );
-  const lastUs = Math.max(times.healingUs, ...steps.map(({ atUs }) => atUs));
-  const noRetryFromUs = hasWaited ? lastUs + momentUs : undefined;
-  return { question: { id: String(about.id), noRetryFromUs } };
 }
 
 /**

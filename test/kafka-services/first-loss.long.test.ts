@@ -70,8 +70,9 @@ describe('a record that a crash has taken with it', () => {
     ['its loss may be muted', {}, { runsInFull: true }],
     ['the scenario expects the loss', { breaks: 'flow-at-least-once' }, {}],
     ['the scenario allows the loss', { mayBreak: ['flow-at-least-once'] }, {}],
-  ])('does not end chaos if %s', async (_, more, wanted) => {
-    const { result } = await run(scenarioOf(dropsFifth, more), {}, wanted);
+  ])('does not end chaos if %s, even with a plan that did', async (_, more, wanted) => {
+    const { plan } = await run(scenarioOf(dropsFifth));
+    const { result } = await run(scenarioOf(dropsFifth, more), { plan }, wanted);
     expect(result.faults).toHaveLength(2);
   });
 });
@@ -80,8 +81,8 @@ describe('a record that outlives a crash where Ordeal cannot read it', () => {
   const scrambled = (text) => [...text].map((one) => one.charCodeAt(0)).join('.');
   const restored = (text) => String.fromCharCode(...text.split('.').map(Number));
   /** The second process waits 25 s, in steps too short for the trial to see a timer. */
-  const later = async ({ sleep }) => {
-    for (let step = 0; step < 25; step++) await sleep(1_000);
+  const later = async ({ sleep }, seconds = 25) => {
+    for (let step = 0; step < seconds; step++) await sleep(1_000);
   };
   const service = (store, recover) => {
     const first = withFifth(store);
@@ -104,16 +105,24 @@ describe('a record that outlives a crash where Ordeal cannot read it', () => {
       await api.send('payments', { value });
     },
   );
-  const inTopic = service(
-    ({ value }, { send }) => send('spool', { value: scrambled(value) }),
-    async (api) => {
-      await later(api);
-      await api.consume({ topic: 'spool', groupId: 'spool' }, async ({ value }, commit) => {
-        await api.send('payments', { value: restored(value) });
-        await commit();
-      });
-    },
-  );
+  const inTopicFor = (seconds) =>
+    service(
+      ({ value }, { send }) => send('spool', { value: scrambled(value) }),
+      async (api) => {
+        await later(api, seconds);
+        await api.consume({ topic: 'spool', groupId: 'spool' }, async ({ value }, commit) => {
+          await api.send('payments', { value: restored(value) });
+          await commit();
+        });
+      },
+    );
+  const inTopic = inTopicFor(25);
+
+  it('gets the time that the rest of chaos would have given it', async () => {
+    const long = { ...script(crash), phases: { ...base.phases, chaosMs: 120_000 } };
+    const { result } = await run(scenarioOf(inTopicFor(190), long), { complete: false });
+    expect(result.verdict, result.reason).toBe('pass');
+  });
 
   it.each([
     ['a file', inFile],

@@ -5,20 +5,37 @@ import { scenario } from '../../src/index.ts';
 import { allAbilities, noAbilities } from '../../src/services/commands/abilities.ts';
 import { plan } from '../../src/trial/steps/plan.ts';
 
-const given = scenario({
+const fields = {
   name: 'java',
   description: 'A Java service.',
   topics: [{ name: 'orders' }],
   machines: { app: { command: ['java', 'App'] } },
   load: [{ topic: 'orders', record: (n) => ({ value: `o${n}` }) }],
-});
+};
+const given = scenario(fields);
 const trace = { write() {} };
 const inRealTime = { engine: { can: noAbilities } };
 
 const courseOf = (seed, options = {}, needs = {}) =>
   plan({ scenario: given, seed, options: { engine: { can: allAbilities }, ...options } }, needs);
 
+it('records everything at once in a sweep of real processes', () => {
+  const advice = { traceIn: 'reports' };
+  const optionsOf = (needs) => courseOf('2', {}, needs).start.options;
+  expect(optionsOf({ isOfSweep: true, advice })).toMatchObject({
+    brokerChecks: true,
+    keepsTrace: true,
+  });
+  expect(optionsOf({ advice })).not.toHaveProperty('keepsTrace');
+});
+
 it('records source lines at once in a sweep, if the plan only crashes after each effect', () => {
+  const simulated = scenario({ ...fields, machines: { app: { entry: import.meta.filename } } });
+  const courseOf = (seed, options = {}, needs = {}) =>
+    plan(
+      { scenario: simulated, seed, options: { engine: { can: allAbilities }, ...options } },
+      needs,
+    );
   const recordsAll = (seed, options, isOfSweep = true) =>
     courseOf(seed, options, { isOfSweep }).recordsAll;
   expect(['1', '2', '3', '4', '10'].filter((seed) => recordsAll(seed))).toEqual(['1']);

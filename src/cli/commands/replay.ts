@@ -35,6 +35,7 @@ import {
 import { reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
+import { readStore, scenariosWithMute, storeFolder } from '../../sweep/triage/store.ts';
 import { inconclusiveResponse } from '../../sweep/trial/inconclusive.ts';
 import { impliesStrict } from '../../sweep/trial/injected-bugs.ts';
 import { replayForeign } from '../../sweep/trial/replay-foreign.ts';
@@ -101,7 +102,10 @@ async function replayIn(
   if (foreign !== null) process.stdout.write(`${originText(foreign)}\n`);
   const plan = flags.plan ?? foreign?.plan ?? null;
   const digests = flags.verify === true ? join(folder, '.digests') : undefined;
-  const trial = { scenario: file, seed, planFile: plan, bug };
+  // The sweep has already reported what is wrong with the store.
+  const known = readStore(storeFolder(flags.outputDir ?? 'reports'), () => {});
+  const runsInFull = plan === null && scenariosWithMute(known).has(name);
+  const trial = { scenario: file, seed, planFile: plan, bug, runsInFull };
   if (flags.debug) await runUnderDebugger(trial, interrupted);
   const files = { folder, keeps: 'all', trace, digests } as const;
   const request = { ...trial, kafka, complete, locates: true, announces: true, files };

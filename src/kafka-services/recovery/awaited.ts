@@ -1,36 +1,24 @@
-/** Decides for which missing outputs a run waits at its end, and when it needs no more faults. */
+/** Decides for which missing outputs a run waits at its end, and when a control has its answer. */
 
-import type { Micros } from '../../base/ids.ts';
 import { FlowCheck } from '../../services/checks/flow/check.ts';
-import { isAbandoned, isLost, type Released, seemsLost } from '../../services/recovery/loss.ts';
+import { isLost, type Released, seemsLost } from '../../services/recovery/loss.ts';
 import { releasesIn } from './missing.ts';
 import type { Subjects } from './state.ts';
 
-/** What a rerun of a failed trial is to find out about a lost record. */
-export interface Question {
-  /** The id of the only input whose output matters. Default: every input. */
-  readonly id?: string | undefined;
-  /**
-   * The trial has waited in vain for a retry from memory, so from this time on the rerun does not.
-   */
-  readonly noRetryFromUs?: Micros | undefined;
-}
-
-/** Whether the run must still wait for an output of this flow. */
-export function awaitsOutput(subjects: Subjects, flow: FlowCheck, question: Question): boolean {
-  const missing = new Set(flow.missing.filter((id) => id === (question.id ?? id)));
+/** Whether the run must still wait for an output of this flow. With `onlyId`, only that counts. */
+export function awaitsOutput(subjects: Subjects, flow: FlowCheck, onlyId?: string): boolean {
+  const missing = new Set(flow.missing.filter((id) => id === (onlyId ?? id)));
   if (missing.size === 0) return false;
   const { progress } = flow;
   const releasedOf = releasesIn(subjects, progress);
   const inputs = progress.open.filter(({ ids }) => ids.some((id) => missing.has(id)));
   // An id with too few outputs is missing, but none of its inputs is open.
   if (!missing.isSubsetOf(new Set(inputs.flatMap(({ ids }) => ids)))) return true;
-  return inputs.some((input) => !isSettled(subjects, releasedOf(input), question));
+  return inputs.some((input) => !needsNoWait(subjects, releasedOf(input)));
 }
 
-/** Whether the record of `question` has its outputs, or is not expected to get them. */
-export function isAnswered(subjects: Subjects, question: Question & { id: string }): boolean {
-  const { id } = question;
+/** Whether the input with this id has been sent, and has its outputs or seems lost. */
+export function isAnswered(subjects: Subjects, id: string): boolean {
   const own = subjects.flows
     .flatMap((flow) => (flow instanceof FlowCheck ? flow.progress : []))
     .filter(({ inputs }) => inputs.some(({ ids }) => ids.includes(id)));
@@ -40,21 +28,15 @@ export function isAnswered(subjects: Subjects, question: Question & { id: string
       progress.open
         .filter(({ ids }) => ids.includes(id))
         .map(releasesIn(subjects, progress))
-        .every(
-          (one) =>
-            isSettled(subjects, one, question) || (one && seemsLost(one, subjects.context.now())),
-        ),
+        .every((one) => one !== null && seemsLost(one, subjects.context.now())),
     )
   );
 }
 
-function isSettled({ context }: Subjects, record: Released | null, question: Question): boolean {
-  if (record === null) return false;
+function needsNoWait({ context }: Subjects, record: Released | null): boolean {
   const { machines, processes, now } = context;
-  const awaitsRetry = now() < (question.noRetryFromUs ?? Infinity);
-  if (!awaitsRetry && (isAbandoned(record, now()) || seemsLost(record, now()))) return true;
   // A stated limit or a pending timer may stand for a job that reads the topic again.
   const hasLimit = Object.values(machines).some(({ catchUpWithinMs }) => catchUpWithinMs);
   const hasTimer = processes.all.some(({ timersUs }) => timersUs?.().length);
-  return !hasLimit && !hasTimer && isLost(record, now());
+  return record !== null && !hasLimit && !hasTimer && isLost(record, now());
 }

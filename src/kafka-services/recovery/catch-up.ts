@@ -14,8 +14,9 @@ import { behindOf, isFinished, reportStuck, type Targets } from '../checks/progr
 import { nameOfReader, type Reader } from '../checks/readers.ts';
 import type { ObservedTransaction } from '../observe/transactions.ts';
 import { type KafkaServices, serviceChecks } from '../services.ts';
-import { awaitsOutput, type Question } from './awaited.ts';
+import { awaitsOutput } from './awaited.ts';
 import { deadlineOf, isPatientWith, type Terms } from './deadline.ts';
+import { hasReleased } from './missing.ts';
 import { noteSlowness, type WaitStatus } from './recovery.ts';
 import { allowancesOf, hasOpenHang, mayStillArrive, partitionsOf } from './state.ts';
 import { type AfterLoad, type PartitionState, unfinishedWork, type Work } from './work.ts';
@@ -23,11 +24,17 @@ import { type AfterLoad, type PartitionState, unfinishedWork, type Work } from '
 const nameOfTransaction = ({ begin }: ObservedTransaction): string =>
   `transaction ${begin.transactionalId}`;
 
-/** The options of a run that shorten its wait for missing outputs. */
+/** The options of a run that change its wait for missing outputs. */
 export interface FinalWait {
   /** The wait ends as soon as the services are idle. */
   readonly shortWait?: boolean | undefined;
-  readonly question?: Question | undefined;
+  /** The id of the only input whose output is waited for. */
+  readonly asksAbout?: string | undefined;
+  /**
+   * If chaos ended early, when it was planned to end. An output that would have arrived by then
+   * must get that time too.
+   */
+  readonly plannedEndUs?: Micros | undefined;
 }
 
 export class CatchUp {
@@ -38,7 +45,7 @@ export class CatchUp {
   readonly goal: string;
   readonly #services: KafkaServices;
   readonly #isShort: boolean;
-  readonly #question: Question;
+  readonly #wait: FinalWait;
   readonly #targets: Targets;
   readonly #open: readonly ObservedTransaction[];
   /**
@@ -75,8 +82,9 @@ export class CatchUp {
     this.#services = services;
     this.#settled = settled;
     this.#isShort = wait.shortWait === true;
-    this.#question = wait.question ?? {};
-    this.#beganUs = this.#sinceUs = this.#busyUs = context.now();
+    this.#wait = wait;
+    this.#beganUs = this.#busyUs = context.now();
+    this.#sinceUs = Math.max(context.now(), wait.plannedEndUs ?? 0);
     this.#targets = services.snapshot();
     this.#open = transactions.open.filter(({ begin }) => processes.of(begin) !== undefined);
     const ends = readers.map(({ partitions }) =>
@@ -100,7 +108,8 @@ export class CatchUp {
     }
     if (work[0]!.kind === 'output') return this.#awaitOutput(work[0]!);
     this.#busyUs = nowUs;
-    if (work.some(({ partition }) => partition?.mayBeUnknown)) this.#sinceUs = nowUs;
+    if (work.some(({ partition }) => partition?.mayBeUnknown))
+      this.#sinceUs = Math.max(this.#sinceUs, nowUs);
     const terms = this.#terms;
     for (const one of work) {
       if (nowUs >= deadlineOf(one, terms)) this.#giveUp(one);
@@ -144,8 +153,9 @@ export class CatchUp {
   }
 
   #awaits(flow: KafkaServices['flows'][number]): boolean {
-    if (flow instanceof FlowCheck) return awaitsOutput(this.#services, flow, this.#question);
-    return this.#question.id === undefined && flow.isWaiting();
+    const { asksAbout } = this.#wait;
+    if (flow instanceof FlowCheck) return awaitsOutput(this.#services, flow, asksAbout);
+    return asksAbout === undefined && flow.isWaiting();
   }
 
   /**
@@ -193,7 +203,11 @@ export class CatchUp {
     const deadlineUs = (): Micros =>
       deadlineOf({ ...output, mayBeLate: this.#mayStillArrive === true }, this.#terms);
     if (nowUs >= deadlineUs() && !this.#isShort && !this.#hasRunOut) {
-      this.#mayStillArrive ??= mayStillArrive(this.#services);
+      // Later faults would have prolonged chaos, which is time for a hidden copy to arrive.
+      const hasEndedEarly = this.#wait.plannedEndUs !== undefined;
+      this.#mayStillArrive ??=
+        mayStillArrive(this.#services) ||
+        (hasEndedEarly && hasReleased(this.#services, (one) => one.mayBeHidden()));
       if (nowUs < deadlineUs()) this.#slow ??= output.service;
       else this.#sinceUs = awaitTimers(context, this.#timerWaitsUs) ?? this.#sinceUs;
     }

@@ -8,8 +8,7 @@ import type { EffectRow } from '../../services/effects/table/row.ts';
 import { hasAllCalls, tableOf } from '../../services/effects/table/table.ts';
 import { idFinder, mentions } from '../../services/effects/table/words.ts';
 import { type EventOrigin, isSameProcess } from '../../services/observed/effects.ts';
-import { mayHide, type Released, seemsLost } from '../../services/recovery/loss.ts';
-import { momentUs } from '../../services/recovery/times.ts';
+import { mayHide, type Released } from '../../services/recovery/loss.ts';
 import { ownerOf, type Reader } from '../checks/readers.ts';
 import type { KafkaContext } from '../context.ts';
 import type { Subjects } from './state.ts';
@@ -22,15 +21,15 @@ interface Release {
   mayComeAgain(): boolean;
 }
 
-/** Whether some input of a flow is probably lost. */
-export const suspectsLoss = (subjects: Subjects): boolean =>
+/** Whether `test` holds for an acknowledged input of a flow that has no output. */
+export const hasReleased = (subjects: Subjects, test: (record: Released) => boolean): boolean =>
   subjects.flows.some((flow) => {
     if (!(flow instanceof FlowCheck)) return false;
     const { progress } = flow;
     const releasedOf = releasesIn(subjects, progress);
     return progress.open.some((input) => {
       const released = releasedOf(input);
-      return released !== null && seemsLost(released, subjects.context.now());
+      return released !== null && test(released);
     });
   });
 
@@ -116,7 +115,7 @@ function releaseOf(context: KafkaContext, readers: readonly Reader[], input: Ite
 
 /**
  * Whether the process may have put the record somewhere without its id, after `receipt`. A process
- * that still runs is watched until a moment after it acknowledged the record.
+ * that still runs is watched only until it acknowledged the record.
  */
 function mayHaveHidden(
   context: KafkaContext,
@@ -136,6 +135,6 @@ function mayHaveHidden(
   const isDecoded = (server: string): boolean => rows.some(({ call }) => call?.server === server);
   if ([...holder.sentUs].some(([server, atUs]) => atUs >= receipt.atUs && !isDecoded(server)))
     return true;
-  const untilUs = holder.end === null ? release.atUs + momentUs : Infinity;
+  const untilUs = holder.end === null ? release.atUs : Infinity;
   return rows.some((row) => row.origin.atUs <= untilUs && hides(row));
 }

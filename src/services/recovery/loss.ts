@@ -37,13 +37,6 @@ export function seemsLost(record: Released, nowUs: Micros): boolean {
 export const isLost = (record: Released, nowUs: Micros): boolean =>
   nowUs >= record.heldUntilUs + momentUs && isOnlyInMemory(record) && !record.mayComeAgain();
 
-/**
- * Whether only a retry from memory could still bring the output. A rerun need not wait for that
- * retry if the trial itself has waited for it in vain.
- */
-export const isAbandoned = (record: Released, nowUs: Micros): boolean =>
-  nowUs >= record.releasedUs + momentUs && isOnlyInMemory(record);
-
 const isOnlyInMemory = (record: Released): boolean => !record.mayBeHidden() && !record.hasCopy();
 
 /** What a process sent or stored in one request or file operation. */

@@ -20,7 +20,7 @@ import { Reports } from '../results/reports.ts';
 import { resumeCommand } from '../results/reproduce.ts';
 import { replayKnown } from '../triage/replay-known.ts';
 import { isUnshrunk, triageFailures } from '../triage/settle.ts';
-import { readStore, storeFolder } from '../triage/store.ts';
+import { readStore, scenariosWithMute, storeFolder } from '../triage/store.ts';
 import { TimeBudget } from '../triage/time-budget.ts';
 import { isWorthShrinking, triageUnstored } from '../triage/unstored.ts';
 import type { TrialResponse } from '../trial/request.ts';
@@ -97,7 +97,7 @@ export async function runAndReport(prepared: Prepared): Promise<number> {
 
   const replays = new Replays();
   const done = new Set(totals.records.map(runKey));
-  const muted = new Set(known.flatMap((one) => (one.muted === null ? [] : one.first.scenario)));
+  const muted = scenariosWithMute(known);
   const runs = start.runs === null ? null : start.runs - done.size;
   const progress = progressLine({ runs, wallMs: time.leftMs });
   const shorten = shortener();

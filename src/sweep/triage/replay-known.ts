@@ -120,6 +120,8 @@ export function outcomeOf(
   if (breaks({ violations }, seen)) return 'still fails';
   // Without an exact replay, a failure can stay away by chance.
   if (record.realTime || record.inexact || isOtherTrial) return 'no longer reached';
+  // Another loss has ended chaos, maybe before this failure could occur.
+  if (record.chaosEndedAt !== undefined) return 'no longer reached';
   const effective = record.faults.filter(({ tookEffect }) => tookEffect).length;
   const passed = seen.marks.filter((mark) => marks.includes(mark)).length;
   const isReached =

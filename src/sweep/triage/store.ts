@@ -211,3 +211,7 @@ const sizeOf = ({ faults, records }: Seen): number => faults * 1e6 + Math.min(re
 /** Whether it is the failure of a flow that only such notes describe. */
 export const hasOldShape = ({ sightings }: Known): boolean =>
   sightings.every((one) => one.hasOldShape && isOfFlow(one));
+
+/** The seeds of these scenarios get all their faults even after a loss, which may be muted. */
+export const scenariosWithMute = (known: readonly Known[]): Set<string> =>
+  new Set(known.flatMap(({ muted, first }) => (muted === null ? [] : first.scenario)));

@@ -18,7 +18,7 @@ const notInherited: readonly (keyof KafkaOptions)[] = [
   'until',
   'shortWait',
   'endsAtLoss',
-  'question',
+  'asksAbout',
   'future',
   'hand',
   'rules',
@@ -92,7 +92,7 @@ const mostPrefixes = 2;
 /** The trial again, with the same events until `times` makes it differ. */
 export function prefixOf(
   { start, trial }: FinishedTrial,
-  times: Pick<KafkaOptions, 'noFaultFromUs' | 'syncsFromUs' | 'question'>,
+  times: Pick<KafkaOptions, 'noFaultFromUs' | 'syncsFromUs' | 'asksAbout'>,
 ): Control {
   const kept = getOrCreate(prefixes, trial, () => new Map<string, Control>());
   const control = getOrCreate(kept, JSON.stringify(times), () =>

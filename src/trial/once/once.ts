@@ -51,7 +51,8 @@ export async function runOnce(start: TrialStart): Promise<FinishedTrial> {
   const added = settingWarnings(experiment, facts);
   const isSkipped = trial.running instanceof ApacheRunning && trial.running.whySkipped !== null;
   return {
-    start,
+    // A rerun of this plan must not end earlier than this run has.
+    start: lossSeenAtMs ? start : { ...start, options: { ...options, endsAtLoss: false } },
     trial,
     experiment,
     facts: { ...facts, ...lacks, ...memory, strain: commands?.strain(trial.times.chaosUs) ?? null },

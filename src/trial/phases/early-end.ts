@@ -4,42 +4,46 @@
  */
 
 import type { Micros } from '../../base/ids.ts';
-import { microsToMs } from '../../base/time.ts';
+import { microsToMs, msToMicros } from '../../base/time.ts';
 import { isAnswered } from '../../kafka-services/recovery/awaited.ts';
-import { suspectsLoss } from '../../kafka-services/recovery/missing.ts';
+import { hasReleased } from '../../kafka-services/recovery/missing.ts';
+import { waitsForEffect } from '../../services/machines/fault-points.ts';
+import { seemsLost } from '../../services/recovery/loss.ts';
 import type { Experiment, KafkaOptions } from '../run/experiment.ts';
 import { HeldTrace } from '../run/held-trace.ts';
 
 export class EarlyEnd {
   /** How long chaos had lasted when a loss ended it. Undefined if none did. */
   lossSeenAtMs: number | undefined;
+  /** When chaos would have ended at the earliest. Undefined unless it has ended early. */
+  plannedEndUs: Micros | undefined;
   readonly #experiment: Experiment;
   readonly #options: KafkaOptions;
-  /** How long chaos must last before a loss can end it. */
-  readonly #fromMs: number;
 
   constructor(experiment: Experiment, options: KafkaOptions) {
     this.#experiment = experiment;
     this.#options = options;
-    const planned = options.hand ? undefined : experiment.plan.lossSeenAtMs;
-    this.#fromMs = planned ?? (options.endsAtLoss ? 0 : Infinity);
-  }
-
-  get isPossible(): boolean {
-    const isAsked = this.#options.question?.id !== undefined;
-    return this.#experiment.services !== null && (isAsked || this.#fromMs < Infinity);
   }
 
   isDue(lastedUs: Micros): boolean {
-    const { faultContext, services } = this.#experiment;
-    const { question, trace } = this.#options;
-    const id = question?.id;
-    if (id !== undefined)
-      return faultContext.faultPoints.isCutOff && isAnswered(services!, { ...question, id });
-    const lastedMs = microsToMs(lastedUs);
-    if (lastedMs < this.#fromMs || !suspectsLoss(services!)) return false;
+    const { faultContext, services, plan, scenario, times } = this.#experiment;
+    const { asksAbout } = this.#options;
+    const isDue =
+      asksAbout === undefined
+        ? this.#seesLoss(microsToMs(lastedUs))
+        : faultContext.faultPoints.isCutOff && isAnswered(services!, asksAbout);
+    if (!isDue) return false;
+    const endsMs = plan.faults.map((one) => (waitsForEffect(one) ? 0 : one.atMs + one.durationMs));
+    this.plannedEndUs = times.chaosUs + msToMicros(Math.max(scenario.phases.chaosMs, ...endsMs));
+    return true;
+  }
+
+  #seesLoss(lastedMs: number): boolean {
+    const { services, plan, world } = this.#experiment;
+    if (lastedMs < (plan.lossSeenAtMs ?? 0)) return false;
+    if (!hasReleased(services!, (one) => seemsLost(one, world.now))) return false;
     this.lossSeenAtMs = lastedMs;
-    if (trace instanceof HeldTrace) trace.hold();
+    if (this.#options.trace instanceof HeldTrace) this.#options.trace.hold();
     return true;
   }
 }

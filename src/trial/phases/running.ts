@@ -12,6 +12,7 @@ import { pointSettings } from '../../harness/scenario/plan.ts';
 import type { Running, Summary, TrialContext } from '../../harness/system.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { PhaseName } from '../../harness/trace/record.ts';
+import type { FinalWait } from '../../kafka-services/recovery/catch-up.ts';
 import { isHandled } from '../../kafka-services/results/declare.ts';
 import { lookAround } from '../../kafka-suite/checks/admin/look-around.ts';
 import { ofAllElse, ofGroups } from '../../kafka-suite/checks/admin/questions/registry.ts';
@@ -128,8 +129,8 @@ export class KafkaRunning implements Running {
     this.faults = this.usualFaults;
     this.promises = promisesOf(experiment.guarantees, experiment.model, properties);
     this.areFaultsOver = chaosEndOf(experiment);
-    const earlyEnd = new EarlyEnd(experiment, options);
-    this.earlyEnd = earlyEnd.isPossible ? earlyEnd : undefined;
+    const mayEndEarly = options.endsAtLoss || options.asksAbout !== undefined;
+    this.earlyEnd = mayEndEarly ? new EarlyEnd(experiment, options) : undefined;
     this.isHopeless =
       services === null ? undefined : () => services.isHopeless || this.#isOutOfMemory();
   }
@@ -226,7 +227,7 @@ export class KafkaRunning implements Running {
   async finish(): Promise<void> {
     const { experiment } = this;
     const { history, services, times, world } = experiment;
-    await finishServices(experiment, times.calmUs <= world.now, this.options);
+    await finishServices(experiment, times.calmUs <= world.now, this.finalWait);
     const isHealthy = this.whyUnhealthy() === null;
     if (isHealthy && history.groups.stays.length > 0)
       await lookAround(experiment, 'operator', ofGroups);
@@ -245,6 +246,11 @@ export class KafkaRunning implements Running {
     }
     await transactionsFinish(experiment);
     await this.shareGroups?.audit();
+  }
+
+  protected get finalWait(): FinalWait {
+    const { shortWait, asksAbout } = this.options;
+    return { shortWait, asksAbout, plannedEndUs: this.earlyEnd?.plannedEndUs };
   }
 
   summarize(): Summary {

@@ -13,7 +13,7 @@ export class ServicesRunning extends KafkaRunning {
   override async settle(): Promise<void> {}
 
   override async finish(): Promise<void> {
-    await finishServices(this.experiment, true, this.options);
+    await finishServices(this.experiment, true, this.finalWait);
     // The checks learn of the last process exit in a later event, so run a little longer.
     await this.experiment.runUntil(this.experiment.world.now + 1_000);
     this.experiment.services!.conclude(true);

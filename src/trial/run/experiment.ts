@@ -5,7 +5,6 @@ import type { TrialOptions } from '../../harness/run/options.ts';
 import type { FaultContext } from '../../kafka-services/faults/context.ts';
 import type { TrialHistory } from '../../kafka-services/history.ts';
 import type { Observer } from '../../kafka-services/observe/observer.ts';
-import type { Question } from '../../kafka-services/recovery/awaited.ts';
 import type { KafkaServices } from '../../kafka-services/services.ts';
 import type { ClusterSetting } from '../../kafka-suite/run/setting.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
@@ -45,10 +44,10 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly noFaultFromUs?: number;
   /** With `noFaultFromUs`: `at-each-effect` ends at that time, so the chaos phase is shorter. */
   readonly endsFaultsEarly?: boolean;
-  /** Whether chaos ends as soon as a record seems lost. See `lossSeenAtMs` of a plan. */
+  /** Whether chaos ends as soon as a record seems lost. A plan's `lossSeenAtMs` may delay that. */
   readonly endsAtLoss?: boolean;
-  /** For a control or a confirmation of a loss: it ends when this question is answered. */
-  readonly question?: Question;
+  /** For a control of a loss: the id of the only record whose output it waits for. */
+  readonly asksAbout?: string;
   /** For a control: from this time on, a power loss spares the unsynced writes of services. */
   readonly syncsFromUs?: number;
   /** For a control: by entry of `load`, the number of the only input to send. Null sends all. */

@@ -11,7 +11,6 @@
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { ServiceStep } from '../../kafka-services/steps.ts';
-import { flowAtLeastOnce } from '../../services/checks/properties.ts';
 import { Warnings } from '../../services/findings/warnings.ts';
 import { runOnce } from '../once/once.ts';
 import { type Change, changed } from '../once/rerun.ts';
@@ -41,22 +40,25 @@ export async function confirm(
   if (result.verdict === 'pass' && violations.length === 0) return first;
   const failure = failureOf(result, first.start.scenario.mayBreak);
   if (failure && isConfirmed(failure, confirmed)) return first;
-  // Each fault may cost a slow JVM restart, so first try a shorter run. It injects no faults after
-  // the last one that led to the failure, and does not repeat the wait for a lost record.
+  // Each fault may cost a slow JVM restart, so first try a shorter run, which injects no faults
+  // after the last one that led to the failure.
   const cutUs = ((failure && lastFaultUs(failure)) ?? Infinity) + marginUs;
-  const isLoss = failure?.property === flowAtLeastOnce.name;
-  if (isLoss || result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
-    const short = await runWithRealStarts(first, {
-      ...(cutUs < Infinity && { noFaultFromUs: cutUs, endsFaultsEarly: true }),
-      ...(isLoss && { question: { noRetryFromUs: 0 }, endsAtLoss: true }),
-      keepsTrace: undefined,
-    }).catch(() => null);
+  if (result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
+    const more = { noFaultFromUs: cutUs, endsFaultsEarly: true, keepsTrace: undefined };
+    const short = await runWithRealStarts(first, more).catch(() => null);
     if (short && confirms(result, verdict(short).result)) return first;
   }
   const second = await inFull(await runWithRealStarts(first));
-  if (confirms(result, verdict(second).result)) return first;
-  return violations.length === 0 ? second : withGap(second, violations[0]!.property);
+  const real = verdict(second).result;
+  if (confirms(result, real)) return first;
+  if (violations.length === 0) return second;
+  return withGap(second, (unconfirmed(result, real)[0] ?? violations[0]!).property);
 }
+
+const keyOf = ({ property, about }: ViolationReport): string => `${property} ${about.service}`;
+
+const unconfirmed = (restored: TrialResult, real: TrialResult): ViolationReport[] =>
+  restored.violations.filter((one) => !real.violations.map(keyOf).includes(keyOf(one)));
 
 /**
  * Whether the run with real starts confirms the violations of the run with JVM snapshots: it has
@@ -64,12 +66,10 @@ export async function confirm(
  * faults and the causes may differ, because all times do.
  */
 export function confirms(restored: TrialResult, real: TrialResult): boolean {
-  const keyOf = ({ property, about }: ViolationReport): string => `${property} ${about.service}`;
-  const recurring = real.violations.map(keyOf);
   return (
     real.verdict === restored.verdict &&
     restored.violations.length > 0 &&
-    restored.violations.every((one) => recurring.includes(keyOf(one)))
+    unconfirmed(restored, real).length === 0
   );
 }
 

@@ -18,8 +18,7 @@ export async function inFull(first: FinishedTrial): Promise<FinishedTrial> {
   const { trace } = start.options;
   const held = trace instanceof HeldTrace ? trace : undefined;
   const { verdict, violations } = decide(first).result;
-  const isDecided = verdict === 'fail' || start.scenario.breaks === flowAtLeastOnce.name;
-  if (isDecided && violations.some(({ property }) => property === flowAtLeastOnce.name)) {
+  if (verdict === 'fail' && violations.some(({ property }) => property === flowAtLeastOnce.name)) {
     held?.release();
     return first;
   }

@@ -83,17 +83,15 @@ export function plan(asked: TrialStart, needs: Needs): Course {
     isOfSweep === true &&
     can.replays &&
     ((isAllReal && !options.apache) || (isCovered(scenario) && findsPlainBugs(generated)));
-  const endsAtLoss = isGenerated && can.replays && !hand && !runsInFull && lossFails(scenario);
-  const mayEndEarly =
-    endsAtLoss || (!isGenerated && givenPlanOf(asked)?.lossSeenAtMs !== undefined);
+  const isWatched = isGenerated || givenPlanOf(asked)?.lossSeenAtMs !== undefined;
+  const endsAtLoss = isWatched && can.replays && !hand && !runsInFull && mayEndAtLoss(scenario);
   return {
     start: {
       ...asked,
       options: {
         ...options,
         ...(generated && { plan: generated }),
-        ...(endsAtLoss && { endsAtLoss }),
-        ...(trace && mayEndEarly && { trace: new HeldTrace(trace) }),
+        ...(endsAtLoss && { endsAtLoss, ...(trace && { trace: new HeldTrace(trace) }) }),
         ...(lateTrace && { trace: null }),
         ...(triesSituation && { findsPoints: true }),
         ...(recordsAll && { callSites: true, brokerChecks: true }),
@@ -112,11 +110,18 @@ export function plan(asked: TrialStart, needs: Needs): Course {
   };
 }
 
-/** Whether a lost record fails the trial whatever later faults would show. */
-function lossFails({ breaks, mayBreak, machines, expect }: Scenario): boolean {
-  const lists = [mayBreak, ...Object.values(machines).map((one) => one.mayBreak ?? [])];
+/**
+ * Whether a lost record fails the trial whatever later faults would show. A stated limit rules that
+ * out too, because it counts from the end of chaos.
+ */
+function mayEndAtLoss({ breaks, mayBreak, machines, expect }: Scenario): boolean {
+  const all = Object.values(machines);
+  const allowed = [mayBreak, ...all.map((one) => one.mayBreak ?? [])].flat();
   return (
-    breaks === undefined && expect.some(isFlow) && !lists.flat().includes(flowAtLeastOnce.name)
+    breaks === undefined &&
+    expect.some(isFlow) &&
+    !allowed.includes(flowAtLeastOnce.name) &&
+    all.every(({ catchUpWithinMs }) => catchUpWithinMs === undefined)
   );
 }
 

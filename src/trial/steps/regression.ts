@@ -9,7 +9,7 @@ import { hasPointFaults, surveyOf } from '../../services/explore/survey.ts';
 import { runOnce } from '../once/once.ts';
 import { asError, changed } from '../once/rerun.ts';
 import type { FinishedTrial } from '../run/experiment.ts';
-import { configured, type Plan, withAllFaults } from '../scenario/plan.ts';
+import { configured, type Plan } from '../scenario/plan.ts';
 import { nearbyPlans, plansAtEffects } from '../search/situation.ts';
 import { confirm } from './confirm.ts';
 import { control } from './control.ts';
@@ -35,11 +35,8 @@ async function runVariant(
   course: Course,
 ): Promise<FinishedTrial> {
   const purpose = 'a variant of the regression';
-  let done = await runOnce(
-    changed(start, {
-      options: { purpose, plan: withAllFaults(plan), coverage: null, findsPoints: false },
-    }),
-  );
+  const options = { purpose, plan, coverage: null, findsPoints: false, endsAtLoss: false };
+  let done = await runOnce(changed(start, { options }));
   done = await usualAddress(done);
   done = await control(done);
   return confirm(done, course);

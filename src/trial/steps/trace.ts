@@ -20,12 +20,8 @@ export async function trace(
     kept.copyTo(lateTrace);
     return done;
   }
-  const options = {
-    plan: done.trial.plan,
-    endsAtLoss: undefined,
-    trace: lateTrace,
-    coverage: null,
-  };
+  const endsAtLoss = done.measured.chaosEndedAt !== undefined;
+  const options = { plan: done.trial.plan, endsAtLoss, trace: lateTrace, coverage: null };
   const again = await control(await runOnce(changed(start, { options })));
   // Keep the original run's warnings. Only they can say that the trial behaved differently with and
   // without JVM snapshots.

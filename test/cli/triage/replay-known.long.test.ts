@@ -41,6 +41,11 @@ describe('a known failure whose plan runs again', () => {
       expect(outcomeOf(other, seen)).toBe('no longer reached');
   });
 
+  it('is not fixed where another loss has ended chaos', () => {
+    const record = { ...whole, chaosEndedAt: 12_000 };
+    expect(outcomeOf({ ...again, record }, seen)).toBe('no longer reached');
+  });
+
   it.each([
     ['an open gap', false, ['load-exhausted'], 'no longer reached'],
     ['an accepted gap that the failure lacked', true, [], 'no longer reached'],

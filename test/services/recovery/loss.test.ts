@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isAbandoned, isLost, mayHide, seemsLost } from '../../../src/services/recovery/loss.ts';
+import { isLost, mayHide, seemsLost } from '../../../src/services/recovery/loss.ts';
 
 const s = 1_000_000;
 const [yes, no] = [() => true, () => false];
@@ -17,25 +17,14 @@ const held = { ...crashed, heldUntilUs: Infinity };
 const overtaken = { ...held, overtakenByUs: 15 * s };
 
 it.each([
-  ['its process has ended', crashed, 16, { seems: true, abandoned: true, lost: true }],
-  ['its last packets may be under way', crashed, 15, { abandoned: true }],
-  ['its process still runs', held, 900, { abandoned: true }],
-  ['it was committed a moment ago', held, 14, {}],
+  ['its process has ended', crashed, 16, { seems: true, lost: true }],
+  ['its last packets may be under way', crashed, 15, {}],
+  ['its process still runs', held, 900, {}],
   ['a store has its id', { ...crashed, hasCopy: yes }, 900, {}],
   ['a write may hide it', { ...crashed, mayBeHidden: yes }, 900, {}],
-  [
-    'it may be read again',
-    { ...crashed, mayComeAgain: yes },
-    900,
-    { seems: true, abandoned: true },
-  ],
-  ['a much later input has its output', overtaken, 16, { seems: true, abandoned: true }],
-  [
-    'only the next input has its output',
-    { ...held, overtakenByUs: 11 * s },
-    16,
-    { abandoned: true },
-  ],
+  ['it may be read again', { ...crashed, mayComeAgain: yes }, 900, { seems: true }],
+  ['a much later input has its output', overtaken, 16, { seems: true }],
+  ['only the next input has its output', { ...held, overtakenByUs: 11 * s }, 16, {}],
   [
     'it is overtaken, and a write may hide it',
     { ...overtaken, mayBeHidden: yes },
@@ -44,12 +33,9 @@ it.each([
   ],
   ['it is overtaken, and waits in a store', { ...overtaken, hasCopy: yes }, 16, {}],
 ])('rates a committed record without an output if %s', (_, record, nowS, expected) => {
-  const [seems, abandoned, lost] = [seemsLost, isAbandoned, isLost].map((rule) =>
-    rule(record, nowS * s),
-  );
-  expect({ seems, abandoned, lost }).toEqual({
+  const [seems, lost] = [seemsLost, isLost].map((rule) => rule(record, nowS * s));
+  expect({ seems, lost }).toEqual({
     seems: false,
-    abandoned: false,
     lost: false,
     ...expected,
   });
