@@ -25,7 +25,7 @@ export const measurements: Readonly<Record<string, Measurement>> = {
   'quick-start': installed(['run', 'scenarios/orders.ts', '--runs', '5'], 1),
   'quick-start-cpu': inExample('run', 'scenarios/orders.ts', '--runs', '5'),
   'shrink-cpu': inExample('shrink', 'scenarios/orders.ts', '--seed', '1'),
-  'audit-cpu': inExample('audit'),
+  'audit-cpu': inExample('audit', '--set', 'replication.factor=3', '--set', 'acks=1'),
   'failing-go': failingSeed('go'),
   'failing-python': failingSeed('python'),
   'failing-java': failingSeed('java'),
