@@ -81,8 +81,8 @@ describe('a record that outlives a crash where Ordeal cannot read it', () => {
   const scrambled = (text) => [...text].map((one) => one.charCodeAt(0)).join('.');
   const restored = (text) => String.fromCharCode(...text.split('.').map(Number));
   /** The second process waits 25 s, in steps too short for the trial to see a timer. */
-  const later = async ({ sleep }, seconds = 25) => {
-    for (let step = 0; step < seconds; step++) await sleep(1_000);
+  const later = async ({ sleep }) => {
+    for (let step = 0; step < 25; step++) await sleep(1_000);
   };
   const service = (store, recover) => {
     const first = withFifth(store);
@@ -105,36 +105,16 @@ describe('a record that outlives a crash where Ordeal cannot read it', () => {
       await api.send('payments', { value });
     },
   );
-  const inTopicFor = (seconds) =>
-    service(
-      ({ value }, { send }) => send('spool', { value: scrambled(value) }),
-      async (api) => {
-        await later(api, seconds);
-        await api.consume({ topic: 'spool', groupId: 'spool' }, async ({ value }, commit) => {
-          await api.send('payments', { value: restored(value) });
-          await commit();
-        });
-      },
-    );
-  const inTopic = inTopicFor(25);
-
-  it('gets the time that the rest of chaos would have given it', async () => {
-    const long = { ...script(crash), phases: { ...base.phases, chaosMs: 120_000 } };
-    const { result } = await run(scenarioOf(inTopicFor(190), long), { complete: false });
-    expect(result.verdict, result.reason).toBe('pass');
-  });
-
-  it.each([
-    ['a file', inFile],
-    ['a topic', inTopic],
-  ])('passes with all its faults and its usual trace if it is in %s', async (_, own) => {
-    const [scenario, trace, usualTrace] = [scenarioOf(own), traced(), traced()];
-    const { result, plan } = await run(scenario, { trace, complete: false });
-    expect([result.verdict, result.faults.length], result.reason).toEqual(['pass', 2]);
-    const usual = await runOnce({ scenario, seed: '1', options: { plan, trace: usualTrace } });
-    expect(result.digest).toBe(usual.measured.digest);
-    expect(trace.entries).toEqual(usualTrace.entries);
-  });
+  const inTopic = service(
+    ({ value }, { send }) => send('spool', { value: scrambled(value) }),
+    async (api) => {
+      await later(api);
+      await api.consume({ topic: 'spool', groupId: 'spool' }, async ({ value }, commit) => {
+        await api.send('payments', { value: restored(value) });
+        await commit();
+      });
+    },
+  );
 
   it.each([
     ['a file', inFile],
@@ -144,5 +124,32 @@ describe('a record that outlives a crash where Ordeal cannot read it', () => {
     const { result } = await run(scenarioOf(own, brief), { complete: false });
     expect(result.verdict, result.reason).toBe('pass');
     expect(result.virtualMs).toBeGreaterThan(30_000);
+  });
+});
+
+describe('a record that a process commits, and holds in memory while later ones pass', () => {
+  /** It sleeps in steps that are too short for the trial to see a timer. */
+  const holding = (seconds) =>
+    withFifth((record, { sleep, send }) => {
+      void (async () => {
+        for (let step = 0; step < seconds; step++) await sleep(1_000);
+        await send('payments', record);
+      })();
+    });
+  const pauses = [4_000, 45_000].map((atMs) => ({ kind: 'pause', target: 'billing', atMs }));
+
+  it('passes with all its faults, and the digest and trace of a run that never ends early', async () => {
+    const scenario = scenarioOf(holding(25), script(...pauses));
+    const [trace, usualTrace] = [traced(), traced()];
+    const { result, plan } = await run(scenario, { trace });
+    expect([result.verdict, result.faults.length], result.reason).toEqual(['pass', 2]);
+    const usual = await runOnce({ scenario, seed: '1', options: { plan, trace: usualTrace } });
+    expect(result.digest).toBe(usual.measured.digest);
+    expect(trace.entries).toEqual(usualTrace.entries);
+  });
+
+  it('gets the time that the rest of chaos would have given it', async () => {
+    const { result } = await run(scenarioOf(holding(125), script(...pauses)));
+    expect(result.verdict, result.reason).toBe('pass');
   });
 });

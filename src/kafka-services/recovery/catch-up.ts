@@ -16,7 +16,6 @@ import type { ObservedTransaction } from '../observe/transactions.ts';
 import { type KafkaServices, serviceChecks } from '../services.ts';
 import { awaitsOutput } from './awaited.ts';
 import { deadlineOf, isPatientWith, type Terms } from './deadline.ts';
-import { hasReleased } from './missing.ts';
 import { noteSlowness, type WaitStatus } from './recovery.ts';
 import { allowancesOf, hasOpenHang, mayStillArrive, partitionsOf } from './state.ts';
 import { type AfterLoad, type PartitionState, unfinishedWork, type Work } from './work.ts';
@@ -203,11 +202,7 @@ export class CatchUp {
     const deadlineUs = (): Micros =>
       deadlineOf({ ...output, mayBeLate: this.#mayStillArrive === true }, this.#terms);
     if (nowUs >= deadlineUs() && !this.#isShort && !this.#hasRunOut) {
-      // Later faults would have prolonged chaos, which is time for a hidden copy to arrive.
-      const hasEndedEarly = this.#wait.plannedEndUs !== undefined;
-      this.#mayStillArrive ??=
-        mayStillArrive(this.#services) ||
-        (hasEndedEarly && hasReleased(this.#services, (one) => one.mayBeHidden()));
+      this.#mayStillArrive ??= mayStillArrive(this.#services);
       if (nowUs < deadlineUs()) this.#slow ??= output.service;
       else this.#sinceUs = awaitTimers(context, this.#timerWaitsUs) ?? this.#sinceUs;
     }

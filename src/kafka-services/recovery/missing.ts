@@ -8,7 +8,7 @@ import type { EffectRow } from '../../services/effects/table/row.ts';
 import { hasAllCalls, tableOf } from '../../services/effects/table/table.ts';
 import { idFinder, mentions } from '../../services/effects/table/words.ts';
 import { type EventOrigin, isSameProcess } from '../../services/observed/effects.ts';
-import { mayHide, type Released } from '../../services/recovery/loss.ts';
+import { mayHide, type Released, seemsLost } from '../../services/recovery/loss.ts';
 import { ownerOf, type Reader } from '../checks/readers.ts';
 import type { KafkaContext } from '../context.ts';
 import type { Subjects } from './state.ts';
@@ -21,15 +21,18 @@ interface Release {
   mayComeAgain(): boolean;
 }
 
-/** Whether `test` holds for an acknowledged input of a flow that has no output. */
-export const hasReleased = (subjects: Subjects, test: (record: Released) => boolean): boolean =>
+/** Each costs a pass over the table of effects, so only the oldest inputs are examined. */
+const mostSuspects = 100;
+
+/** Whether some input of a flow is probably lost. */
+export const suspectsLoss = (subjects: Subjects): boolean =>
   subjects.flows.some((flow) => {
     if (!(flow instanceof FlowCheck)) return false;
     const { progress } = flow;
     const releasedOf = releasesIn(subjects, progress);
-    return progress.open.some((input) => {
+    return progress.open.slice(0, mostSuspects).some((input) => {
       const released = releasedOf(input);
-      return released !== null && test(released);
+      return released !== null && seemsLost(released, subjects.context.now());
     });
   });
 
@@ -39,9 +42,10 @@ export function releasesIn(
   { inputs, isDone }: Progress,
 ): (input: Item) => Released | null {
   let idsIn: ((text: string) => string[]) | undefined;
-  const hides = (row: EffectRow): boolean => {
+  const hides = (row: EffectRow, countsReads: boolean): boolean => {
     idsIn ??= idFinder(inputs.flatMap(({ ids }) => ids));
-    return mayHide({ mayBeStored: mayBeStored(context, row), ids: idsIn(row.text) }, isDone);
+    const isSuspect = mayBeStored(context, row) || (countsReads && mayWrite(row));
+    return mayHide({ mayBeStored: isSuspect, ids: idsIn(row.text) }, isDone);
   };
   return (input) => {
     const { ids, sequence, origin } = input;
@@ -62,8 +66,10 @@ export function releasesIn(
             !isSameRecord(row, input) &&
             ids.some((id) => mentions(`${row.text}\n${row.headers ?? ''}`, id)),
         ),
-      mayBeHidden: () =>
-        release.receipts.some((one) => mayHaveHidden(context, one, release, hides)),
+      mayBeHidden: (countsReads) =>
+        release.receipts.some((one) =>
+          mayHaveHidden(context, one, release, (row) => hides(row, countsReads)),
+        ),
       mayComeAgain: release.mayComeAgain,
     };
   };
@@ -77,9 +83,9 @@ const isCopy = (row: EffectRow): boolean =>
 
 /** Another service may keep whatever it is sent, even if it responds with an error. */
 const mayBeStored = ({ processes }: KafkaContext, row: EffectRow): boolean =>
-  isCopy(row) ||
-  (isLive(row) && row.call?.mayWrite === true) ||
-  processes.on(row.call?.server ?? '').length > 0;
+  isCopy(row) || processes.on(row.call?.server ?? '').length > 0;
+
+const mayWrite = (row: EffectRow): boolean => isLive(row) && row.call?.mayWrite === true;
 
 const isSameRecord = ({ message }: EffectRow, { sequence, record }: Item): boolean =>
   message?.sequence === sequence && message.offset === record.offset;

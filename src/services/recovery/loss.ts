@@ -17,8 +17,11 @@ export interface Released {
   readonly heldUntilUs: Micros;
   /** Whether a table, a key, a file or another topic may hold its id. */
   hasCopy(): boolean;
-  /** Whether a process that received it has sent or stored anything that may hide a copy of it. */
-  mayBeHidden(): boolean;
+  /**
+   * Whether a process that received it has sent or stored anything that may hide a copy of it. With
+   * `countsReads`, so may a read that can call a function, such as a SELECT.
+   */
+  mayBeHidden(countsReads: boolean): boolean;
   /** Whether a service may still be sent it again, or read it again from its topic. */
   mayComeAgain(): boolean;
 }
@@ -29,15 +32,16 @@ export interface Released {
  */
 export function seemsLost(record: Released, nowUs: Micros): boolean {
   const { releasedUs, overtakenByUs, heldUntilUs } = record;
-  if (overtakenByUs >= releasedUs + momentUs) return !record.hasCopy();
-  return nowUs >= heldUntilUs + momentUs && isOnlyInMemory(record);
+  const isLeftBehind = overtakenByUs >= releasedUs + momentUs || nowUs >= heldUntilUs + momentUs;
+  return isLeftBehind && !record.hasCopy() && !record.mayBeHidden(false);
 }
 
 /** Whether no process and no store holds the record, so that no wait can bring its output. */
 export const isLost = (record: Released, nowUs: Micros): boolean =>
-  nowUs >= record.heldUntilUs + momentUs && isOnlyInMemory(record) && !record.mayComeAgain();
-
-const isOnlyInMemory = (record: Released): boolean => !record.mayBeHidden() && !record.hasCopy();
+  nowUs >= record.heldUntilUs + momentUs &&
+  !record.mayComeAgain() &&
+  !record.hasCopy() &&
+  !record.mayBeHidden(true);
 
 /** What a process sent or stored in one request or file operation. */
 export interface Sending {

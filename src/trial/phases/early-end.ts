@@ -6,9 +6,8 @@
 import type { Micros } from '../../base/ids.ts';
 import { microsToMs, msToMicros } from '../../base/time.ts';
 import { isAnswered } from '../../kafka-services/recovery/awaited.ts';
-import { hasReleased } from '../../kafka-services/recovery/missing.ts';
+import { suspectsLoss } from '../../kafka-services/recovery/missing.ts';
 import { waitsForEffect } from '../../services/machines/fault-points.ts';
-import { seemsLost } from '../../services/recovery/loss.ts';
 import type { Experiment, KafkaOptions } from '../run/experiment.ts';
 import { HeldTrace } from '../run/held-trace.ts';
 
@@ -39,9 +38,8 @@ export class EarlyEnd {
   }
 
   #seesLoss(lastedMs: number): boolean {
-    const { services, plan, world } = this.#experiment;
-    if (lastedMs < (plan.lossSeenAtMs ?? 0)) return false;
-    if (!hasReleased(services!, (one) => seemsLost(one, world.now))) return false;
+    const { services, plan } = this.#experiment;
+    if (lastedMs < (plan.lossSeenAtMs ?? 0) || !suspectsLoss(services!)) return false;
     this.lossSeenAtMs = lastedMs;
     if (this.#options.trace instanceof HeldTrace) this.#options.trace.hold();
     return true;

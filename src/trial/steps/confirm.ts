@@ -43,7 +43,8 @@ export async function confirm(
   // Each fault may cost a slow JVM restart, so first try a shorter run, which injects no faults
   // after the last one that led to the failure.
   const cutUs = ((failure && lastFaultUs(failure)) ?? Infinity) + marginUs;
-  if (result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
+  const hadMorePlanned = result.chaosEndedAt !== undefined && cutUs < Infinity;
+  if (hadMorePlanned || result.faults.some(({ at }) => msToMicros(at) > cutUs)) {
     const more = { noFaultFromUs: cutUs, endsFaultsEarly: true, keepsTrace: undefined };
     const short = await runWithRealStarts(first, more).catch(() => null);
     if (short && confirms(result, verdict(short).result)) return first;

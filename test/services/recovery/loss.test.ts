@@ -20,17 +20,18 @@ it.each([
   ['its process has ended', crashed, 16, { seems: true, lost: true }],
   ['its last packets may be under way', crashed, 15, {}],
   ['its process still runs', held, 900, {}],
+  [
+    'only a SELECT may hide it',
+    { ...crashed, mayBeHidden: (reads) => reads },
+    900,
+    { seems: true },
+  ],
   ['a store has its id', { ...crashed, hasCopy: yes }, 900, {}],
   ['a write may hide it', { ...crashed, mayBeHidden: yes }, 900, {}],
   ['it may be read again', { ...crashed, mayComeAgain: yes }, 900, { seems: true }],
   ['a much later input has its output', overtaken, 16, { seems: true }],
   ['only the next input has its output', { ...held, overtakenByUs: 11 * s }, 16, {}],
-  [
-    'it is overtaken, and a write may hide it',
-    { ...overtaken, mayBeHidden: yes },
-    16,
-    { seems: true },
-  ],
+  ['it is overtaken, and a write may hide it', { ...overtaken, mayBeHidden: yes }, 16, {}],
   ['it is overtaken, and waits in a store', { ...overtaken, hasCopy: yes }, 16, {}],
 ])('rates a committed record without an output if %s', (_, record, nowS, expected) => {
   const [seems, lost] = [seemsLost, isLost].map((rule) => rule(record, nowS * s));
