@@ -22,17 +22,14 @@ const correct = { program: billing() };
 const planOf = (seed, more) =>
   generatePlan(scenario(given(correct, more)), seed, new SimRandom(seed));
 
-it('finds an early commit with the first seed, and reports each turn', async () => {
+it('finds an early commit with the first seed, and reports each turn until the loss', async () => {
   const early = billing(async (record, { commit, send }) => {
     await commit();
     return send('payments', record).then(() => true);
   });
   const { result } = await trial(given({ program: early }), { seed: 1 });
   expect(result.violations[0].property).toBe('flow-at-least-once');
-  expect(result.faults.map(({ operation }) => operation).sort()).toEqual([
-    'OffsetCommit',
-    'Produce payments',
-  ]);
+  expect(result.faults.map(({ operation }) => operation)).toEqual(['OffsetCommit']);
 });
 
 it('gives each effect each fault within ten seeds, also one that a process has once', async () => {

@@ -51,9 +51,9 @@ it('does the same amount of work in the trial of a service', async ({ onTestFini
     set.call(this, timeout);
   });
   expect(await workOf(orders, '1')).toMatchInlineSnapshot(
-    `"fail: 24585 events, 1278 requests, 121417 ms"`,
+    `"fail: 6182 events, 639 requests, 31378 ms"`,
   );
   expect(`${calls.timers} timer callbacks, ${calls.checks} calls of checks`).toMatchInlineSnapshot(
-    `"18529 timer callbacks, 1193 calls of checks"`,
+    `"3177 timer callbacks, 923 calls of checks"`,
   );
 });
