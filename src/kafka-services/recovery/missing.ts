@@ -54,7 +54,6 @@ export function releasesIn(
     const newest = inputs.findLast((one) => one.sequence === sequence && one.ids.every(isDone));
     const holders = release.receipts.map((one) => context.processes.of(one));
     return {
-      id: ids[0]!,
       releasedUs: release.atUs,
       overtakenByUs: newest?.origin.atUs ?? -1,
       heldUntilUs: Math.max(release.atUs, ...holders.map((one) => one?.end?.atUs ?? Infinity)),

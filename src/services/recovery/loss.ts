@@ -8,7 +8,6 @@ import { momentUs } from './times.ts';
 
 /** An input that a service has acknowledged, and that has no output. */
 export interface Released {
-  readonly id: string;
   /** When the last of its readers committed its offset, or a service accepted its request. */
   readonly releasedUs: Micros;
   /** When the newest input of its partition or route was sent that has its outputs, or -1. */

@@ -5,7 +5,6 @@ const s = 1_000_000;
 const [yes, no] = [() => true, () => false];
 /** Committed at 10 s by a process that crashed at 11 s. */
 const crashed = {
-  id: 'o7',
   releasedUs: 10 * s,
   overtakenByUs: -1,
   heldUntilUs: 11 * s,
