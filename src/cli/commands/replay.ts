@@ -33,6 +33,7 @@ import {
   toolchainText,
 } from '../../sweep/results/recorded-run.ts';
 import { reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts';
+import { currentNote } from '../../sweep/results/reuse.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
 import { readStore, scenariosWithMute, storeFolder } from '../../sweep/triage/store.ts';
@@ -108,7 +109,8 @@ async function replayIn(
   const trial = { scenario: file, seed, planFile: plan, bug, runsInFull };
   if (flags.debug) await runUnderDebugger(trial, interrupted);
   const files = { folder, keeps: 'all', trace, digests } as const;
-  const request = { ...trial, kafka, complete, locates: true, announces: true, files };
+  const explained = explainedRecord(recorded, described.code);
+  const request = { ...trial, kafka, complete, locates: true, announces: true, explained, files };
   const startedMs = performance.now();
   const run = (one: TrialRequest): Promise<TrialResponse> =>
     workers
@@ -181,6 +183,13 @@ async function replayIn(
   if (flags.step === true)
     await walkTrace(recordsOf(trace), Number.isFinite(untilUs) ? untilUs : 0);
   return codeFor(result);
+}
+
+/** Undefined unless a sweep has explained the recorded failure, with the scenario code of today. */
+function explainedRecord(recorded: RecordedRun | null, code: string): RunRecord | undefined {
+  if (!recorded?.record || recorded.record.realTime) return undefined;
+  const note = currentNote({ folder: dirname(recorded.source), code }, 'explained');
+  return note === null ? undefined : recorded.record;
 }
 
 function printLogs({ machines }: DescribedScenario, trace: string): void {

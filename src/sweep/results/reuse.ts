@@ -1,7 +1,7 @@
 /**
- * Lets `shrink` and `report` go on from the work of the sweep that found a failure. Each note is a
- * cache: it counts only while Ordeal's version, the scenario's code, the plan and the result are
- * those for which it was written.
+ * Lets `replay`, `shrink` and `report` go on from the work of the sweep that found a failure. Each
+ * note is a cache: it counts only while Ordeal's version, the scenario's code, the plan and the
+ * result are those for which it was written.
  */
 
 import { createHash } from 'node:crypto';

@@ -54,6 +54,8 @@ export interface TrialRequest<F extends Fact = Fact> {
   >;
   /** Whether the failure of a service is run again to find its source lines. */
   readonly locates?: boolean;
+  /** An explained result of the same code. A trial that repeats it is not explained again. */
+  readonly explained?: RunRecord | undefined;
   /** Whether the worker reports a failure before the runs that explain it. */
   readonly announces?: boolean;
   readonly advice?: Advice;

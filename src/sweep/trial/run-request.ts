@@ -67,6 +67,7 @@ export async function runRequest<F extends Fact = never>(
     locates: request.locates || advice !== undefined,
     isOfSweep: advice !== undefined,
     advice,
+    explained: request.explained,
     runsInFull: request.runsInFull,
     // A shrink confirms only its smallest plan.
     confirmed: request.candidate && !request.candidate.isFinal ? 'any' : advice?.confirmed,

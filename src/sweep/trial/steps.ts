@@ -5,9 +5,11 @@
  */
 
 import { explain } from '../../explain/explain.ts';
+import { explainedLike } from '../../explain/recorded.ts';
 import { runOnce } from '../../trial/once/once.ts';
 import type { KafkaOptions, TrialStart } from '../../trial/run/experiment.ts';
 import type { TrialOutcome } from '../../trial/run/outcome.ts';
+import type { TrialResult } from '../../trial/run/result.ts';
 import type { Scenario } from '../../trial/scenario/scenario.ts';
 import { baseline } from '../../trial/steps/baseline.ts';
 import { confirm } from '../../trial/steps/confirm.ts';
@@ -23,6 +25,8 @@ import { type Advice, type Located, replay } from './replay.ts';
 /** The optional work that a caller requests in addition to the verdict. */
 export interface Wanted extends Needs {
   readonly advice?: Advice | undefined;
+  /** An explained result of the same code. A trial that repeats it is not explained again. */
+  readonly explained?: TrialResult | undefined;
   /** Called with the outcome before the explanation runs start, since they can take minutes. */
   readonly announce?: ((outcome: TrialOutcome) => void) | undefined;
 }
@@ -50,6 +54,8 @@ export async function runSteps(
   // Skip the explanation if it is not wanted, or if this trial searched for a failure that was
   // saved on another CPU architecture. The caller then replays the plan that the search found.
   if (!wanted.locates || (asked.options.failedOn && outcome.result.regression)) return outcome;
+  const known = wanted.explained && explainedLike(outcome.result, wanted.explained);
+  if (known) return { ...outcome, result: known };
   if (!outcome.result.realTime) wanted.announce?.(outcome);
 
   const { result, tests, ...located } = await replay(done, outcome.result, course, wanted.advice);

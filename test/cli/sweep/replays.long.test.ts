@@ -6,7 +6,7 @@ import { attempt } from '../../../src/sweep/shrink/attempts.ts';
 import { runRequest } from '../../../src/sweep/trial/run-request.ts';
 import { WorkerProcess } from '../../../src/sweep/workers/worker-process.ts';
 import { Workers } from '../../../src/sweep/workers/workers.ts';
-import { capturedAfter } from '../captured.ts';
+import { captured, capturedAfter } from '../captured.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 
 const folder = new ScenarioFolder();
@@ -86,6 +86,36 @@ it('reports a verdict without its cause before the runs that explain it', async 
     `twice seed 0 violates flow-at-most-once: ${symptom}`,
     'the replay for its story',
   ]);
+});
+
+it('explains a recorded failure again only if the trial differs from it', async () => {
+  const request = { scenario: one, seed: '0', locates: true };
+  const { record } = await runRequest(request);
+  const replayOf = async (explained) => {
+    let runs = 0;
+    const again = await runRequest({ ...request, explained }, () => runs++);
+    expect(again.record.violations).toEqual(record.violations);
+    return runs;
+  };
+  expect(await replayOf(record)).toBe(1);
+  expect(await replayOf({ ...record, digest: 'other' })).toBe(2);
+  expect(await replayOf({ ...record, toolchain: { ownFiles: { 'app.py': 'edited' } } })).toBe(2);
+});
+
+it('replays with the story of the sweep, until an edit moves its line', async () => {
+  const words = (command) => [command, one, '--seed', '1', '--output-dir', folder.file('moved')];
+  const code = folder.read('twice.cjs');
+  await captured(...words('run'), '--no-shrink');
+  const request = vi.spyOn(Workers.prototype, 'request');
+  const offered = () => request.mock.lastCall[1].explained;
+  expect((await captured(...words('replay'))).stdout).toContain('twice.cjs:5');
+  expect(offered()).toMatchObject({ verdict: 'fail' });
+  folder.write('twice.cjs', `\n${code}`);
+  const { stdout } = await captured(...words('replay'));
+  folder.write('twice.cjs', code);
+  expect(stdout).toMatch(/twice\.cjs:6.*This run matches/s);
+  expect(offered()).toBeUndefined();
+  request.mockRestore();
 });
 
 it('names the verdict of a worker that is lost while it explains it', async () => {
