@@ -13,6 +13,13 @@ fail() {
   exit 1
 }
 
+# npm can wait without end for a stalled download, so an install that takes too long gets a second try.
+npm() {
+  [ "$1" = install ] || { command npm "$@"; return; }
+  timeout 400 npm "$@" || { [ $? = 124 ] && timeout 400 npm "$@"; }
+}
+export -f npm
+
 cd "$project"
 url="git+file://$root#$(git -C "$root" rev-parse HEAD)"
 package=$(ORDEAL_RELEASE=1 npm pack --silent --prefer-offline "$url" | tail -n 1)
