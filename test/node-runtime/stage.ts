@@ -1,23 +1,16 @@
 /** A simulated world whose machines run foreign code, what the processes say and how they end. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll } from 'vitest';
 import { secondsToMicros } from '../../src/base/time.ts';
 import { type NodeProgramOptions, nodeProgram } from '../../src/node-runtime/node-program.ts';
 import { installGuard } from '../../src/sim/guard.ts';
 import type { Machine } from '../../src/sim/machine.ts';
 import { World, type WorldOptions } from '../../src/sim/world.ts';
-
-const folders: string[] = [];
-afterAll(() => {
-  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
-});
+import { folderOfFile } from '../folders.ts';
 
 /** Files of a package in a folder of their own, by their names; gives the folder. */
 export function writePackage(files: Readonly<Record<string, string | Uint8Array>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'ordeal-foreign-'));
-  folders.push(folder);
+  const folder = folderOfFile('ordeal-foreign-');
   for (const [name, source] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), source);
