@@ -19,6 +19,9 @@ def brief(end=time.time() + 8):
     while time.time() < end: select.select([], [], [], 0)
 def sleep():
     while True: time.sleep(0.005)
+def outage():
+    broker = socket.create_connection(('b1', 9092))
+    while True: select.select([broker], [], [])  # outage
 server = socket.create_server(('', 3000))
 threading.Thread(target=globals()[sys.argv[1]]).start()
 time.sleep(1000)`,
@@ -92,6 +95,17 @@ it.for([
     ranToEnd: false,
     about: { machine: 'api', loop: 'running' },
     line: expect.stringMatching(new RegExp(`(#|//) ${name}$`)),
+  });
+});
+
+supervised('names a loop that begins only when the cluster goes down', async () => {
+  const cluster = { cluster: {}, phases: { warmUpMs: 0, chaosMs: 40_000, calmMs: 0 } };
+  expect(await run(python('outage'), [], cluster)).toMatchObject({ about: undefined });
+  const script = [{ kind: 'restart', target: 'all brokers', atMs: 1_000, durationMs: 35_000 }];
+  expect(await run(python('outage'), [], { ...cluster, faults: { script } })).toMatchObject({
+    verdict: 'fail',
+    about: { machine: 'api', loop: 'running' },
+    line: expect.stringMatching(/# outage$/),
   });
 });
 
