@@ -9,6 +9,7 @@ import type { EventOrigin } from '../services/observed/effects.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
 import { messagesOf } from './messages.ts';
+import { followFetches } from './observe/request-framer.ts';
 import { messagesIn } from './produced-message.ts';
 import { isStored, tellEviction, tellUnfinished } from './record-trail.ts';
 import { rejectionOf, waitsOf } from './waits.ts';
@@ -26,6 +27,7 @@ export function kafkaMessaging(
   };
   return {
     isServer: (machine) => brokers.includes(machine),
+    followPolls: followFetches,
     sharedIds: (of) => [
       ...processes.of(of)!.groups.keys(),
       ...transactions.all.flatMap(({ begin }) =>

@@ -83,6 +83,7 @@ function emptyContext(world: World): Omit<ServiceContext, 'messaging'> {
 
 const noMessages: Messaging = {
   isServer: () => false,
+  followPolls: () => () => false,
   sharedIds: () => [],
   consumedSince: () => ({ delivered: 0, committed: 0 }),
   hasCommittedSince: () => false,

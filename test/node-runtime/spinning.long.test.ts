@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { trial } from '../../src/index.ts';
 import { causeOf } from '../../src/kafka-services/steps.ts';
-import { billing, order, paid, passes, run } from '../kafka-services/kit.ts';
+import { base, billing, order, paid, passes, run } from '../kafka-services/kit.ts';
+import { small } from '../kafka-services/recovery-kit.ts';
 import { writePackage } from './stage.ts';
 
 /** Runs `code` as line 2 of a server. */
@@ -62,4 +63,18 @@ it('does not name a consumer whose Fetch requests wait for only 10 ms', async ()
   const phases = { warmUpMs: 0, chaosMs: 30_000, calmMs: 0 };
   const service = billing(undefined, { maxWaitMs: 10 });
   expect(await run(service, { load, phases, expect: paid() })).toMatchObject(passes);
+});
+
+it('names a service that repeats a rejected Produce without a pause', async () => {
+  const service = billing(async ({ n }, { send }) => {
+    while (n === 2) await send('tiny', { value: 'x'.repeat(300) }).catch(() => {});
+    return false;
+  });
+  const [usual] = small.topics;
+  const configs = { ...usual.configs, 'max.message.bytes': '200' };
+  const topics = [...small.topics, { ...usual, name: 'tiny', configs }];
+  const machines = { billing: { program: service } };
+  const given = { ...base, ...small, topics, machines, network: { latencyUs: 2_000 } };
+  const { violations } = (await trial(given, { seed: 1 })).result;
+  expect(violations).toMatchObject([{ property: 'no-busy-loop', about: { loop: 'requests' } }]);
 });

@@ -5,6 +5,7 @@ import type { Cause } from '../../node-runtime/probe/current-site.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { Work } from '../../node-runtime/probe/work.ts';
 import { ServiceProcess } from '../../services/observed/processes.ts';
+import { RequestFramer } from './request-framer.ts';
 
 export interface Membership {
   readonly joinedUs: Micros;
@@ -53,7 +54,7 @@ export class KafkaProcess extends ServiceProcess {
   /** The fatal error of its last request to join a group; null if that had none. */
   rejection: { readonly error: string; readonly group: string; readonly atUs: Micros } | null =
     null;
-  readonly #framers = new Map<number, RequestFramer>();
+  readonly #framers = new Map<number, RequestFramer<Cause>>();
   readonly #requestCauses = new Map<string, Cause>();
   /** It has asked for the coordinator of a group. */
   seeksGroup?: boolean;
@@ -104,44 +105,14 @@ export class KafkaProcess extends ServiceProcess {
     site: SourceSite | null,
     work: Work | null = null,
   ): void {
-    const framer = this.#framers.get(localPort) ?? new RequestFramer();
+    const framer = this.#framers.get(localPort) ?? new RequestFramer<Cause>();
     this.#framers.set(localPort, framer);
-    framer.write(bytes, { site, work }, (id, found) =>
-      this.#requestCauses.set(`${localPort}/${id}`, found),
+    framer.write(bytes, { site, work }, ({ correlationId }, found) =>
+      this.#requestCauses.set(`${localPort}/${correlationId}`, found),
     );
   }
 
   causeOfRequest(localPort: number, correlationId: number): Cause | undefined {
     return this.#requestCauses.get(`${localPort}/${correlationId}`);
-  }
-}
-
-/** Size, API key, API version and correlation id. */
-const requestHeadBytes = 12;
-
-/** Finds the start of each Kafka request in the bytes that are written to one connection. */
-class RequestFramer {
-  #head: number[] = [];
-  #cause: Cause | null = null;
-  #left = 0;
-
-  write(
-    bytes: Uint8Array,
-    cause: Cause,
-    onRequest: (correlationId: number, cause: Cause) => void,
-  ): void {
-    for (let at = 0; at < bytes.length;) {
-      const skipped = Math.min(this.#left, bytes.length - at);
-      this.#left -= skipped;
-      at += skipped;
-      if (at === bytes.length) return;
-      if (this.#head.length === 0) this.#cause = cause;
-      this.#head.push(bytes[at++]!);
-      if (this.#head.length < requestHeadBytes) continue;
-      const head = new DataView(Uint8Array.from(this.#head).buffer);
-      this.#left = Math.max(0, head.getUint32(0) + 4 - requestHeadBytes);
-      this.#head = [];
-      onRequest(head.getInt32(8), this.#cause!);
-    }
   }
 }

@@ -15,6 +15,11 @@ import type { FailedWrite, Tellable } from './end.ts';
 export interface Messaging {
   isServer(machine: string): boolean;
   /**
+   * Returns a function that takes each write to one connection to a server. It says whether the
+   * latest request is a poll for messages, which the server holds until it has some.
+   */
+  followPolls(): (written: Uint8Array) => boolean;
+  /**
    * Returns the consumer group ids and transactional ids that the process uses. Two processes with
    * an id in common can affect each other.
    */

@@ -15,7 +15,7 @@ import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
 import { siteOfCaller } from '../../../node-runtime/source/stacks.ts';
 import type { LoopPlace, LoopWatch } from '../../commands/loops.ts';
 import type { ServiceContext } from '../../context/context.ts';
-import type { HostSubscriber, Stage } from '../../effects/intercept.ts';
+import type { HostSubscriber, Link } from '../../effects/intercept.ts';
 import { isKept } from '../../effects/table/row.ts';
 import { tableOf } from '../../effects/table/table.ts';
 import type { ServiceProcess } from '../../observed/processes.ts';
@@ -90,28 +90,30 @@ export class LoopCheck implements LoopWatch {
       // At a request, the code of the loop is on the stack.
       if (isDue && event === 'request') this.#onLoop('requests', this.#requesting);
     };
-    // A consumer may ask a broker to hold each Fetch for only a few milliseconds, which is no loop.
-    const ofBroker: Stage = (next) => ({
-      onClose(reason) {
-        note('response');
-        next.onClose(reason);
-      },
-    });
-    const client: Stage = (next, connection) => ({
-      write(bytes) {
-        note('request');
-        return next.write(bytes);
-      },
-      onData(bytes) {
-        note('response');
-        next.onData(bytes);
-      },
-      ...ofBroker(next, connection),
-    });
+    const client = (next: Link, isPollAfter?: (written: Uint8Array) => boolean): Partial<Link> => {
+      // A consumer may ask a broker to hold each poll for only a few milliseconds, which is no loop.
+      let isPolling = false;
+      return {
+        write(bytes) {
+          isPolling = isPollAfter?.(bytes) ?? false;
+          if (!isPolling) note('request');
+          return next.write(bytes);
+        },
+        onData(bytes) {
+          if (!isPolling) note('response');
+          next.onData(bytes);
+        },
+        onClose(reason) {
+          note('response');
+          next.onClose(reason);
+        },
+      };
+    };
     return {
       connect({ host }) {
         note('request');
-        return messaging.isServer(host) ? ofBroker : client;
+        return (next) =>
+          client(next, messaging.isServer(host) ? messaging.followPolls() : undefined);
       },
       accept: (next) => ({
         onData: (bytes) => {
