@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { anyScenario } from '../../src/sweep/systems.ts';
 import { runSteps } from '../../src/sweep/trial/steps.ts';
 import { runOnce } from '../../src/trial/once/once.ts';
-import { base, billing, program, script } from './kit.ts';
+import { base, billing, order, paid, program, script } from './kit.ts';
 import { small } from './recovery-kit.ts';
 
 const crash = { kind: 'crash', target: 'billing', atMs: 4_000, afterRecovery: false };
@@ -70,10 +70,29 @@ describe('a record that a crash has taken with it', () => {
     ['its loss may be muted', {}, { runsInFull: true }],
     ['the scenario expects the loss', { breaks: 'flow-at-least-once' }, {}],
     ['the scenario allows the loss', { mayBreak: ['flow-at-least-once'] }, {}],
-  ])('does not end chaos if %s, even with a plan that did', async (_, more, wanted) => {
+  ])('injects all faults of a plan that ended early, if %s', async (_, more, wanted) => {
     const { plan } = await run(scenarioOf(dropsFifth));
     const { result } = await run(scenarioOf(dropsFifth, more), { plan }, wanted);
     expect(result.faults).toHaveLength(2);
+  });
+
+  it('waits for a late duplicate if the scenario allows the loss', async () => {
+    const repeatsFirst = program(async ({ sleep, send }) => {
+      for (let step = 0; step < 45; step++) await sleep(1_000);
+      await send('payments', order(1));
+    });
+    const service = (host, told) => {
+      if (host.disk.exists('started')) repeatsFirst(host, told);
+      host.disk.open('started', true).close();
+      return dropsFifth(host, told);
+    };
+    const scenario = scenarioOf(service, {
+      ...script({ ...crash, atMs: 4_100 }),
+      phases: base.phases,
+      expect: paid({ delivery: 'exactly-once' }),
+      mayBreak: ['flow-at-least-once'],
+    });
+    expect(propertiesIn(await run(scenario))).toContain('flow-at-most-once');
   });
 });
 

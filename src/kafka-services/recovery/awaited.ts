@@ -1,6 +1,7 @@
 /** Decides for which missing outputs a run waits at its end, and when a control has its answer. */
 
 import { FlowCheck } from '../../services/checks/flow/check.ts';
+import { flowAtLeastOnce } from '../../services/checks/properties.ts';
 import { isLost, type Released, seemsLost } from '../../services/recovery/loss.ts';
 import { releasesIn } from './missing.ts';
 import type { Subjects } from './state.ts';
@@ -34,7 +35,9 @@ export function isAnswered(subjects: Subjects, id: string): boolean {
 }
 
 function needsNoWait({ context }: Subjects, record: Released | null): boolean {
-  const { machines, processes, now } = context;
+  const { findings, machines, processes, now } = context;
+  // A tolerated loss does not decide the verdict, so other violations need their time to show.
+  if (Object.keys(machines).some((name) => findings.isRelaxed(flowAtLeastOnce, name))) return false;
   // A stated limit or a pending timer may stand for a job that reads the topic again.
   const hasLimit = Object.values(machines).some(({ catchUpWithinMs }) => catchUpWithinMs);
   const hasTimer = processes.all.some(({ timersUs }) => timersUs?.().length);

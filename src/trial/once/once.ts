@@ -51,7 +51,7 @@ export async function runOnce(start: TrialStart): Promise<FinishedTrial> {
   const added = settingWarnings(experiment, facts);
   const isSkipped = trial.running instanceof ApacheRunning && trial.running.whySkipped !== null;
   return {
-    // A rerun of this plan must not end earlier than this run has.
+    // If this run had all its faults, its reruns get them too.
     start: lossSeenAtMs ? start : { ...start, options: { ...options, endsAtLoss: false } },
     trial,
     experiment,

@@ -44,7 +44,7 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly noFaultFromUs?: number;
   /** With `noFaultFromUs`: `at-each-effect` ends at that time, so the chaos phase is shorter. */
   readonly endsFaultsEarly?: boolean;
-  /** Whether chaos ends as soon as a record seems lost. A plan's `lossSeenAtMs` may delay that. */
+  /** Whether chaos ends as soon as a record seems lost, but not before the plan's `lossSeenAtMs`. */
   readonly endsAtLoss?: boolean;
   /** For a control of a loss: the id of the only record whose output it waits for. */
   readonly asksAbout?: string;
