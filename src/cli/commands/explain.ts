@@ -33,7 +33,7 @@ import { planName, runFolder, smallestName } from '../../sweep/results/output.ts
 import { pageName, storyFrom, writeFailurePage } from '../../sweep/results/pages/failure-file.ts';
 import { summaryWith } from '../../sweep/results/pages/summary.ts';
 import { loadPlan, planText } from '../../sweep/results/plan-file.ts';
-import { failureNotRepeated } from '../../sweep/results/recorded-run.ts';
+import { failureNotRepeated, ranInFull, runIn } from '../../sweep/results/recorded-run.ts';
 import { reproduceCommand, strictIf } from '../../sweep/results/reproduce.ts';
 import { keptTrial } from '../../sweep/results/result-folder.ts';
 import { parseCount, seedsOf } from '../../sweep/seeds.ts';
@@ -168,7 +168,8 @@ async function smallestPlan(
   const smallest = join(folder, smallestName);
   if (existsSync(smallest)) return { plan: loadPlan(smallest, name, seed), isSmallest: true };
   const given = plan === null ? null : loadPlan(plan, name, seed);
-  const subject = { scenario: file, seed, plan: given, bug };
+  const runsInFull = given === null && ranInFull(runIn(folder));
+  const subject = { scenario: file, seed, plan: given, bug, runsInFull };
   progress.step('shrinking the plan');
   const untilMs = budgetMs * shrinkShare;
   const reduced = await shrinkWithin(runner, subject, untilMs, interrupted, (record) => {

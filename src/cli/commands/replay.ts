@@ -27,6 +27,7 @@ import {
   compareRuns,
   comparisonText,
   type RecordedRun,
+  ranInFull,
   runIn,
   runOfPlan,
   saveComparison,
@@ -36,7 +37,6 @@ import { reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts'
 import { currentNote } from '../../sweep/results/reuse.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
-import { readStore, scenariosWithMute, storeFolder } from '../../sweep/triage/store.ts';
 import { inconclusiveResponse } from '../../sweep/trial/inconclusive.ts';
 import { impliesStrict } from '../../sweep/trial/injected-bugs.ts';
 import { replayForeign } from '../../sweep/trial/replay-foreign.ts';
@@ -103,13 +103,12 @@ async function replayIn(
   if (foreign !== null) process.stdout.write(`${originText(foreign)}\n`);
   const plan = flags.plan ?? foreign?.plan ?? null;
   const digests = flags.verify === true ? join(folder, '.digests') : undefined;
-  // The sweep has already reported what is wrong with the store.
-  const known = readStore(storeFolder(flags.outputDir ?? 'reports'), () => {});
-  const runsInFull = plan === null && scenariosWithMute(known).has(name);
+  const runsInFull = plan === null && ranInFull(recorded);
   const trial = { scenario: file, seed, planFile: plan, bug, runsInFull };
   if (flags.debug) await runUnderDebugger(trial, interrupted);
   const files = { folder, keeps: 'all', trace, digests } as const;
-  const explained = explainedRecord(recorded, described.code);
+  // `--verify` compares the explanations of its two runs too.
+  const explained = flags.verify ? undefined : explainedRecord(recorded, described.code);
   const request = { ...trial, kafka, complete, locates: true, announces: true, explained, files };
   const startedMs = performance.now();
   const run = (one: TrialRequest): Promise<TrialResponse> =>

@@ -73,6 +73,10 @@ export function runIn(folder: string): RecordedRun | null {
   }
 }
 
+/** Whether the seed failed with all its faults, as under a mute. It must then get them again. */
+export const ranInFull = (recorded: RecordedRun | null): boolean =>
+  Boolean(recorded?.record?.violations.length) && recorded!.record!.chaosEndedAt === undefined;
+
 export function compareRuns(recorded: RecordedRun, now: RunRecord, bug: string | null): Comparison {
   const { source, ordealVersion, digest } = recorded;
   if (now.realTime || (now.inexact && digest !== now.digest))

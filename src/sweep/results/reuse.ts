@@ -1,7 +1,7 @@
 /**
  * Lets `replay`, `shrink` and `report` go on from the work of the sweep that found a failure. Each
- * note is a cache: it counts only while Ordeal's version, the scenario's code, the plan and the
- * result are those for which it was written.
+ * note is a cache: it counts only while Ordeal's version, the scenario's code, the plan, the
+ * result and the sources that it quotes are those for which it was written.
  */
 
 import { createHash } from 'node:crypto';
@@ -40,7 +40,20 @@ export function digestOfFiles(...paths: readonly string[]): string | null {
 
 function keyOf({ folder, code }: KeptResults): string | null {
   const files = digestOfFiles(join(folder, planName), join(folder, resultName));
-  return files && `${packageVersion()} ${code} ${files}`;
+  return files && `${packageVersion()} ${code} ${files} ${sourcesOf(join(folder, resultName))}`;
+}
+
+/**
+ * The digests of the files that the result's stories quote. The digest of the code misses a file
+ * that a real process, or a computed `import()`, loads.
+ */
+function sourcesOf(result: string): string {
+  const paths = new Set<string>();
+  JSON.parse(readFileSync(result, 'utf8'), (_, value) => {
+    if (typeof value?.file === 'string' && 'line' in value) paths.add(value.file);
+    return value;
+  });
+  return [...paths].map((path) => digestOfFiles(path)).join();
 }
 
 /** A note that cannot be written only costs a later command time. */

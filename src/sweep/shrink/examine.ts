@@ -8,7 +8,7 @@ import type { Start } from './start.ts';
 export interface Subject
   extends Pick<
     TrialRequest,
-    'scenario' | 'seed' | 'bug' | 'locates' | 'files' | 'complete' | 'candidate'
+    'scenario' | 'seed' | 'bug' | 'locates' | 'files' | 'complete' | 'candidate' | 'runsInFull'
   > {
   /** Null for the plan of the seed. */
   readonly plan: BasePlan | null;

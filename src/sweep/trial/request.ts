@@ -60,7 +60,7 @@ export interface TrialRequest<F extends Fact = Fact> {
   readonly announces?: boolean;
   readonly advice?: Advice;
   /** Whether the seed gets all its faults even after a loss, because that loss may be muted. */
-  readonly runsInFull?: boolean;
+  readonly runsInFull?: boolean | undefined;
   /** The number of the event for the fact `eventLines`. */
   readonly traceEvent?: number;
   /** What the response must have in addition to the result. */

@@ -41,7 +41,16 @@ export async function verify(
   request: TrialRequest,
   first: RunRecord,
 ): Promise<Difference | null> {
-  const { scenario, seed, planFile = null, bug = null, kafka, complete, files } = request;
+  const {
+    scenario,
+    seed,
+    planFile = null,
+    bug = null,
+    kafka,
+    complete,
+    runsInFull,
+    files,
+  } = request;
   const [path, secondPath] = [files!.digests!, ofSecondRun(files!.digests!)];
   const digestsIn = (file: string): DigestRecording =>
     DigestRecording.fromBytes(readFileSync(file));
@@ -50,7 +59,7 @@ export async function verify(
   const wasTraced = files!.trace !== undefined;
   const { failedOn } = request.options ?? {};
   const options = { brokerChecks: wasTraced, isExact: wasTraced, failedOn };
-  const again = { scenario, seed, planFile, bug, kafka, complete, options };
+  const again = { scenario, seed, planFile, bug, kafka, complete, runsInFull, options };
   const { record, realServers } = await runner.run({
     ...again,
     locates: true,

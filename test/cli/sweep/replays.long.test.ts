@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { afterAll, expect, it, vi } from 'vitest';
 import { violationInWords } from '../../../src/report/text/words.ts';
+import { currentNote, saveNote } from '../../../src/sweep/results/reuse.ts';
 import { Replays } from '../../../src/sweep/run/replays.ts';
 import { attempt } from '../../../src/sweep/shrink/attempts.ts';
 import { runRequest } from '../../../src/sweep/trial/run-request.ts';
@@ -107,15 +108,29 @@ it('replays with the story of the sweep, until an edit moves its line', async ()
   const code = folder.read('twice.cjs');
   await captured(...words('run'), '--no-shrink');
   const request = vi.spyOn(Workers.prototype, 'request');
-  const offered = () => request.mock.lastCall[1].explained;
+  const offered = () => request.mock.calls.findLast(([, { announces }]) => announces)[1].explained;
   expect((await captured(...words('replay'))).stdout).toContain('twice.cjs:5');
   expect(offered()).toMatchObject({ verdict: 'fail' });
+  expect((await captured(...words('replay'), '--verify')).stdout).toContain('verified:');
+  expect(offered()).toBeUndefined();
   folder.write('twice.cjs', `\n${code}`);
   const { stdout } = await captured(...words('replay'));
   folder.write('twice.cjs', code);
   expect(stdout).toMatch(/twice\.cjs:6.*This run matches/s);
   expect(offered()).toBeUndefined();
   request.mockRestore();
+});
+
+it('drops the note of a story once a file that the story quotes is edited', () => {
+  const results = { folder: folder.file('noted'), code: 'the same' };
+  mkdirSync(results.folder);
+  const site = { file: folder.write('handler.js', 'commit();'), line: 1 };
+  folder.write('noted/plan.json', '{}');
+  folder.write('noted/result.json', JSON.stringify({ violations: [{ evidence: [{ site }] }] }));
+  saveNote(results, 'explained', {});
+  expect(currentNote(results, 'explained')).toEqual({});
+  folder.write('handler.js', '\ncommit();');
+  expect(currentNote(results, 'explained')).toBeNull();
 });
 
 it('names the verdict of a worker that is lost while it explains it', async () => {
