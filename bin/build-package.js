@@ -1,7 +1,7 @@
 // Builds the contents of the package into `dist/`. It runs on Windows too.
 // With --prepare it builds only when a package manager is installing Ordeal from a git URL.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -40,7 +40,10 @@ function buildInCopy() {
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }
-  for (const path of ['src', 'scenarios', 'test', 'tsconfig.json']) remove(path);
+  for (const path of ['test', 'tsconfig.json']) remove(path);
+  for (const folder of ['src', 'scenarios'])
+    for (const entry of readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
+      if (entry.isFile() && !entry.name.endsWith('.md')) rmSync(join(entry.parentPath, entry.name));
 }
 
 async function build() {

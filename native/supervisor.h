@@ -2,7 +2,7 @@
  * The supervisor runs a Linux program on a virtual clock, one thread at a time. A seccomp
  * filter stops a thread at each system call that can block, or whose result depends on the time,
  * chance or the host. No thread blocks in the kernel: it stays stopped until its call can complete.
- * docs/design/supervisor.md explains the method.
+ * README.md explains the method.
  */
 #pragma once
 #include "architecture.h"

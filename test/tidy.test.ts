@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 const root = resolve(import.meta.dirname, '..');
 
 /**
- * The one import rule: a layer imports only the layers below it. docs/architecture.md generates it.
+ * The one import rule: a layer imports only the layers below it. src/README.md has the same table.
  */
 const directlyBelow: Record<string, readonly string[]> = {
   cli: ['audit', 'init', 'live'],
@@ -167,8 +167,8 @@ describe('tidiness', () => {
     ).toEqual([]);
   });
 
-  it('docs/architecture.md has the same layers', () => {
-    const rows = read('docs/architecture.md').matchAll(/^\| `([\w-]+)` \| ([^|]*)\|[^|]*\|$/gm);
+  it('src/README.md has the same layers', () => {
+    const rows = read('src/README.md').matchAll(/^\| `([\w-]+)` \| ([^|]*)\|[^|]*\|$/gm);
     const generated = [...rows].map(([, layer, next]) => [layer, next!.match(/[\w-]+/g) ?? []]);
     expect(Object.fromEntries(generated)).toEqual(directlyBelow);
     const folders = new Set(sources.map(wingOf).filter((layer) => layer !== ''));

@@ -45,10 +45,7 @@ export const linkTo = (heading: string): string =>
 
 /** The page of a known finding of Apache Kafka, relative to the working directory. */
 export function findingPage(id: string): string {
-  return relative(
-    '.',
-    fileURLToPath(new URL(`${root}/docs/${pageOfFinding(id)}`, import.meta.url)),
-  );
+  return relative('.', fileURLToPath(new URL(`${root}/${pageOfFinding(id)}`, import.meta.url)));
 }
 
 /** Markdown. Empty if the docs have been pruned from the installed package. */

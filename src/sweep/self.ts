@@ -14,8 +14,8 @@ const isBuilt = extname(fileURLToPath(import.meta.url)) === '.js';
 /** The folder that holds `package.json`. */
 export const packageRoot = fileURLToPath(new URL(isBuilt ? '../../..' : '../..', import.meta.url));
 
-/** Whether the sources are there. */
-export const isCheckout = existsSync(join(packageRoot, 'src'));
+/** Whether the sources are there. A package has only the Markdown files of `src`. */
+export const isCheckout = existsSync(join(packageRoot, 'src/cli/main.ts'));
 
 export const isOwnCode = (path: string): boolean =>
   ['src', 'dist', 'bin'].some((name) => nativePath(path).startsWith(join(packageRoot, name) + sep));

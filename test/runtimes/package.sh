@@ -25,9 +25,10 @@ url="git+file://$root#$(git -C "$root" rev-parse HEAD)"
 package=$(ORDEAL_RELEASE=1 npm pack --silent --prefer-offline "$url" | tail -n 1)
 [ -z "${KEEP_TARBALL:-}" ] || { cp "$package" "$KEEP_TARBALL.part" && mv "$KEEP_TARBALL"{.part,}; }
 names=$(tar -tzf "$project/$package")
-wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs|dist/node_modules)/' <<<"$names")" || true)
+wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs|dist/node_modules)/|\.md$' <<<"$names")" || true)
 [ -z "$wrong" ] || fail "the package holds sources or tests: $wrong"
-for name in dist/supervisor dist/supervisor-arm64 CHANGELOG.md; do
+for name in dist/supervisor dist/supervisor-arm64 CHANGELOG.md src/kafka/metadata/settings.md \
+  scenarios/apache/findings/full-disk-recovery.md; do
   grep -qx package/$name <<<"$names" || fail "the package lacks $name"
 done
 

@@ -71,7 +71,7 @@ released sources.
 
 Some faults and checks are designed for bugs in this catalogue, including
 KAFKA-19446, Redpanda-31483 and KAFKA-15489. The rates therefore overstate the chance of finding
-an unknown bug. [Results](../results.md#finding-bugs) has a blind measurement.
+an unknown bug. [Results](../../docs/results.md#finding-bugs) has a blind measurement.
 KAFKA-19012 (a reused send buffer) is not
 in the catalogue, because Ordeal's client has no buffer pool.
 
@@ -107,9 +107,9 @@ metadata during the fault.
 With \`--bug uncommitted-offsets\`, a new group coordinator serves unreplicated offsets.
 That does not occur on Kafka, so it is no part of \`current-kafka\`. Kafka's coordinator loads such
 records too, but OffsetFetch reads at the high watermark, or waits for it with \`require_stable\`.
-Seed 1 of [this scenario](../../scenarios/apache/uncommitted-offsets.ts) shows both on 4.4.0.
+Seed 1 of [this scenario](../apache/uncommitted-offsets.ts) shows both on 4.4.0.
 It does not test unreplicated group metadata. A read at the high watermark can
-[return an older offset](../findings/stale-offsets.md) instead.
+[return an older offset](../apache/findings/stale-offsets.md) instead.
 
 ## Not detectable in a trial
 
@@ -120,7 +120,7 @@ ${unseen.map(proof).join('')}${mutationSection(facts.mutation)}`;
 
 function findingLink(id: string): string {
   const page = pageOfFinding(id);
-  return page === undefined ? id : `[${id}](../${page})`;
+  return page === undefined ? id : `[${id}](../../${page})`;
 }
 
 const head = `

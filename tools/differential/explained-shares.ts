@@ -1,4 +1,4 @@
-/** The intentional differences of share groups. `docs/design/coordinators.md` has the design. */
+/** The intentional differences of share groups. `src/kafka/coordinator/README.md` has the design. */
 import type { Explanation } from './explained.ts';
 
 const intentional: readonly Omit<Explanation, 'standing'>[] = [

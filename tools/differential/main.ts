@@ -2,7 +2,7 @@
  * `npm run differential -- --kafka DIR`: the same dialogue with Apache Kafka and with `serve`.
  *
  *   --kafka DIR    where Kafka's jars are; else the environment's KAFKA_LIB
- *   --only TEXTS   only groups whose name contains one of them, comma between; `docs/reference/kafka-differences.md` stays as it is
+ *   --only TEXTS   only groups whose name contains one of them, comma between; `src/kafka/differences.md` stays as it is
  *   --report FILE  also writes what is unexplained, gathered by kind
  *
  * Exit codes: 0 all differences are explained, 1 some are not, 64 usage, 69 no Java or no jars, 130
@@ -55,7 +55,7 @@ async function main(): Promise<number> {
     judged.push(...outcome.judged);
   }
   if (values.only === '') {
-    const page = resolve(import.meta.dirname, '../../docs/reference/kafka-differences.md');
+    const page = resolve(import.meta.dirname, '../../src/kafka/differences.md');
     writeFileSync(page, differencesPage(version, judged));
     sayStale(judged);
   }

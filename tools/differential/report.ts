@@ -1,4 +1,4 @@
-/** The pages that a run writes: `docs/reference/kafka-differences.md`, and what is open, for those who mend it. */
+/** The pages that a run writes: `src/kafka/differences.md`, and what is open, for those who mend it. */
 
 import { errorName } from '../../src/kafka/protocol/errors.ts';
 import type { Difference } from './differences.ts';
@@ -13,7 +13,7 @@ const standings: Readonly<Record<Standing, string>> = {
   'not yet': 'Not implemented',
 };
 
-/** `docs/reference/kafka-differences.md`. */
+/** `src/kafka/differences.md`. */
 export function differencesPage(version: string, judged: readonly Judged[]): string {
   const groups = [...new Set(judged.map(({ group }) => group))];
   return [

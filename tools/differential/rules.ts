@@ -1,6 +1,6 @@
 /**
  * What may differ between two clusters that behave alike, and the general form that is compared in
- * its place. Each rule says in a sentence what it takes for equal; `docs/reference/kafka-differences.md` lists them.
+ * its place. Each rule says in a sentence what it takes for equal; `src/kafka/differences.md` lists them.
  */
 import { zeroUuid } from '../../src/base/ids.ts';
 

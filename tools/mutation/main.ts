@@ -9,7 +9,7 @@
  *   --hunt-budget T    how long a hunt looks, 60s by default
  *   --skip-unit, --skip-hunt
  *   --out FILE         JSON lines; what stands there is not checked again
- *   --score FILE       the score as JSON, for docs/reference/bugs.md
+ *   --score FILE       the score as JSON, for scenarios/bugs/README.md
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

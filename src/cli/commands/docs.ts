@@ -10,20 +10,29 @@ const ending = '.md';
 /** The comments around a generated table or phrase. */
 const markers = /\n\n<!-- \/?generated[^>]*>$|<!-- \/?generated[^>]*>/gm;
 
+/** The pages that lie beside their code or scenarios, by name. The package has them too. */
+const outsidePages: Readonly<Record<string, string>> = {
+  changelog: 'CHANGELOG.md',
+  'kafka-findings': 'scenarios/apache/README.md',
+  'reference/bugs': 'scenarios/bugs/README.md',
+  'reference/diagnostics': 'src/trial/checks/diagnostics.md',
+  'reference/excuses': 'src/trial/checks/excuses.md',
+  'reference/kafka-differences': 'src/kafka/differences.md',
+  'reference/settings': 'src/kafka/metadata/settings.md',
+  architecture: 'src/README.md',
+};
+
 /** The pages and folders in the order of the README's table. */
 const readingOrder: readonly string[] = [
   'getting-started',
-  'guides/node',
-  'guides/java',
-  'guides/python',
-  'guides/go',
-  'guides/images',
-  'guides/debug',
-  'concepts',
   'guides/simulate-your-service',
+  'guides/debug',
+  'guides/node',
+  'guides/languages',
+  'guides/images',
+  'concepts',
   'guides/databases',
   'guides/servers',
-  'guides/real-processes',
   'guides/containers',
   'guides/fix-bugs',
   'guides/search',
@@ -36,12 +45,9 @@ const readingOrder: readonly string[] = [
   'results',
   'kafka-findings',
   'clients',
-  'upgrading',
-  'torn-transaction',
-  'findings/',
+  'changelog',
   'reference/',
   'architecture',
-  'design/',
 ];
 
 /** A page can be named with or without its directory. */
@@ -63,10 +69,12 @@ function pageNames(): string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith(ending))
     .map((file) => file.slice(0, -ending.length).replaceAll(sep, '/'))
+    .concat(Object.keys(outsidePages))
     .sort()
     .sort((a, b) => rank(a) - rank(b));
 }
 
-const read = (name: string): string => readFileSync(join(folder, name + ending), 'utf8');
+const read = (name: string): string =>
+  readFileSync(join(packageRoot, outsidePages[name] ?? `docs/${name}${ending}`), 'utf8');
 
 const titleOf = (name: string): string => /^# (.+)$/m.exec(read(name))?.[1] ?? name;

@@ -10,11 +10,11 @@ import type { HistoricalBug, WrongRules } from './historical-bug.ts';
  * broker, and `id` is also the name of the scenario that shows it.
  */
 export interface KafkaFinding extends Omit<HistoricalBug, 'until'> {
-  /** The name of its page in `docs`, if that is not `findings/<id>`. */
+  /** The name of its page in `scenarios/apache/findings`, if that is not its id. */
   readonly page?: string;
   /**
    * The severity. `designed` means that Kafka behaves so by design. Each `serious` finding has a
-   * reproduction in `scenarios/apache/plain`, named like its docs page.
+   * reproduction in `scenarios/apache/plain`, named like its page.
    */
   readonly grade: 'serious' | 'minor' | 'designed';
   readonly title: string;
@@ -267,8 +267,8 @@ export const kafkaFindings: readonly KafkaFinding[] = [
   },
 ];
 
-/** The path of a finding's page within `docs`. Undefined if no finding has this id. */
+/** The path of a finding's page within the package. Undefined if no finding has this id. */
 export function pageOfFinding(id: string): string | undefined {
   const finding = kafkaFindings.find((one) => one.id === id);
-  return finding && `${finding.page ?? `findings/${id}`}.md`;
+  return finding && `scenarios/apache/findings/${finding.page ?? id}.md`;
 }

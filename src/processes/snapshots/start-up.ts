@@ -2,7 +2,7 @@
  * Takes the place of a supervisor's link while the program starts. During the start-up, the program
  * has a fixed seed and wall clock, and gets its inputs only on a beat. So what it does depends only
  * on the bytes that it receives and the files that it reads, and can be stored. Its requests always
- * reach the simulation, so migrations, locks and faults are real. See docs/design/snapshots.md.
+ * reach the simulation, so migrations, locks and faults are real. See README.md.
  */
 
 import type { Micros } from '../../base/ids.ts';

@@ -34,7 +34,7 @@ function find(): string {
     throw new Error('it needs Linux on x86-64 or arm64');
   const [sources, packed] = [packageFile('native'), packageFile(packedPrograms[own])];
   // In a checkout, the sources may be newer.
-  const isCheckout = fs.existsSync(packageFile('src'));
+  const isCheckout = fs.existsSync(packageFile('src/cli/main.ts'));
   const isPacked = fs.existsSync(packed) && !isCheckout;
   if (isPacked && canExecute(packed)) return packed;
   const hash = createHash('sha256');

@@ -1,4 +1,5 @@
-/** The tables of docs/kafka-findings.md. */
+/** The tables of scenarios/apache/README.md. */
+import { basename } from 'node:path';
 import fixedBugs from '../../../scenarios/apache/fixed-bugs.json' with { type: 'json' };
 import { kafkaFindings, pageOfFinding } from '../../../src/kafka-suite/bugs/findings.ts';
 import { code, type Parts, table } from './markdown.ts';
@@ -6,7 +7,7 @@ import { code, type Parts, table } from './markdown.ts';
 /** Each row begins with the finding's rank. */
 const rowsOf = (wanted: string): string[][] =>
   kafkaFindings.flatMap(({ id, grade, title, upstream, harm, needs, plan }, at) => {
-    const link = `[${title}](${pageOfFinding(id)})${upstream ? ` (${upstream})` : ''}`;
+    const link = `[${title}](findings/${basename(pageOfFinding(id)!)})${upstream ? ` (${upstream})` : ''}`;
     return grade === wanted ? [[String(at + 1), link, harm, needs, plan]] : [];
   });
 
@@ -22,7 +23,7 @@ export const kafkaFindingsParts = (): Parts => ({
   fixed: table(
     ['scenario', 'subject', 'affected', 'fixed', 'faults', 'what Kafka does', 'property'],
     fixedBugs.map(({ id, subject, affected, fixed, faults, behaviour, property }) => {
-      const link = `[KAFKA-${id}](../scenarios/apache/kafka-${id}.ts)`;
+      const link = `[KAFKA-${id}](kafka-${id}.ts)`;
       return [link, subject, affected, fixed, faults, behaviour, code(property)];
     }),
   ),

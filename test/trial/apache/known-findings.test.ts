@@ -320,9 +320,10 @@ describe('a consumer group', () => {
 });
 
 it('has one record for each page of a finding, and for each finding that it recognizes', () => {
-  const pages = readdirSync('docs/findings').map((name) => join('docs/findings', name));
+  const folder = 'scenarios/apache/findings';
+  const pages = readdirSync(folder).map((name) => join(folder, name));
   const ids = kafkaFindings.map(({ id }) => id);
-  expect(ids.map(findingPage).sort()).toEqual([...pages, join('docs/torn-transaction.md')].sort());
+  expect(ids.map(findingPage).sort()).toEqual(pages.sort());
   expect(ids).toEqual(expect.arrayContaining(knownFindings.map(({ id }) => id)));
 });
 
