@@ -247,6 +247,7 @@ export const defaultTopicSettings: TopicSettings = {
   compressionZstdLevel: 3,
 };
 
+/** The defaults of `NodeConfig.settings`. */
 export const defaultNodeSettings: NodeSettings = {
   replicaLagTimeMaxMs: 30_000,
   replicaFetchWaitMaxMs: 500,

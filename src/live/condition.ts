@@ -10,12 +10,19 @@ const whoever = { is: brokerName.optional(), not: brokerName.optional() };
 
 export const conditionSchema = z
   .strictObject({
+    /** The cluster is healthy. */
     isHealthy: z.literal(true).optional(),
+    /** The partition `of` has a leader, which `is` or is `not` the given broker. */
     leader: z.strictObject({ of: partition, ...whoever }).optional(),
+    /** The same for the coordinator of the group `of`. */
     coordinator: z.strictObject({ of: z.string().min(1).max(300), ...whoever }).optional(),
+    /** The same for the active controller. */
     controller: z.strictObject(whoever).optional(),
+    /** The ISR of the partition `of` has `size` members. */
     isr: z.strictObject({ of: partition, size: z.int().min(0) }).optional(),
+    /** Whether the broker `name` `isServing`. */
     broker: z.strictObject({ name: brokerName, isServing: z.boolean() }).optional(),
+    /** The group `name` is stable, and has that number of `members`. */
     group: z.strictObject({ name: z.string().min(1), members: z.int().min(0) }).optional(),
   })
   .refine((given) => Object.values(given).some((value) => value !== undefined), {

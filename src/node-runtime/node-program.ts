@@ -53,6 +53,7 @@ export interface NodeProgramOptions extends CodeObservers {
   readonly addons?: Addons;
 }
 
+/** A program that runs a JavaScript or TypeScript file in the simulated Node runtime. */
 export function nodeProgram(options: NodeProgramOptions): Program {
   const entry = entryPath(options.entry);
   const runtime = runtimeOf(entry, options.runtime);

@@ -75,25 +75,29 @@ export const checkedSchema = z.looseObject({
 });
 
 const run = z.looseObject({
-  scenario: z.string(),
-  seed: z.string(),
-  verdict: z.enum(['pass', 'fail', 'inconclusive']),
-  reason: z.string().optional(),
+  scenario: z.string().describe("the scenario's name"),
+  seed: z.string().describe('the seed, as text'),
+  verdict: z.enum(['pass', 'fail', 'inconclusive']).describe('the outcome of the trial'),
+  reason: z.string().optional().describe('explains a verdict that the violations do not explain'),
   digest: z.string().describe('hash of all events; the same for the same seed and code'),
-  virtualMs: count,
-  wallMs: count,
-  events: count,
-  operations: z.looseObject({ produced: count, acknowledged: count, consumed: count }),
-  points: z.record(z.string(), count),
+  virtualMs: count.describe('the length of the trial in virtual time'),
+  wallMs: count.describe('the real time that it took'),
+  events: count.describe('the number of simulated events'),
+  operations: z
+    .looseObject({ produced: count, acknowledged: count, consumed: count })
+    .describe('the numbers of records `produced`, `acknowledged` and `consumed`'),
+  points: z.record(z.string(), count).describe('how often each delay point fired'),
   injections: z
     .record(z.string(), z.object({ planned: count, affected: count, effective: count }))
     .describe('fault counts by kind'),
   faults: z
     .array(fault)
     .describe(
-      'empty for passing runs after the first 100,000 entries of a sweep, unless --keep all is set',
+      'what each fault did; empty in later passing runs of a long sweep, unless --keep all is set',
     ),
-  violations: z.array(violation),
+  violations: z
+    .array(violation)
+    .describe('the violated properties, each with its message and evidence'),
   suspicions: z
     .array(violation)
     .optional()
@@ -229,10 +233,12 @@ const run = z.looseObject({
 });
 
 const failure = z.looseObject({
-  id: z.string(),
-  status: z.enum(['new', 'known', 'muted']),
-  scenario: z.string(),
-  property: z.string(),
+  id: z.string().describe('the id that `ordeal triage` takes'),
+  status: z
+    .enum(['new', 'known', 'muted'])
+    .describe('whether the store already had it, or has a mute for it'),
+  scenario: z.string().describe("the scenario's name"),
+  property: z.string().describe('the violated property'),
   shape: z.string().describe('the shape of the evidence, which identifies the failure'),
   story: z
     .string()
@@ -245,30 +251,30 @@ const failure = z.looseObject({
     .nullable()
     .describe('number of records in the smallest plan; null for a steady rate'),
   since: z.string().describe('the commit at which the failure was first seen'),
-  reproduce: z.string(),
+  reproduce: z.string().describe('the command that replays it'),
 });
 
 const replayed = z.looseObject({
-  id: z.string(),
-  scenario: z.string(),
-  property: z.string(),
-  outcome: z.enum(['still fails', 'fixed', 'no longer reached']),
-  muted: z.string().nullable(),
+  id: z.string().describe("the failure's id"),
+  scenario: z.string().describe("the scenario's name"),
+  property: z.string().describe('the property that it violated'),
+  outcome: z.enum(['still fails', 'fixed', 'no longer reached']).describe('what the replay showed'),
+  muted: z.string().nullable().describe('the reason of its mute'),
   isEdited: z.literal(true).optional().describe("set if the scenario's faults have changed since"),
   otherToolchain: z
     .string()
     .optional()
     .describe('why a failure that did not recur may not be fixed'),
   isSuspicion: z.literal(true).optional().describe('set if it fails only with --strict'),
-  reproduce: z.string(),
+  reproduce: z.string().describe('the command that replays it'),
 });
 
 export const resultsSchema = z
   .looseObject({
     version: z.string().describe('the version of Ordeal'),
     formatVersion: count.describe('the version of this format'),
-    commit: z.string(),
-    runtime: z.string(),
+    commit: z.string().describe("the commit of Ordeal's checkout, or else of the project"),
+    runtime: z.string().describe('the JavaScript runtime'),
     cut: z.string().nullable().describe('why the sweep stopped early; null if it completed'),
     outcome: z
       .enum(['pass', 'fail', 'inconclusive', 'not deterministic', 'error', 'interrupted'])
@@ -278,7 +284,7 @@ export const resultsSchema = z
       .array(z.looseObject({ kind: z.string(), message: z.string() }))
       .optional()
       .describe('reasons why the sweep did not pass, other than the verdicts of its runs'),
-    runs: z.array(run),
+    runs: z.array(run).describe('one entry per trial'),
     failures: z.array(failure).describe('one entry per distinct failure'),
     replayed: z.array(replayed).describe('known failures whose plans were replayed'),
     idle: z.array(z.string()).describe('fault kinds that never took effect'),
@@ -287,7 +293,7 @@ export const resultsSchema = z
       .optional()
       .describe('runs that --verify found to be nondeterministic'),
     checked: checkedSchema.optional().describe('`exercised` and `anomalies`, summed over all runs'),
-    coverage: z.looseObject({ trials: count }).optional(),
+    coverage: z.looseObject({ trials: count }).optional().describe('what the trials reached'),
   })
   .describe('Results of an Ordeal sweep');
 

@@ -45,8 +45,8 @@ export interface TrialInput {
 }
 
 /**
- * Runs one trial. The same scenario, seed and plan give the same result, unless a machine has a
- * `command`. Throws InvalidInputError for an invalid scenario or plan.
+ * Runs one trial. The same scenario, seed and plan give the same result, unless that result is
+ * `inexact`. Throws InvalidInputError for an invalid scenario or plan.
  */
 export function trial(given: SystemScenarioInput, input?: TrialInput): Promise<AnyOutcome>;
 export function trial(

@@ -1,46 +1,50 @@
-/** Holds docs/reference to the code. `npm run docs` rewrites what is between markers. */
+/** Holds the generated pages to the code. `npm run docs` rewrites what is between markers. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { read } from './pages.ts';
 import { apiParts } from './reference/api.ts';
 import { bugsPage } from './reference/bugs.ts';
 import { cliParts } from './reference/cli.ts';
 import { denoAndBunParts } from './reference/deno-and-bun.ts';
-import { exploreParts } from './reference/explore.ts';
 import { faultsParts, liveParts } from './reference/faults.ts';
 import { formatsParts } from './reference/formats.ts';
 import { kafkaFindingsParts } from './reference/kafka-findings.ts';
 import { markersIn, type Parts, withParts } from './reference/markdown.ts';
 import { postgresParts } from './reference/postgres.ts';
-import { propertiesParts } from './reference/properties.ts';
+import { diagnosticsParts, excusesParts, propertiesParts } from './reference/properties.ts';
 import { scenarioParts } from './reference/scenario.ts';
 import { schemaRegistryParts } from './reference/schema-registry.ts';
 import { settingsParts } from './reference/settings.ts';
 import { standInsParts } from './reference/stand-ins.ts';
 import { Sources } from './reference/types.ts';
+import { warningsParts } from './reference/warnings.ts';
 
-const fileOf = (name: string): string => `../../docs/reference/${name}.md`;
+/** A name without a folder is a page of docs/reference. */
+const pathOf = (name: string): string => `${name.includes('/') ? '' : 'docs/reference/'}${name}.md`;
+const fileOf = (name: string): string => `../../${pathOf(name)}`;
 const runsOnNode = !('Bun' in globalThis || 'Deno' in globalThis);
 
 async function expectParts(name: string, parts: Parts): Promise<void> {
-  const page = read(`docs/reference/${name}.md`);
+  const page = read(pathOf(name));
   expect(markersIn(page).sort()).toEqual(Object.keys(parts).sort());
   await expect(withParts(page, parts)).toMatchFileSnapshot(fileOf(name));
 }
 
 it('has the bug catalogue that `ordeal bugs --page` writes', async () => {
-  await expect(bugsPage()).toMatchFileSnapshot(fileOf('bugs'));
+  await expect(bugsPage()).toMatchFileSnapshot(fileOf('scenarios/bugs/README'));
 });
 
 describe('a page with tables from registries', () => {
   it.each([
     ['cli', cliParts],
     ['deno-and-bun', denoAndBunParts],
-    ['explore', exploreParts],
     ['formats', formatsParts],
-    ['../kafka-findings', kafkaFindingsParts],
+    ['scenarios/apache/README', kafkaFindingsParts],
     ['postgres', postgresParts],
     ['properties', propertiesParts],
-    ['settings', settingsParts],
+    ['src/kafka/metadata/settings', settingsParts],
+    ['src/trial/checks/diagnostics', diagnosticsParts],
+    ['src/trial/checks/excuses', excusesParts],
+    ['warnings', warningsParts],
     ['schema-registry', schemaRegistryParts],
     ['stand-ins', standInsParts],
   ])('is up to date: %s', async (name, generate) => {

@@ -25,6 +25,7 @@ export const baseFields = {
   when: whenSchema.optional(),
   /** A machine (`b1`) or a role (`leader of orders-0`). */
   target: z.string().min(1).max(300),
+  /** How long the fault lasts. */
   durationMs: time,
   /**
    * How long the fault may wait for a moment at which it applies: a running machine has the role,

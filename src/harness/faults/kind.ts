@@ -50,7 +50,10 @@ export interface Injection<Fault, Context = BaseFaultContext> {
 
 /** How seeds and the fault budget treat a kind. */
 interface Traits {
-  /** What the cluster can lose by this fault. The fault budget reads it. */
+  /**
+   * What the cluster can lose by this fault: `nothing`, `ends-process`, `destroys-unsynced`,
+   * `damages-records`, `destroys-disk` or `replaces-disk`. The fault budget reads it.
+   */
   readonly harm: Harm;
   /**
    * Whether seeds aim it at clients when `faults.random.targets` is not set. `'own'`: only at the
@@ -77,6 +80,7 @@ type Parameters<F extends z.ZodRawShape> = { readonly [Field in keyof F]?: z.inp
 /** The definition of a kind. `F` holds the zod schemas of its own parameters. */
 export interface KindInput<Name extends string, F extends z.ZodRawShape, Fault, Context>
   extends Described<Fault> {
+  /** The `kind` of its faults in a plan. */
   readonly name: Name;
   /** What the fault does, in one line. */
   readonly description?: string;
@@ -87,10 +91,14 @@ export interface KindInput<Name extends string, F extends z.ZodRawShape, Fault, 
   readonly story?: string;
   /** If set, seeds never generate this kind, for this reason. It can still be scripted. */
   readonly notGenerated?: string;
+  /** The zod schemas of the kind's own parameters. */
   readonly fields: F;
   /** Generates the kind's own parameters. `api` is set if the fault is aimed at one API. */
   generate?(random: RandomStream, api?: string): Parameters<F>;
-  /** Starts the fault. Required. It must not use randomness. */
+  /**
+   * Starts the fault, and must not use randomness. It gets `{ fault, machine, context }`, and
+   * returns `{ end(), effect() }`. Required.
+   */
   inject?(injection: Injection<Fault, Context>): ActiveFault;
   /** A message for each counter of the effect. `%` stands for the count. */
   readonly messages?: Messages;

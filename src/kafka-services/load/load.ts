@@ -71,11 +71,16 @@ export const loadSchema = z.strictObject({
     .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
     .optional(),
   /**
-   * Choices a key from 0 to `count` − 1 for each record, with the Zipf exponent `skew` (0 is
+   * Chooses a key from 0 to `count` − 1 for each record, with the Zipf exponent `skew` (0 is
    * uniform). `record` gets it as `context.key`, and a record that has no key is sent with it.
    */
   keys: z
-    .strictObject({ count: z.int().min(1).max(1_000_000), skew: skewSchema.default(0) })
+    .strictObject({
+      /** The number of distinct keys. */
+      count: z.int().min(1).max(1_000_000),
+      /** The higher it is, the more records get the first keys. */
+      skew: skewSchema.default(0),
+    })
     .optional(),
   /** Encodes each value with a registered schema, in the Confluent wire format. */
   valueSchema: schemaChoice.optional(),

@@ -10,6 +10,7 @@ export interface StreamInput {
   readonly key?: (record: FlowRecord) => string | number | null;
   /** The event time in milliseconds. Windows need it. */
   readonly time?: (record: FlowRecord) => number;
+  /** Returns false for an input to skip. */
   readonly filter?: (record: FlowRecord) => boolean;
 }
 
@@ -27,9 +28,12 @@ interface Common {
   readonly name?: string;
   /** A topic, or any place in which a flow can end. */
   readonly to: FlowEnd;
-  /** The default is `at-least-once`. */
+  /** With `at-least-once`, the default, a redelivered input may count again. */
   readonly delivery?: 'at-least-once' | 'exactly-once';
-  /** Reads an output; null skips it. By default, values and windowed keys are JSON. */
+  /**
+   * Reads an output as `{ key, value, start, end }`; null skips it. By default, values and windowed
+   * keys are JSON, and a row, a document or a report needs the fields `key` and `value`.
+   */
   readonly result?: (record: FlowRecord) => StreamResult | null;
 }
 
@@ -40,23 +44,32 @@ export interface Fold<State = unknown> {
 
 export interface Aggregate<State = unknown> extends Common, StreamInput {
   readonly kind: 'aggregate';
+  /** The input topics. */
   readonly from: string | readonly string[];
+  /**
+   * `'count'`, `{ sum }` or `{ average }` with a function of the record, or a fold over JSON data:
+   * `{ initial: () => state, add: (state, record) => state }`.
+   */
   readonly compute:
     | 'count'
     | { readonly sum: (record: FlowRecord) => number }
     | { readonly average: (record: FlowRecord) => number }
     | Fold<State>;
-  /** Tumbling, hopping (with `advanceMs`) or session (`gapMs`). */
+  /** Tumbling: `{ sizeMs, graceMs }`. Hopping: add `advanceMs`. Session: `{ gapMs, graceMs }`. */
   readonly window?:
     | { readonly sizeMs: number; readonly advanceMs?: number; readonly graceMs: number }
     | { readonly gapMs: number; readonly graceMs: number };
-  /** With `on-update`, the default, the last output of each key and window is checked. */
+  /**
+   * With `on-update`, the default, the last output of each key and window is checked. With
+   * `on-close`, a closed window has one output, and an open one has none.
+   */
   readonly emit?: 'on-update' | 'on-close';
   /** Set by `latest()`: tombstones take part. */
   readonly isLatest?: boolean;
 }
 
 export interface Latest extends Omit<Common, 'delivery'>, Omit<StreamInput, 'time'> {
+  /** The input topic. */
   readonly from: string;
   /** What the store holds for a record. The default is its value as JSON. */
   readonly value?: (record: FlowRecord) => unknown;
@@ -66,11 +79,13 @@ export type JoinSide = (StreamInput & { readonly stream: string }) | { readonly 
 
 export interface Join extends Common {
   readonly kind: 'join';
+  /** `{ table: topic }`, or `{ stream: topic }` with an optional `key`, `time` and `filter`. */
   readonly left: JoinSide;
+  /** Like `left`. If a stream joins a table, this is the table. */
   readonly right: JoinSide;
   /** The default is `inner`. */
   readonly type?: 'inner' | 'left' | 'outer';
-  /** For two streams: records join if their event times differ by at most `withinMs`. */
+  /** `{ withinMs, graceMs }`: records of two streams join if at most `withinMs` apart. */
   readonly window?: { readonly withinMs: number; readonly graceMs: number };
   /** The value of the output. A side without a match is null. */
   readonly value: (left: FlowRecord | null, right: FlowRecord | null) => unknown;

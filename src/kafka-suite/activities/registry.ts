@@ -97,6 +97,7 @@ export type ActivityInput = z.input<typeof activitySchema>;
 export type ActivityKindName = Activity['kind'];
 
 export const activityKinds: readonly AnyActivityKind[] = kinds as readonly AnyActivityKind[];
+/** The names of all kinds of activity. */
 export const activityKindNames: readonly ActivityKindName[] = kinds.map(({ name }) => name);
 
 const byName = new Map<string, AnyActivityKind>(activityKinds.map((kind) => [kind.name, kind]));
@@ -110,7 +111,7 @@ export type BrokerChangeActivity = Extract<Activity, { kind: 'add-broker' | 'rem
 export const isBrokerChange = (activity: Activity): activity is BrokerChangeActivity =>
   activityKindOf(activity).changesBrokers === true;
 
-/** Those that are about consumer groups. */
+/** The names of the activities that concern consumer groups. */
 export const groupActivityNames: readonly ActivityKindName[] = activityKindNames.filter(
   (kind) => activityKindOf({ kind }).ofGroups === true,
 );

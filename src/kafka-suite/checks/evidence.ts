@@ -141,6 +141,7 @@ export function memberEvidence(
   return { is: 'member', does, atUs, group, by, partition, offset };
 }
 
+/** Cites a send of a built-in producer as evidence. */
 export function sendEvidence(send: Send): Evidence {
   const { value, producer, invokedUs, completedUs, outcome, partition, offset, error } = send;
   return {
@@ -161,6 +162,7 @@ export function placeEvidence(value: number, place: Place): Evidence {
   return { is: 'read', atUs, consumer, partition, offset, value };
 }
 
+/** Cites a read of a built-in consumer as evidence. */
 export function readEvidence(partition: string, offset: Offset, seen: SeenRecord): Evidence {
   const { atUs, consumer, value } = seen;
   return { is: 'read', atUs, consumer, partition, offset, value };
@@ -183,13 +185,16 @@ function plain(batch: BatchFact | null): BatchFact | null {
   return { baseOffset, lastOffset, leaderEpoch, crc };
 }
 
+/** Cites an operation as evidence. */
 export function operationEvidence(operation: Operation): Evidence {
   const { id, kind, by, invokedUs, completedUs, outcome, about } = operation;
   return { is: 'operation', id, kind, by, atUs: invokedUs, completedUs, outcome, about };
 }
 
+/** Cites a call of `report()` as evidence. */
 export const reportEvidence = (report: ProcessReport): Evidence => ({ is: 'report', ...report });
 
+/** Cites an entry of `history.records` as evidence. */
 export function recordEvidence(record: OwnRecord): Evidence {
   const { topic, partition, offset, timestamp, key, value } = record;
   const atUs = record.atUs ?? msToMicros(timestamp - wallEpochMs);
@@ -203,6 +208,7 @@ export function toldEvidence(
   return { is: 'told', atUs, broker, what, told };
 }
 
+/** Cites a cluster event as evidence. */
 export const eventEvidence = ({ id, atUs, boot, observation }: ClusterEvent): Evidence => ({
   is: 'observation',
   id,

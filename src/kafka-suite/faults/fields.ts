@@ -5,7 +5,11 @@ import { baseFields } from '../../harness/faults/fields.ts';
 import { apiByKey } from '../../kafka/protocol/apis.ts';
 import { whenSchema } from './trigger.ts';
 
-export const commonFields = { ...baseFields, when: whenSchema.optional() };
+export const commonFields = {
+  ...baseFields,
+  /** Injects the fault after an event instead of at a fixed time. */
+  when: whenSchema.optional(),
+};
 
 export type CommonFields = typeof commonFields;
 

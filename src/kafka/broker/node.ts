@@ -38,6 +38,7 @@ import { MetadataPublisher } from './metadata-publisher.ts';
 import { completeRules, type GivenRules, type NodeRules } from './node-rules.ts';
 import { requestFailures } from './request-failures.ts';
 
+/** The program of a broker, a controller or both. */
 export function kafkaNode(
   config: NodeConfig,
   observe: Observe = observeNothing,

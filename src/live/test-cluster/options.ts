@@ -9,7 +9,9 @@ const host = z.string().refine(isHost, 'expected a host name or an IP address, w
 const topicName = z.string().regex(/^[a-zA-Z0-9._-]{1,249}$/, 'expected a valid Kafka topic name');
 
 const topicSchema = z.strictObject({
+  /** The topic's name. */
   name: topicName,
+  /** The number of partitions. */
   partitions: z.int().min(1).max(1_000).default(1),
   /** Defaults to 3, or to the number of brokers if that is lower. */
   replicationFactor: z.int().min(1).max(9).optional(),

@@ -70,12 +70,14 @@ export const serverFields = z.strictObject({
   /** The account and default database with which Ordeal logs in. Used with `protocol`. */
   login: z
     .strictObject({
+      /** The account's name. */
       user: z.string().min(1).max(63).optional(),
       /**
        * The account's password. If it is set, services get it, with the user and the database, in
        * variables such as DATABASE_URL.
        */
       password: z.string().min(1).max(1_000).optional(),
+      /** The default database. */
       database: z.string().min(1).max(63).optional(),
       /** The MongoDB database that has the user. Default: `admin`. */
       authSource: z.string().min(1).max(63).optional(),

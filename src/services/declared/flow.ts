@@ -76,6 +76,7 @@ export type FlowDestination = FlowEnd | { readonly anyOf: readonly FlowEnd[] };
 export interface Flow {
   /** Shown in reports. The default is `<from> -> <to>`. */
   readonly name?: string;
+  /** Where the inputs are. */
   readonly from: FlowEnd | readonly FlowEnd[];
   /** Where the outputs must appear. With several destinations, each input must reach every one. */
   readonly to: FlowDestination | readonly FlowDestination[];

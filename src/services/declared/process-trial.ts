@@ -1,4 +1,4 @@
-/**
+/*
  * What a service can report during a trial: operations with their outcomes, data for checkers, and
  * situations that it reached. Node code imports this as `ordeal/process`. A `program` gets it as an
  * argument.

@@ -7,7 +7,7 @@ import { pointFaultFields } from './point.ts';
 export const atPoint = kindWith<{ readonly faultPoints: FaultPoints }>()({
   name: 'at-point',
   description:
-    'waits for up to `durationMs` until a service reaches a [fault point](explore.md), and carries out `action` there once',
+    'waits for up to `durationMs` until a service reaches a [fault point](#fault-points), and carries out `action` there once',
   story: 'a fault acts at a line of %',
   harm: 'ends-process',
   waits: true,

@@ -120,10 +120,10 @@ export type FaultKindName = Fault['kind'];
 export const faultKinds: readonly AnyFaultKind[] = kinds;
 export const serviceFaultKinds: readonly AnyFaultKind[] = forServices;
 
-/** The names of the kinds for the cluster. */
+/** The names of the fault kinds for the cluster. */
 export const faultKindNames = kinds.map(({ name }) => name) as readonly FaultKindName[];
 
-/** The kinds that seeds can generate, except two that scenarios opt in to. */
+/** The kinds for the cluster that seeds can generate, except `partition-error` and `throttle`. */
 export const generatedKindNames: readonly FaultKindName[] = faultKindNames.filter(
   (name, at) =>
     kinds[at]!.notGenerated === undefined && name !== partitionError.name && name !== throttle.name,

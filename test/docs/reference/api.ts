@@ -1,147 +1,160 @@
 /** The API reference: the supported exports of each entry, with their doc comments. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Node, SyntaxKind } from 'typescript/ast';
-import { type Symbol as Name, SymbolFlags, type Type } from 'typescript/sync';
+import type { Node } from 'typescript/ast';
+import { type Symbol as Name, SignatureKind, SymbolFlags, type Type } from 'typescript/sync';
 import { expect } from 'vitest';
-import { supportedExports } from './exports.ts';
-import type { Parts } from './markdown.ts';
+import { shownMembers, supportedExports } from './exports.ts';
+import { code, codeList, type Parts, table } from './markdown.ts';
 import { root, type Sources } from './types.ts';
 
-/** A declaration with its comment, without its implementation. */
-function signature(node: Node): string {
-  const { text } = node.getSourceFile();
-  const { body, initializer, type, members } = node as Node & {
-    readonly body?: Node;
-    readonly initializer?: Node;
-    readonly type?: Node;
-    readonly members?: readonly Node[];
-  };
-  const lines = (from: number, to: number): string =>
-    text
-      .slice(from, to)
-      .replace(/^\s*\n/, '')
-      .trimEnd();
-  if (node.kind === SyntaxKind.ClassDeclaration) {
-    const open = members!.filter((member) => !/^(private|(async )?#)/.test(member.getText()));
-    return [lines(node.pos, members!.at(0)!.pos), ...open.map(signature), '}'].join('\n');
-  }
-  if (body !== undefined) return `${lines(node.pos, body.pos)};`;
-  if (initializer !== undefined && type !== undefined) return `${lines(node.pos, type.end)};`;
-  return lines(node.pos, node.end);
+const words = (text: string): string[] => text.trim().split(/\s+/);
+
+/** The only names that the page shows in a type. */
+const publicTypes = new Set([
+  ...Object.values(supportedExports).flatMap(words),
+  ...['AbortSignal', 'Error', 'Promise', 'Record', 'Uint8Array', 'URL'],
+]);
+// Internal types and type parameters have these names too.
+for (const name of ['Case', 'FaultReport']) publicTypes.delete(name);
+const longestType = 60;
+
+/** Empty for a type that is long or internal, which the comment must then describe. */
+function typeText(sources: Sources, type: Type): string {
+  const text = sources.checker
+    .typeToString(type)
+    .replaceAll(/ \| undefined|readonly |<ArrayBufferLike>/g, '')
+    .replace(/^Readonly<(.*)>$/, '$1');
+  const isPublic = (text.match(/(?<!")\b[A-Z]\w*/g) ?? []).every((name) => publicTypes.has(name));
+  return isPublic && text.length <= longestType && !/__|void|unknown/.test(text) ? text : '';
 }
 
-/** Unions of many members, which have a table elsewhere. */
-const tables: Readonly<Record<string, string>> = {
-  'ordeal Fault': 'One fault of a plan. See [Faults](faults.md).',
-  'ordeal FaultKindName': 'The name of a built-in [fault kind](faults.md#kinds).',
-  'ordeal Scenario':
-    'The result of `scenario()`: the [scenario fields](scenario.md) with their defaults.',
-  'ordeal ScenarioInput': 'The argument of `scenario()`. See [Scenario fields](scenario.md).',
-  'ordeal/cluster Fault': 'One fault on a live cluster. See [Live cluster](live.md#faults).',
-};
+const signaturesOf = ({ checker }: Sources, type: Type) =>
+  checker.getSignaturesOfType(checker.getNonNullableType(type), SignatureKind.Call);
 
-/** Not truncated, and not by its own alias. */
-const inFull = 1 | 8_388_608;
-const longestInline = 200;
+function parameterText(sources: Sources, parameter: Name, isNested: boolean): string {
+  const { questionToken, initializer, dotDotDotToken } =
+    parameter.declarations[0]!.resolve() as Node & Record<string, Node | undefined>;
+  const name = parameter.name.startsWith('__') ? 'options' : parameter.name;
+  if (questionToken ?? initializer) return `${name}?`;
+  const type = sources.checker.getTypeOfSymbol(parameter);
+  return `${dotDotDotToken ? '...' : ''}${name}${isNested ? '' : callOf(sources, type, true)}`;
+}
 
-/** Writes out a type that is inferred from a value, such as a schema. */
-function expanded(sources: Sources, type: Type, at: Node): string {
+/** The parameters by name, also those of a callback. Of several overloads, the shortest call. */
+function callOf(sources: Sources, type: Type, isNested = false): string {
+  const required = (texts: string[]): number => texts.filter((one) => !one.endsWith('?')).length;
+  const [shortest] = signaturesOf(sources, type)
+    .map((one) => one.getParameters().map((each) => parameterText(sources, each, isNested)))
+    .sort((a, b) => required(a) - required(b));
+  return shortest === undefined ? '' : `(${shortest.join(', ')})`;
+}
+
+/** `name?: type`, or `name?(parameters): type`. */
+function usage(sources: Sources, name: string, symbol: Name): string {
   const { checker } = sources;
-  const text = checker.typeToString(type, at, inFull);
-  return !text.startsWith('{') || type.isUnionType() ? text : fieldList(sources, type, at);
+  const type = checker.getTypeOfSymbol(symbol);
+  const [signature, overload] = signaturesOf(sources, type);
+  const result = signature === undefined ? type : checker.getReturnTypeOfSignature(signature);
+  const text = overload === undefined ? typeText(sources, result) : '';
+  const mark = (symbol.flags & SymbolFlags.Optional) === 0 ? '' : '?';
+  return `${name}${mark}${callOf(sources, type)}${text === '' ? '' : `: ${text}`}`;
 }
 
-function fieldList(sources: Sources, type: Type, at: Node): string {
-  const { checker } = sources;
-  const fields = checker
-    .getPropertiesOfType(type)
-    .filter((field) => !field.name.includes('#'))
-    .map((field) => {
-      const comment = sources.comment(field);
-      const own = checker
-        .typeToString(checker.getTypeOfSymbol(field)!, at, inFull)
-        .replaceAll(' | undefined', '');
-      const short =
-        own.length <= longestInline
-          ? own
-          : own.startsWith('((')
-            ? '(…) => …'
-            : own.endsWith('[]')
-              ? '{ … }[]'
-              : '{ … }';
-      const mark = (field.flags & SymbolFlags.Optional) === 0 ? '' : '?';
-      return `${comment === '' ? '' : `  /** ${comment} */\n`}  ${field.name}${mark}: ${short};\n`;
-    });
-  return `{\n${fields.join('')}}`;
+function membersOf({ checker }: Sources, type: Name, names: string): readonly Name[] {
+  const own = checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(type));
+  if (names === '*') return own.filter(({ name }) => /^[a-z]\w*$/i.test(name));
+  const isClass = (type.flags & SymbolFlags.Class) !== 0;
+  const all = [
+    ...own,
+    ...(isClass ? checker.getPropertiesOfType(checker.getTypeOfSymbol(type)) : []),
+  ];
+  return words(names).map((name) => {
+    const member = all.find((one) => one.name === name);
+    expect(member, `${type.name}.${name}`).toBeDefined();
+    return member!;
+  });
 }
 
-const bases = 'Base|KindInput|Explanation|Cluster|cluster|History';
-const inherits = new RegExp(`^export \\w+ (OwnChecks|\\w+(<[^{]*>)?\\s+extends (${bases}))`, 'm');
-
-function declarationOf(sources: Sources, name: Name): string {
-  const { checker } = sources;
-  const node = name.declarations[0]!.resolve()!;
-  // These inherit most of their fields from types that are not exported.
-  if (inherits.test(node.getText())) {
-    const fields = fieldList(sources, checker.getDeclaredTypeOfSymbol(name), node);
-    const comment = sources.comment(name);
-    return `${comment === '' ? '' : `/** ${comment} */\n`}interface ${name.name} ${fields}`;
+/** A member whose name says it all, or that has its meaning under another type, gets no row. */
+function typeSection(sources: Sources, name: string, type: Name, explained: Set<string>): string[] {
+  const rows: string[][] = [];
+  const others: string[] = [];
+  for (const member of membersOf(sources, type, shownMembers[name]!)) {
+    const comment = sources.comment(member);
+    const key = `${member.name} ${comment}`;
+    if (comment === '') others.push(usage(sources, member.name, member));
+    else if (explained.has(key)) others.push(member.name);
+    else rows.push([code(usage(sources, member.name, member)), comment]);
+    explained.add(key);
   }
-  // The last declaration of an overloaded function is its implementation.
-  if (node.kind === SyntaxKind.FunctionDeclaration && name.declarations.length > 1) {
-    const overloads = name.declarations.slice(0, -1).map((one) => signature(one.resolve()!));
-    return overloads.join('\n').replaceAll(/^export /gm, '');
-  }
-  const isValue = node.kind === SyntaxKind.VariableDeclaration;
-  if (!isValue && !/^export type \w+ =[^;{]*\bz\./m.test(node.getText())) return signature(node);
-  const type = isValue ? checker.getTypeOfSymbol(name)! : checker.getDeclaredTypeOfSymbol(name);
-  const comment = sources.comment(name);
-  const start = isValue ? `const ${name.name}:` : `type ${name.name} =`;
-  return `${comment === '' ? '' : `/** ${comment} */\n`}${start} ${expanded(sources, type, node)};`;
+  const rest = `${rows.length > 0 ? 'Other members' : 'Members'}: ${codeList(others)}.`;
+  return [
+    `### ${name}`,
+    sources.comment(type),
+    rows.length > 0 ? table(['member', 'meaning'], rows) : '',
+    others.length > 0 ? rest : '',
+  ].filter(Boolean);
 }
 
-function section(sources: Sources, entry: string, exported: Name): string {
-  const name = sources.original(exported);
-  const described = tables[`${entry} ${exported.name}`];
-  if (described !== undefined) return `### ${exported.name}\n\n${described}`;
-  const text = declarationOf(sources, name)
-    .replaceAll(/import\("[^"]*"\)\.|\bcluster\.(?=[A-Z])/g, '')
-    .replace(/^export /m, '')
-    .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${exported.name}`)
-    .replaceAll(/^ *\/\/ biome-ignore .*\n/gm, '');
-  return `### ${exported.name}\n\n\`\`\`ts\n${text}\n\`\`\``;
-}
+function entrySection(
+  sources: Sources,
+  entry: string,
+  source: string,
+  done: Set<string>,
+): string[] {
+  const [, head] = /^\/\*\*([\s\S]*?)\*\//.exec(readFileSync(join(root, source), 'utf8'))!;
+  const exported = new Map(
+    sources.exportsOf(source).map((one) => [one.name, sources.original(one)]),
+  );
+  const supported = words(supportedExports[entry]);
+  expect([...exported.keys()].sort(), `the exports of ${entry}`).toEqual(supported.toSorted());
 
-/** Types that the exports use, although no entry exports them: by name, their files. */
-const supporting: Readonly<Record<string, string>> = {
-  FaultKindInput: 'src/kafka-suite/faults/kind.ts',
-  ActiveFault: 'src/harness/faults/kind.ts',
-  PropertyDefinition: 'src/kafka-suite/checks/property.ts',
-  StatementHandlers: 'src/kafka-suite/checks/requests.ts',
-  DemandHandlers: 'src/kafka-suite/checks/requests.ts',
-  ReceiptHandlers: 'src/kafka-suite/checks/requests.ts',
-};
+  const isValue = (name: string): boolean =>
+    (exported.get(name)!.flags & (SymbolFlags.Function | SymbolFlags.Variable)) !== 0;
+  const values = supported.filter(isValue).map((name) => {
+    const comment = sources.comment(exported.get(name)!);
+    expect(comment, `the comment of ${name}`).not.toBe('');
+    return [code(usage(sources, name, exported.get(name)!)), comment];
+  });
+  const shown = Object.keys(shownMembers).filter((name) => exported.has(name) && !done.has(name));
+  for (const name of shown) done.add(name);
+  const others = supported.filter((name) => !isValue(name) && !shown.includes(name)).sort();
+  const explained = new Set<string>();
+  return [
+    `## ${entry}`,
+    head!
+      .replaceAll(/\s+(\* )?/g, ' ')
+      .trim()
+      .replace(/^`[^`]+`: (.)/, (_, first) => first.toUpperCase()),
+    table(['export', 'meaning'], values),
+    ...(others.length > 0 ? [`Other types and classes: ${codeList(others)}.`] : []),
+    ...shown.flatMap((name) => typeSection(sources, name, exported.get(name)!, explained)),
+  ];
+}
 
 export function apiParts(sources: Sources): Parts {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const done = new Set<string>();
   const sections = Object.entries(exports as Record<string, { default: string }>).flatMap(
     ([path, { default: built }]) => {
-      const entry = path.replace('.', 'ordeal');
       const source = built.replace('/dist', '').replace('.js', '.ts');
-      const [, head] = /^\/\*\*([\s\S]*?)\*\//.exec(readFileSync(join(root, source), 'utf8'))!;
-      const exported = new Map(sources.exportsOf(source).map((one) => [one.name, one]));
-      const supported = supportedExports[entry].trim().split(/\s+/);
-      expect([...exported.keys()].sort(), `the exports of ${entry}`).toEqual(supported.toSorted());
-      return [
-        `## ${entry}`,
-        head!.replaceAll(/\s+(\* )?/g, ' ').trim(),
-        ...supported.map((name) => section(sources, entry, exported.get(name)!)),
-      ];
+      return entrySection(sources, path.replace('.', 'ordeal'), source, done);
     },
   );
-  const others = Object.entries(supporting).map(([name, file]) =>
-    section(sources, '', sources.exportsOf(file).find((one) => one.name === name)!),
-  );
-  return { entries: sections.join('\n\n'), supporting: others.join('\n\n') };
+  expect([...done].sort()).toEqual(Object.keys(shownMembers).sort());
+  const input = sources
+    .exportsOf('src/kafka-suite/faults/kind.ts')
+    .find(({ name }) => name === 'FaultKindInput')!;
+  const names = 'name description fields inject generate notGenerated harm messages story';
+  return {
+    entries: sections.join('\n\n'),
+    'fault-kind': table(
+      ['field', 'meaning'],
+      membersOf(sources, input, names).map((one) => [
+        code(usage(sources, one.name, one)),
+        sources.comment(one),
+      ]),
+    ),
+  };
 }

@@ -1,5 +1,5 @@
 /**
- * The supported exports of each entry of the package. The API page shows these, in this order.
+ * The supported exports of each entry of the package. The API page lists these.
  * To remove or rename one is a break, which needs an upgrade step in the changelog.
  */
 export const supportedExports = {
@@ -48,4 +48,98 @@ export const supportedExports = {
     TimeWindows Windowed DropReason Topology DecodeErrorAction StreamsConfig StreamsError
     KafkaStreams`,
   'ordeal/redis': `redis DependencyMachine`,
+};
+
+/**
+ * The types that users write or read, with the members that the API page shows. `*` is all members.
+ * A member that is left out here is either Ordeal's own, or left to the type declarations.
+ */
+export const shownMembers: Readonly<Record<string, string>> = {
+  Flow: '*',
+  FlowRecord: '*',
+  Handled: 'name from except',
+  Aggregate: 'name from to compute key filter time window emit delivery result',
+  Join: 'left right to type window value name delivery result',
+  Latest: 'from to value key filter result name',
+  LoadContext: '*',
+  LoadRecord: '*',
+  RequestContext: '*',
+  HttpRequest: '*',
+  HttpResponse: '*',
+  HttpCall: '*',
+  StubResponse: '*',
+  RealMachine: '*',
+  TrialInput: '*',
+  RunOptions: 'seeds strict complete',
+  HuntOptions: '*',
+  ShrinkOptions: '*',
+  ExplainOptions: 'futures seed plan runs strict',
+  TrialOutcome: 'result plan history thrown',
+  TrialResult: 'scenario seed verdict reason violations suspicions warnings gaps faults digest',
+  ViolationReport: 'property about at evidence brokeWith',
+  Plan: 'scenario seed faults workload activities points cluster topics phases network',
+  Property: 'name sentence say risk headline appliesWhen tier follows',
+  Excuse: '*',
+  FaultKind: 'fault',
+  FaultContext: 'world topology health reconfigure',
+  Dependency: `
+    kind standIn packages port isDurable survivesPowerLoss reportsWrites env commandEnv protocol
+    create`,
+  DependencyTrial: 'name wrote originOf giveUp',
+  DependencyWrite: '*',
+  RunningDependency: 'program isReady whyNotReady end finish dispose',
+  Protocol: '*',
+  SystemDefinition: '*',
+  SystemInstance: '*',
+  SystemTrial: '*',
+  OpenOperation: '*',
+  World: 'addMachine machine schedule runUntil runWhile now digest failure',
+  WorldOptions: 'seed startMs tieBreak network',
+  Machine: 'start stop crash powerLoss pause resume restart wipe',
+  Host: 'machine clock timers random network disk log exit',
+  KafkaClient: 'producer transactionalProducer consumer groupConsumer admin groupAdmin close',
+  ConnectOptions: 'brokers clientId host',
+  Producer: 'sendAsync send flush close',
+  Consumer: 'assign seek poll waitForRecords pause resume close',
+  GroupConsumer: 'subscribe poll waitForRecords commit assignment seek close',
+  Cluster: `
+    brokers bootstrap listeners control inject play faults endFaults state waitFor addBroker
+    removeBroker close`,
+  Condition: '*',
+  InjectedFault: 'end id phase affected effect why',
+  AssertPassesOptions: '*',
+  TrialsOptions: '*',
+  OwnChecks: '*',
+  Case: 'history wasAffected endUs',
+  History: 'observed records processes operations sends polls',
+  ObservedHistory: 'events of',
+  ProduceEvent: 'machine atUs topic partition offset count acks transactionalId',
+  DeliveryEvent: 'machine atUs topic partition from to count',
+  CommitEvent: 'machine atUs group topic partition offset transactionalId',
+  OwnRecord: 'topic partition offset key value timestamp',
+  ProcessReport: '*',
+  Finding: 'about atUs partition evidence excusedBy allowedBy',
+  Invariant: 'onResponse onRequest onReceive on observe',
+  PostgresOptions: '*',
+  SqlInvariant: '*',
+  MongodbOptions: '*',
+  MongoInvariant: '*',
+  MysqlOptions: '*',
+  SchemaRegistryOptions: '*',
+  DeclaredSchema: '*',
+  SchemaReference: '*',
+  KafkaStreams: 'run close dropped',
+  StreamsConfig: '*',
+  StreamsBuilder: '*',
+  Consumed: '*',
+  KStream: '*',
+  KTable: '*',
+  KGroupedStream: 'count sum average reduce aggregate windowedBy',
+  WindowedKStream: 'emitStrategy',
+  Materialized: '*',
+  Joined: '*',
+  TimeWindows: 'ofSizeAndGrace ofSizeWithNoGrace advanceBy',
+  SessionWindows: 'ofInactivityGapAndGrace ofInactivityGapWithNoGrace',
+  JoinWindows: 'ofTimeDifferenceAndGrace ofTimeDifferenceWithNoGrace',
+  Serde: '*',
 };

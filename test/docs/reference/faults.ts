@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { kafkaPoints } from '../../../src/kafka/points.ts';
 import { commonFields } from '../../../src/kafka-suite/faults/fields.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { targetKinds } from '../../../src/kafka-suite/faults/targets/registry.ts';
@@ -9,12 +8,11 @@ import { liveKinds } from '../../../src/live/faults/registry.ts';
 import { liveTargets } from '../../../src/live/faults/targets.ts';
 import { families } from '../../../src/live/metrics/families.ts';
 import { clusterOptionsSchema } from '../../../src/live/test-cluster/options.ts';
+import { effectActions } from '../../../src/services/faults/actions.ts';
 import { faultKinds, serviceFaultKinds } from '../../../src/trial/faults/registry.ts';
 import { fieldsOf, fieldTable, parametersOf } from './fields.ts';
 import { code, glossary, type Parts, table } from './markdown.ts';
 import type { Sources } from './types.ts';
-
-const isLive = (kind: string): boolean => liveKinds.some(({ name }) => name === kind);
 
 export function faultsParts(sources: Sources): Parts {
   const input = sources.exportedType('src/trial/faults/registry.ts', 'FaultInput');
@@ -23,16 +21,13 @@ export function faultsParts(sources: Sources): Parts {
   const events = subjects.map((subject) => [subject, sightsOf(subject).map(code).join(', ')]);
   return {
     fields: fieldTable(common, ({ path }) => sources.commentAt(input, path)),
-    count: String(faultKinds.length + serviceFaultKinds.length),
-    'live-count': String(faultKinds.filter(({ name }) => isLive(name)).length),
     kinds: table(
-      ['kind', 'description', 'fields', 'live'],
+      ['kind', 'description', 'fields'],
       [...faultKinds, ...serviceFaultKinds].map(
         ({ name, description: does, notGenerated, schema }) => [
-          code(name),
-          notGenerated === undefined ? does : `${does}. Not for \`faults.random\`: ${notGenerated}`,
+          `${code(name)}${notGenerated === undefined ? '' : '†'}`,
+          does,
           parametersOf(schema, Object.keys(commonFields)),
-          isLive(name) ? 'yes' : '',
         ],
       ),
     ),
@@ -40,8 +35,11 @@ export function faultsParts(sources: Sources): Parts {
       'target',
       targetKinds.map(({ form, means }) => [form, means]),
     ),
+    actions: glossary(
+      'action',
+      Object.entries(effectActions).map(([name, { description }]) => [name, description]),
+    ),
     events: table(['subject', 'events'], events),
-    points: glossary('point', Object.entries(kafkaPoints)),
   };
 }
 

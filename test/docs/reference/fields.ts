@@ -1,4 +1,5 @@
 /** Lists the fields of a zod schema with their types, bounds and defaults. */
+import { expect } from 'vitest';
 import * as z from 'zod';
 import { code, table } from './markdown.ts';
 
@@ -16,6 +17,7 @@ interface Shape {
   readonly minimum?: number;
   readonly maximum?: number;
   readonly default?: unknown;
+  readonly description?: string;
 }
 
 export interface Field {
@@ -25,6 +27,8 @@ export interface Field {
   readonly type: string;
   /** The default, `required`, or empty. */
   readonly fallback: string;
+  /** From the schema's `describe`. */
+  readonly description: string;
 }
 
 /** `isLeaf` selects the fields whose parts are documented elsewhere. */
@@ -35,7 +39,13 @@ export function fieldsOf(schema: z.ZodType, isLeaf = (_name: string) => false): 
     const own = Object.entries(properties).flatMap(([key, field]) => {
       const inner = { path: [...path, key], name: name === '' ? key : `${name}.${key}` };
       const fallback = required.includes(key) ? 'required' : defaultOf(field);
-      return [{ ...inner, type: typeOf(field), fallback }, ...walk(field, inner.path, inner.name)];
+      const found = {
+        ...inner,
+        type: typeOf(field),
+        fallback,
+        description: field.description ?? '',
+      };
+      return [found, ...walk(field, inner.path, inner.name)];
     });
     return [
       ...own,
@@ -71,22 +81,29 @@ function typeOf(shape: Shape): string {
   const { minimum, maximum = Number.MAX_SAFE_INTEGER } = shape;
   if (minimum === undefined || minimum === Number.MIN_SAFE_INTEGER)
     return [shape.type ?? []].flat().join(' or ');
-  return maximum === Number.MAX_SAFE_INTEGER ? `${minimum} or more` : `${minimum} to ${maximum}`;
+  return maximum === Number.MAX_SAFE_INTEGER ? `${minimum} or more` : `${minimum}–${maximum}`;
 }
+
+/** The default goes with the values, because most fields have none. */
+const valuesOf = ({ type, fallback }: Field): string =>
+  [type, fallback === '' || fallback === 'required' ? fallback : `default ${fallback}`]
+    .filter(Boolean)
+    .join('; ');
 
 export const fieldTable = (fields: readonly Field[], describe: (field: Field) => string): string =>
   table(
-    ['field', 'values', 'default', 'description'],
-    fields.map((field) => [code(field.name), field.type, field.fallback, describe(field)]),
+    ['field', 'values', 'meaning'],
+    fields.map((field) => {
+      const meaning = describe(field);
+      expect(meaning, `the meaning of ${field.name}`).not.toBe('');
+      return [code(field.name), valuesOf(field), meaning];
+    }),
   );
 
 /** The fields of one kind of fault or activity, for a table cell. */
 export function parametersOf(schema: z.ZodType, common: readonly string[]): string {
   return fieldsOf(schema, (name) => name !== '')
     .filter(({ name }) => name !== 'kind' && !common.includes(name))
-    .map(({ name, type, fallback }) => {
-      const usual = fallback === '' || fallback === 'required' ? fallback : `default ${fallback}`;
-      return `${code(name)} (${[type, usual].filter(Boolean).join('; ')})`;
-    })
+    .map((field) => `${code(field.name)} (${valuesOf(field)})`)
     .join(', ');
 }

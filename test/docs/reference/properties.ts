@@ -28,31 +28,52 @@ const { trials, alarms } = readCounts();
 
 const labels = (names) => names.map((name) => code(name)).join(', ');
 
+const isDiagnostic = ({ tier }: { readonly tier?: string }): boolean => tier === 'diagnostic';
+
+const guaranteeOf = (appliesWhen: Applicability): string =>
+  appliesWhen === 'always' ? '' : code(appliesWhen);
+
+/** A deadline or a rate, which a slow host can excuse. */
+const nameOf = ({ name, dependsOn }: (typeof properties)[number]): string =>
+  `${code(name)}${dependsOn === 'time' ? '†' : ''}`;
+
 export const propertiesParts = (): Parts => ({
   properties: table(
-    ['property', 'a violation means', 'tier', 'guarantee', 'exercised when', 'trials', 'alarms'],
-    properties.map(({ name, sentence, tier = 'guarantee', dependsOn, appliesWhen, risk }) => [
-      code(name),
-      sentence,
-      dependsOn === 'time' ? `${tier}, time` : tier,
-      appliesWhen === 'always' ? '' : code(appliesWhen),
-      risk,
-      String(trials[name] ?? ''),
-      String(alarms[name] ?? ''),
-    ]),
+    ['property', 'a violation means', 'guarantee'],
+    properties
+      .filter((one) => !isDiagnostic(one))
+      .map((one) => [nameOf(one), one.sentence, guaranteeOf(one.appliesWhen)]),
   ),
   guarantees: glossary('guarantee', Object.entries(guarantees)),
+});
+
+const withCounts = (listed: typeof properties): string =>
+  table(
+    ['property', 'a violation means', 'guarantee', 'exercised when', 'trials', 'alarms'],
+    listed.map((one) => [
+      nameOf(one),
+      one.sentence,
+      guaranteeOf(one.appliesWhen),
+      one.risk,
+      String(trials[one.name] ?? ''),
+      String(alarms[one.name] ?? ''),
+    ]),
+  );
+
+export const diagnosticsParts = (): Parts => ({
+  diagnostics: withCounts(properties.filter(isDiagnostic)),
+  others: withCounts(properties.filter((one) => !isDiagnostic(one))),
   unchecked: table(
     ['not checked', 'reason'],
-    uncheckedOnApache.map(([why, names]) => [
-      labels(names),
-      why.replace(/`([\w-]+)`/g, (_, name) => labels([name])),
-    ]),
+    uncheckedOnApache.map(([why, names]) => [labels(names), why]),
   ),
   differences: table(
     ['allowed by', 'properties'],
     differences.map((one) => [one.name, labels(one.properties)]),
   ),
+});
+
+export const excusesParts = (): Parts => ({
   excuses: table(
     ['excuse', 'reason', 'scope'],
     excuses.map(({ name, reason, scope }) => [code(name), reason, scope]),

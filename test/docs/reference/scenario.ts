@@ -1,5 +1,4 @@
 import { activityKinds, activitySchema } from '../../../src/kafka-suite/activities/registry.ts';
-import { settingsSchema } from '../../../src/kafka-suite/config/settings.ts';
 import { scenarioSchema } from '../../../src/trial/scenario/scenario.ts';
 import { type Field, fieldsOf, fieldTable, parametersOf } from './fields.ts';
 import { code, type Parts, table } from './markdown.ts';
@@ -9,7 +8,7 @@ import type { Sources } from './types.ts';
 const links: Readonly<Record<string, string>> = {
   'cluster.settings': '[Node settings](#node-settings)',
   'faults.script': '[Faults](faults.md)',
-  'activities.script': '[Activities](#activities)',
+  'activities.script': '[Kinds of activity](#kinds-of-activity)',
   stubs: '[Stubs](../guides/simulate-your-service.md#stubs)',
   expect: '[Flow](api.md#flow)',
   sometimes: '[Coverage](../guides/search.md#coverage)',
@@ -46,10 +45,6 @@ export function scenarioParts(sources: Sources): Parts {
         does,
         parametersOf(activitySchema.options[index]!, ['atMs', 'by']),
       ]),
-    ),
-    settings: table(
-      ['field', 'values'],
-      fieldsOf(settingsSchema).map(({ name, type }) => [code(name), type]),
     ),
   };
 }

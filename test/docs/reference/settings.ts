@@ -2,6 +2,8 @@ import { brokerConfigs } from '../../../src/kafka/metadata/broker-configs.ts';
 import type { ConfigDef } from '../../../src/kafka/metadata/config-def.ts';
 import { clientMetricsConfigs, groupConfigs } from '../../../src/kafka/metadata/group-configs.ts';
 import { topicConfigs } from '../../../src/kafka/metadata/topic-configs.ts';
+import { settingsSchema } from '../../../src/kafka-suite/config/settings.ts';
+import { fieldsOf } from './fields.ts';
 import { code, type Parts, table } from './markdown.ts';
 
 const defaultOf = ({ fallback }: ConfigDef): string =>
@@ -31,4 +33,8 @@ export const settingsParts = (): Parts => ({
   brokers: settings(brokerConfigs, { dynamic: ({ dynamic }) => (dynamic ? 'yes' : '') }),
   groups: settings(groupConfigs),
   'client-metrics': settings(clientMetricsConfigs),
+  scenario: table(
+    ['field', 'values'],
+    fieldsOf(settingsSchema).map(({ name, type }) => [code(name), type]),
+  ),
 });

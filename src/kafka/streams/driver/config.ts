@@ -19,7 +19,10 @@ export interface StreamsConfig {
   readonly commitIntervalMs?: number;
   /** The default is 45,000. */
   readonly sessionTimeoutMs?: number;
-  /** The default is `fail`, which stops the application before the record. */
+  /**
+   * `'skip'`, `{ deadLetter: topic }`, or a function of the error and the record that returns such
+   * an action. The default is `'fail'`, which stops the application before the record.
+   */
   readonly onDecodeError?:
     | DecodeErrorAction
     | ((error: unknown, record: ConsumedRecord) => DecodeErrorAction);

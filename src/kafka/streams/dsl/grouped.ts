@@ -64,6 +64,7 @@ class Aggregations<K, V, R> {
     return this.#fold('average', fold, options);
   }
 
+  /** Returning null deletes the aggregate. */
   reduce(reducer: (aggregate: V, value: V) => V | null, options?: Materialized<V>): KTable<R, V> {
     checkFunctions('reduce', reducer);
     const fold: Fold<K, V, V | null> = {
@@ -123,6 +124,7 @@ class Aggregations<K, V, R> {
 
 /** A stream that is partitioned by key and ready to be aggregated. */
 export class KGroupedStream<K, V> extends Aggregations<K, V, K> {
+  /** Aggregates by window. The results have the key `{ key, start, end }`. */
   windowedBy(windows: TimeWindows | SessionWindows): WindowedKStream<K, V> {
     if (!(windows instanceof TimeWindows || windows instanceof SessionWindows)) {
       throw new TopologyError('windowedBy() needs TimeWindows or SessionWindows.');
@@ -133,6 +135,7 @@ export class KGroupedStream<K, V> extends Aggregations<K, V, K> {
 
 /** A grouped stream that is aggregated by key and window. */
 export class WindowedKStream<K, V> extends Aggregations<K, V, Windowed<K>> {
+  /** `'on-window-close'` emits each window once. By default, every update is emitted. */
   emitStrategy(strategy: EmitStrategy): WindowedKStream<K, V> {
     if (strategy !== 'on-window-update' && strategy !== 'on-window-close') {
       throw new TopologyError('emitStrategy() needs "on-window-update" or "on-window-close".');

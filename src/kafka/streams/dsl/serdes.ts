@@ -71,7 +71,7 @@ const double: Serde<number> = {
   deserialize: (value) => eightBytes('double', value).getFloat64(0),
 };
 
-/** The built-in serdes. `string`, `long` and `double` write the same bytes as Java's. */
+/** The serdes `json()`, `bytes`, `string`, `long` and `double`. The last three match Java's. */
 export const Serdes: {
   readonly string: Serde<string>;
   readonly bytes: Serde<Uint8Array>;

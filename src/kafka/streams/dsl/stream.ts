@@ -71,6 +71,7 @@ export class KStream<K, V> {
     return this.#expand((key, value) => [...map(value, key)].map((each) => [key, each]), newValues);
   }
 
+  /** After a change of the key, the next grouping, join or `toTable` repartitions the records. */
   selectKey<L>(selector: (key: K, value: V) => L): KStream<L, V> {
     const select = synchronous('selectKey', selector);
     return this.#expand((key, value) => [[select(key, value), value]], newKeys);
@@ -148,6 +149,11 @@ export class KStream<K, V> {
     return new KGroupedStream({ flow, stream: streamOf });
   }
 
+  /**
+   * Joins each record with the current row of a table. With another stream, the third argument is a
+   * `JoinWindows`. Both inputs need the same partitioning. The joiner of `leftJoin` and `outerJoin`
+   * gets null for a missing side.
+   */
   join<W, R>(
     table: KTable<K, W>,
     joiner: Joiner<K, V, W, R>,
