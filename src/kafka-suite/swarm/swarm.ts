@@ -1,5 +1,5 @@
 /**
- * Swarm: a configuration generated from a seed, over the ranges that `docs/guides/apache-kafka.md`
+ * Swarm: a configuration generated from a seed, over the ranges that `README.md`
  * lists. Extremes are generated more often than users have them: what is dangerous happens where
  * things are small, short and few. What a configuration promises follows from the table of
  * guarantees, as for any other.
