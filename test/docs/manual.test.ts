@@ -1,11 +1,14 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { generalGapNames } from '../../src/harness/run/gaps.ts';
 import { builtInWarnings } from '../../src/services/findings/warning-rules.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
 import { anchorsOf, fencesOf, filesIn, pages, read, root, withoutFences } from './pages.ts';
+import { withParts } from './reference/markdown.ts';
+
+const manual = pages.filter((page) => page === 'README.md' || page.startsWith('docs/'));
 
 /** Links to files of the repository, with paths from its root. */
 const linksOf = (page: string): { path: string; anchor: string | undefined }[] =>
@@ -25,7 +28,24 @@ describe('the manual', () => {
 
   it('links to each of its pages', () => {
     const linked = pages.flatMap(linksOf).map(({ path }) => path);
-    expect(pages.filter((page) => page.startsWith('docs/') && !linked.includes(page))).toEqual([]);
+    const own = pages.filter((page) => /^(docs|native|scenarios|src)\//.test(page));
+    expect(own.filter((page) => !linked.includes(page))).toEqual([]);
+  });
+
+  it.each([...manual, 'CHANGELOG.md'])('links only to what the package has: %s', (page) => {
+    const { files } = JSON.parse(read('package.json')) as { files: string[] };
+    const isPacked = (path: string): boolean =>
+      [...files, 'README.md', 'LICENSE'].some(
+        (one) => posix.matchesGlob(path, one) || path.startsWith(`${one}/`),
+      );
+    expect(linksOf(page).filter(({ path }) => !isPacked(path))).toEqual([]);
+  });
+
+  it('has at most 60,000 words, of which at most 32,000 are not generated', () => {
+    const text = manual.map(read).join('\n');
+    const wordsIn = (part: string): number => part.match(/\S+/g)!.length;
+    expect(wordsIn(text)).toBeLessThanOrEqual(60_000);
+    expect(wordsIn(withParts(text, {}))).toBeLessThanOrEqual(32_000);
   });
 
   it.each(reporterNames)('describes the reporter %s', (name) => {
@@ -33,8 +53,7 @@ describe('the manual', () => {
   });
 
   it('names a real property, or none, for each guarantee', () => {
-    const tables = read('docs/guides/cluster-guarantees.md').split('## What a client may')[1]!;
-    const rows = tables.match(/^\| (?!API ).*/gm)!;
+    const rows = read('src/kafka-suite/checks/README.md').match(/^\| (?!API ).*/gm)!;
     const labels = propertyNames;
     for (const cell of rows.map((row) => row.split('|').at(-2)!.trim())) {
       const names = [...cell.replace(/\(.*/, '').matchAll(/`(.+?)`/g)].map(([, name]) => name);
@@ -58,7 +77,7 @@ describe('the manual', () => {
   });
 
   it('follows a trial through files that exist, among them all that use the verdict', () => {
-    const section = read('docs/architecture.md').split('## One trial')[1]!.split('###')[0]!;
+    const section = read('src/README.md').split('## One trial')[1]!.split('###')[0]!;
     const named = section.match(/(?<=`)[\w/-]+\.ts(?=`)/g)!.map((file) => `src/${file}`);
     const sources = filesIn('src');
     expect(named.filter((file) => !sources.includes(file))).toEqual([]);
@@ -77,7 +96,9 @@ describe('the manual', () => {
   ])("quotes its %s from the example's %s", (language, file) => {
     const unindented = (code: string): string => code.replaceAll(/^ +/gm, '');
     const build = unindented(read(`examples/real-processes/kafka-streams/${file}`));
-    const quotes = fencesOf(read('docs/guides/java.md')).filter((one) => one.language === language);
+    const quotes = fencesOf(read('docs/guides/languages.md')).filter(
+      (one) => one.language === language,
+    );
     expect(quotes).not.toEqual([]);
     for (const { code } of quotes) expect(build).toContain(unindented(code));
   });

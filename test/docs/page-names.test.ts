@@ -1,7 +1,7 @@
 /** Page names and links live on in scripts, stored reports and generated AGENTS.md files. */
 import { describe, expect, it } from 'vitest';
 import { docs } from '../../src/cli/commands/docs.ts';
-import { anchorsOf, filesIn, read } from './pages.ts';
+import { anchorsOf, filesIn, pages, read } from './pages.ts';
 
 const list = (text: string): string[] => text.trim().split(/\s+/);
 
@@ -30,8 +30,14 @@ describe('ordeal docs', () => {
     expect(docs(name)).toContain(heading);
   });
 
-  it('accepts each name in the sources and templates', () => {
-    const names = filesIn('src', 'templates').flatMap(
+  it('prints each page that it lists, also those beside the code', () => {
+    const listed = docs(undefined).match(/(?<=^ordeal docs )\S+/gm)!;
+    expect(listed).toContain('kafka-findings');
+    for (const name of listed) expect(docs(name)).toMatch(/^# /);
+  });
+
+  it('accepts each name in the sources, the templates and the manual', () => {
+    const names = [...filesIn('src', 'templates'), ...pages].flatMap(
       (file) => read(file).match(/(?<=ordeal docs )[\w/-]+/g) ?? [],
     );
     expect(names).toContain('debug');
@@ -40,9 +46,12 @@ describe('ordeal docs', () => {
 
   it('lists the pages in the order of the README', () => {
     const parts = read('README.md').split('## Manual')[1]!.split('| Reference |')[0]!;
-    const linked = parts.match(/(?<=\(docs\/)[\w/-]+/g)!;
-    const listed = docs(undefined).match(/(?<=^ordeal docs )\S+/gm)!;
-    expect(listed.slice(0, linked.length)).toEqual(linked);
+    const titleOf = (text: string): string => text.split('\n')[0]!;
+    const linked = parts.match(/(?<=\]\()[^)#]+/g)!.map(read);
+    const listed = docs(undefined)
+      .match(/(?<=^ordeal docs )\S+/gm)!
+      .map(docs);
+    expect(listed.slice(0, linked.length).map(titleOf)).toEqual(linked.map(titleOf));
   });
 });
 

@@ -19,7 +19,9 @@ export const pages: readonly string[] = [
   'README.md',
   'CHANGELOG.md',
   'CONTRIBUTING.md',
-  ...filesIn('docs', 'examples', 'templates').filter((file) => file.endsWith('.md')),
+  ...filesIn('docs', 'examples', 'native', 'scenarios', 'src', 'templates').filter((file) =>
+    file.endsWith('.md'),
+  ),
 ];
 
 const referenceWithSamples: readonly string[] = [
@@ -27,7 +29,6 @@ const referenceWithSamples: readonly string[] = [
   'custom-checks',
   'live',
   'own-dependency',
-  'process-settings',
   'security',
   'services',
   'size-and-change',
