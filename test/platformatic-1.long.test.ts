@@ -1,5 +1,5 @@
 // @slowest
-/** The lines of docs/clients.md about @platformatic/kafka, on the release that has the bugs. */
+/** The @platformatic/kafka lines of scenarios/client-bugs/README.md, on the affected release. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 const root = resolve(import.meta.dirname, '..');
-const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');
+const page = readFileSync(join(root, 'scenarios/client-bugs/README.md'), 'utf8');
 const lines = page.matchAll(
   /^\| platformatic.*\| `([a-z-]+)` \| `npx ordeal replay (?:scenarios\/)?([\w/-]+)\S* --seed (\d+) --plan (\S+)`/gm,
 );

@@ -1,4 +1,4 @@
-/** The examples of docs/reference/node-runtime.md run, and its tables match the registries. */
+/** The examples of the runtime's design note run, and its reference page matches the registries. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,17 +10,18 @@ import { writePackage } from './stage.ts';
 
 const root = join(import.meta.dirname, '../..');
 const page = readFileSync(join(root, 'docs/reference/node-runtime.md'), 'utf8');
+const note = readFileSync(join(root, 'src/node-runtime/README.md'), 'utf8');
 
-/** The files of the page, by the names in their first lines. */
+/** The files of the note, by the names in their first lines. */
 const files = Object.fromEntries(
-  [...page.matchAll(/```js\n\/\/ (\S+)\n([\s\S]*?)```/g)].map(([, name, code]) => [name, code]),
+  [...note.matchAll(/```js\n\/\/ (\S+)\n([\s\S]*?)```/g)].map(([, name, code]) => [name, code]),
 ) as Record<string, string>;
 
-/** What the page says that a file prints: the first block without a language behind it. */
+/** What the note says that a file prints: the first block without a language behind it. */
 const printed = (name: string): string =>
-  /:\n\n```\n([\s\S]*?)```/.exec(page.slice(page.indexOf(`// ${name}`)))?.[1] ?? '';
+  /:\n\n```\n([\s\S]*?)```/.exec(note.slice(note.indexOf(`// ${name}`)))?.[1] ?? '';
 
-/** Runs a file of the page beside the others, with what it imports, and gives what it prints. */
+/** Runs a file of the note beside the others, with what it imports, and gives what it prints. */
 async function run(name: string): Promise<string> {
   const folder = writePackage(files);
   const body = (files[name] as string)

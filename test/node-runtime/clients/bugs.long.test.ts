@@ -1,5 +1,8 @@
 // @slowest
-/** Each line of docs/clients.md breaks its property. See also test/platformatic-1.long.test.ts. */
+/**
+ * Each line of scenarios/client-bugs/README.md breaks its property. See also
+ * test/platformatic-1.long.test.ts.
+ */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -7,7 +10,7 @@ import { type Scenario, trial } from '../../../src/index.ts';
 import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
-const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');
+const page = readFileSync(join(root, 'scenarios/client-bugs/README.md'), 'utf8');
 const lines = page.matchAll(
   /^\| (?!platformatic).*\| `([a-z-]+)` \| `npx ordeal replay (\S+) --seed (\d+)(?: --plan (\S+))?`/gm,
 );
