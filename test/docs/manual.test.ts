@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { generalGapNames } from '../../src/harness/run/gaps.ts';
+import { mixPartNames } from '../../src/services/faults/parts.ts';
 import { builtInWarnings } from '../../src/services/findings/warning-rules.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { propertyNames } from '../../src/trial/checks/registry.ts';
@@ -50,6 +51,10 @@ describe('the manual', () => {
 
   it.each(reporterNames)('describes the reporter %s', (name) => {
     expect(read('docs/reference/formats.md')).toContain(`\n| \`${name}\` |`);
+  });
+
+  it.each(mixPartNames)('describes the part %s of the service mix', (name) => {
+    expect(read('docs/reference/faults.md')).toContain(`\n| \`${name}\` |`);
   });
 
   it('names a real property, or none, for each guarantee', () => {
