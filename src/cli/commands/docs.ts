@@ -15,6 +15,7 @@ const outsidePages: Readonly<Record<string, string>> = {
   changelog: 'CHANGELOG.md',
   'kafka-findings': 'scenarios/apache/README.md',
   'reference/bugs': 'scenarios/bugs/README.md',
+  'reference/data-directory': 'src/live/data-directory.md',
   'reference/diagnostics': 'src/trial/checks/diagnostics.md',
   'reference/excuses': 'src/trial/checks/excuses.md',
   'reference/kafka-differences': 'src/kafka/differences.md',
