@@ -74,7 +74,7 @@ export async function initCommand(
     canRun
       ? `# read ${path}, and complete the lines that it marks`
       : `# remove any obstacles and run init again, or complete ${path} by hand`,
-    `${ordeal} docs ${isReal ? 'real-processes' : 'simulate-your-service'}`,
+    `${ordeal} docs ${isReal ? 'languages' : 'simulate-your-service'}`,
     ...(canRun
       ? [`# when try shows that each write is checked, add faults with ten seeds: ${ordeal} run`]
       : []),

@@ -24,7 +24,7 @@ describe('ordeal docs', () => {
   it.each([
     ['clients', '## Bugs in npm clients'],
     ['debug', '## Keep it as a regression'],
-    ['real-processes', '## Isolation'],
+    ['languages', '## What the service sees'],
     ['simulate-your-service', '## Flows'],
   ])('prints the section for which messages name %s', (name, heading) => {
     expect(docs(name)).toContain(heading);
@@ -38,7 +38,7 @@ describe('ordeal docs', () => {
 
   it('accepts each name in the sources, the templates and the manual', () => {
     const names = [...filesIn('src', 'templates'), ...pages].flatMap(
-      (file) => read(file).match(/(?<=ordeal docs )[\w/-]+/g) ?? [],
+      (file) => read(file).match(/(?<=ordeal}? docs )[\w/-]+/g) ?? [],
     );
     expect(names).toContain('debug');
     for (const name of names) expect(docs(name)).toMatch(/^# /);
