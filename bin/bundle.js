@@ -1,5 +1,7 @@
 // Bundles the package's code. Entries keep their paths under `dist/` and share the chunks in
 // `dist/src/chunks/`, so each module has one instance. An `import()` still loads on demand.
+// There is no V8 start-up snapshot. Its builder has no WebAssembly, which the codecs need, and with
+// the compile cache a worker loads its modules in about a tenth of the time until a first story.
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import MagicString from 'magic-string';
