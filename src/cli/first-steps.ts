@@ -83,7 +83,7 @@ export function addFirstSteps(ordeal: Command, done: Done): void {
   ordeal
     .command('try')
     .description(
-      'start the services without faults, send one input, and print what it caused; exits with 2 if it was not handled',
+      'start the services without faults, send one input, and print what it caused; exits with 2 if it was not handled, or if the trial was inconclusive',
     )
     .argument('[scenario]', 'scenario file (default: the only one in scenarios/)')
     .addOption(

@@ -12,7 +12,7 @@ export const conditionSchema = z
   .strictObject({
     /** The cluster is healthy. */
     isHealthy: z.literal(true).optional(),
-    /** The partition `of` has a leader, which `is` or is `not` the given broker. */
+    /** The partition in `of` has a leader. `is` requires a broker, and `not` excludes one. */
     leader: z.strictObject({ of: partition, ...whoever }).optional(),
     /** The same for the coordinator of the group `of`. */
     coordinator: z.strictObject({ of: z.string().min(1).max(300), ...whoever }).optional(),
@@ -20,7 +20,7 @@ export const conditionSchema = z
     controller: z.strictObject(whoever).optional(),
     /** The ISR of the partition `of` has `size` members. */
     isr: z.strictObject({ of: partition, size: z.int().min(0) }).optional(),
-    /** Whether the broker `name` `isServing`. */
+    /** The broker in `name` serves clients, or does not if `isServing` is false. */
     broker: z.strictObject({ name: brokerName, isServing: z.boolean() }).optional(),
     /** The group `name` is stable, and has that number of `members`. */
     group: z.strictObject({ name: z.string().min(1), members: z.int().min(0) }).optional(),

@@ -1,4 +1,4 @@
-/** Holds the generated pages to the code. `npm run docs` rewrites what is between markers. */
+/** Checks that the generated pages match the code. `npm run docs` rewrites them. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { read } from './pages.ts';
 import { apiParts } from './reference/api.ts';

@@ -59,7 +59,7 @@ export function login(
         return reply(`v=${sign(sign(key, 'Server Key')).toString('base64')}`, true);
     }
     throw new ServerError(
-      'a real process must have its password in env or envFiles, or log in without one (ORDEAL_UNSUPPORTED)',
+      'a real process must have its password in env or envFiles, in a mongodb:// URL or in a variable with PASS or PWD in its name, or log in without one (ORDEAL_UNSUPPORTED)',
     );
   };
 }

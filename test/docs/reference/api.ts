@@ -76,7 +76,7 @@ function membersOf({ checker }: Sources, type: Name, names: string): readonly Na
   });
 }
 
-/** A member whose name says it all, or that has its meaning under another type, gets no row. */
+/** A member gets no row if it has no doc comment, or if the table of another type has it. */
 function typeSection(sources: Sources, name: string, type: Name, explained: Set<string>): string[] {
   const rows: string[][] = [];
   const others: string[] = [];
