@@ -1,7 +1,7 @@
-/*
+/**
  * What a service can report during a trial: operations with their outcomes, data for checkers, and
  * situations that it reached. Node code imports this as `ordeal/process`. A `program` gets it as an
- * argument. This is no doc comment, because the API page would take it for that of the first type.
+ * argument.
  */
 
 /** Plain data that a service passes to checkers and reports. */
