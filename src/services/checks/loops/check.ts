@@ -91,7 +91,7 @@ export class LoopCheck implements LoopWatch {
       if (isDue && event === 'request') this.#onLoop('requests', this.#requesting);
     };
     const client = (next: Link, isPollAfter?: (written: Uint8Array) => boolean): Partial<Link> => {
-      // A consumer may ask a broker to hold each poll for only a few milliseconds, which is no loop.
+      // A consumer may let a broker hold each poll for only a few milliseconds, which is no loop.
       let isPolling = false;
       return {
         write(bytes) {
