@@ -8,6 +8,13 @@ import { base, billing, order, paid, passes, run } from '../kafka-services/kit.t
 import { small } from '../kafka-services/recovery-kit.ts';
 import { writePackage } from './stage.ts';
 
+/** It refuses connections to port 1, and never responds on port 2. */
+function silentPeer({ network }) {
+  const ignore = () => {};
+  network.listen(2, () => ({ onData: ignore, onClose: ignore }), ignore);
+  return { stop: ignore };
+}
+
 /** Runs `code` as line 2 of a server. */
 async function spinners(code: string, chaosMs = 1_000): Promise<unknown[]> {
   const source = `const net = require('net'); net.createServer().listen(3000, async () => {\n${code}\n});`;
@@ -21,7 +28,7 @@ async function spinners(code: string, chaosMs = 1_000): Promise<unknown[]> {
     phases: { warmUpMs: 0, chaosMs, calmMs: 0 },
     machines: {
       app: { entry, mayIdle: true },
-      peer: { program: () => ({ stop() {} }), mayIdle: true, mayBreak: ['service-stops'] },
+      peer: { program: silentPeer, mayIdle: true, mayBreak: ['service-stops'] },
     },
   };
   const { result } = await trial(given, { seed: 1 });
@@ -51,6 +58,7 @@ it.each([
 });
 
 it.each([
+  "const socket = net.connect(2, 'peer'); setInterval(() => socket.write('x'), 10)",
   'let n = 1e7; while (n > 1e5) n--; (function go() { if (n--) process.nextTick(go); })()',
   'for (const end = Date.now() + 500; Date.now() < end; ) await new Promise(setImmediate);',
   connect('setTimeout(again, 5)'),

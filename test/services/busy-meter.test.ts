@@ -35,12 +35,14 @@ it('allows 50 ms for each record', () => {
 });
 
 it.each([
-  [1_000, 'response', [1_000, 0]],
-  [5_000, 'response', [0, 5_000]],
-  [5_000, 'request', [5_000, 0]],
-  [90_000, 'request', [0, 10_000]],
-  [30, 'request', [200, 0]],
-  [0, 'request', [0, 0]],
-] as const)('splits a gap of %i µs after a %s into busy and idle time', (gapUs, after, split) => {
-  expect(splitGap(gapUs, after)).toEqual(split);
+  [1_000, 'response', 'write', [1_000, 0]],
+  [5_000, 'response', 'write', [0, 5_000]],
+  [5_000, 'write', 'response', [5_000, 0]],
+  [5_000, 'connect', 'write', [5_000, 0]],
+  [5_000, 'write', 'write', [0, 5_000]],
+  [90_000, 'write', 'response', [0, 10_000]],
+  [30, 'write', 'response', [200, 0]],
+  [0, 'write', 'response', [0, 0]],
+])('splits %i µs between a %s and a %s into busy and idle time', (gapUs, after, before, split) => {
+  expect(splitGap(gapUs, after, before)).toEqual(split);
 });

@@ -20,7 +20,7 @@ import { isKept } from '../../effects/table/row.ts';
 import { tableOf } from '../../effects/table/table.ts';
 import type { ServiceProcess } from '../../observed/processes.ts';
 import { Story, withSource } from '../../story/story.ts';
-import { BusyMeter, splitGap } from './meter.ts';
+import { BusyMeter, type ConnectionEvent, splitGap } from './meter.ts';
 
 const mostCpuUs = secondsToMicros(60);
 /** A start-up loads and compiles code, so it may be busy this many times as long. */
@@ -81,22 +81,22 @@ export class LoopCheck implements LoopWatch {
   subscriber(): HostSubscriber {
     const { now, messaging } = this.#parts.context;
     let lastUs = Number.NEGATIVE_INFINITY;
-    let last: 'request' | 'response' = 'response';
+    let last: ConnectionEvent = 'response';
     let isDue = false;
-    const note = (event: typeof last): void => {
-      const [busyUs, idleUs] = splitGap(now() - lastUs, last);
+    const note = (event: ConnectionEvent): void => {
+      const [busyUs, idleUs] = splitGap(now() - lastUs, last, event);
       [lastUs, last] = [now(), event];
       isDue ||= !this.#isOver && this.#requesting.add(now(), busyUs, idleUs);
       // At a request, the code of the loop is on the stack.
-      if (isDue && event === 'request') this.#onLoop('requests', this.#requesting);
+      if (isDue && event !== 'response') this.#onLoop('requests', this.#requesting);
     };
-    const client = (next: Link, isPollAfter?: (written: Uint8Array) => boolean): Partial<Link> => {
+    const client = (next: Link, isLatestPoll?: (written: Uint8Array) => boolean): Partial<Link> => {
       // A consumer may let a broker hold each poll for only a few milliseconds, which is no loop.
       let isPolling = false;
       return {
         write(bytes) {
-          isPolling = isPollAfter?.(bytes) ?? false;
-          if (!isPolling) note('request');
+          isPolling = isLatestPoll?.(bytes) ?? false;
+          if (!isPolling) note('write');
           return next.write(bytes);
         },
         onData(bytes) {
@@ -111,7 +111,7 @@ export class LoopCheck implements LoopWatch {
     };
     return {
       connect({ host }) {
-        note('request');
+        note('connect');
         return (next) =>
           client(next, messaging.isServer(host) ? messaging.followPolls() : undefined);
       },

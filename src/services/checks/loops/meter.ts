@@ -47,8 +47,17 @@ const noBackOffUs = msToMicros(2);
 /** On loopback a round trip is so short that 20 s would take too many of them. */
 const leastRoundTripUs = 200;
 
+/** The end of a connection counts as a response. */
+export type ConnectionEvent = 'connect' | 'write' | 'response';
+
 /** The time between two events on the connections of a process, as its busy and its idle time. */
-export function splitGap(gapUs: Micros, after: 'request' | 'response'): [Micros, Micros] {
+export function splitGap(
+  gapUs: Micros,
+  after: ConnectionEvent,
+  before: ConnectionEvent,
+): [Micros, Micros] {
+  // A retry waits for its response. A process that writes again without one follows a timer.
+  if (after === 'write' && before === 'write') return [0, gapUs];
   if (after === 'response') return gapUs > noBackOffUs ? [0, gapUs] : [gapUs, 0];
   // The network delays some responses of a hot loop too, so a slow one cancels only its own time.
   if (gapUs > quickResponseUs) return [0, gapUs / idleWeight];
