@@ -37,6 +37,7 @@ import { reproduceCommand, withFlagsOf } from '../../sweep/results/reproduce.ts'
 import { currentNote } from '../../sweep/results/reuse.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
+import { readStore, scenariosWithMute, storeFolder } from '../../sweep/triage/store.ts';
 import { inconclusiveResponse } from '../../sweep/trial/inconclusive.ts';
 import { impliesStrict } from '../../sweep/trial/injected-bugs.ts';
 import { replayForeign } from '../../sweep/trial/replay-foreign.ts';
@@ -103,7 +104,9 @@ async function replayIn(
   if (foreign !== null) process.stdout.write(`${originText(foreign)}\n`);
   const plan = flags.plan ?? foreign?.plan ?? null;
   const digests = flags.verify === true ? join(folder, '.digests') : undefined;
-  const runsInFull = plan === null && ranInFull(recorded);
+  // The sweep has already reported what is wrong with the store.
+  const muted = scenariosWithMute(readStore(storeFolder(flags.outputDir ?? 'reports'), () => {}));
+  const runsInFull = plan === null && (recorded ? ranInFull(recorded) : muted.has(name));
   const trial = { scenario: file, seed, planFile: plan, bug, runsInFull };
   if (flags.debug) await runUnderDebugger(trial, interrupted);
   const files = { folder, keeps: 'all', trace, digests } as const;

@@ -73,7 +73,7 @@ export function runIn(folder: string): RecordedRun | null {
   }
 }
 
-/** Whether the seed failed with all its faults, as under a mute. It must then get them again. */
+/** Whether the recorded run failed without ending chaos early. A repeat then needs all faults. */
 export const ranInFull = (recorded: RecordedRun | null): boolean =>
   Boolean(recorded?.record?.violations.length) && recorded!.record!.chaosEndedAt === undefined;
 

@@ -111,8 +111,8 @@ export function plan(asked: TrialStart, needs: Needs): Course {
 }
 
 /**
- * Whether a lost record fails the trial whatever later faults would show. It need not if the
- * scenario tolerates a violation, or states `catchUpWithinMs`, which counts from the end of chaos.
+ * Whether a lost record fails the trial whatever later faults would show. False if the scenario has
+ * `breaks`, tolerates a loss, or states `catchUpWithinMs`, which counts from the end of chaos.
  */
 function mayEndAtLoss({ breaks, mayBreak, machines, expect }: Scenario): boolean {
   const all = Object.values(machines);
