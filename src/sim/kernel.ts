@@ -106,6 +106,8 @@ export class Kernel implements Pumped {
   #tentatives = 0;
   #cancelled = 0;
   #limit: Micros = 0;
+  /** A limit before this time is only a pause, which must not change the run. */
+  goesOnUntilUs: Micros = 0;
   #condition: () => boolean = noCondition;
   #unfinished = false;
   /** The callbacks that run after this event's microtasks, such as those of `nextTick`. */
@@ -175,7 +177,7 @@ export class Kernel implements Pumped {
 
   /** Before this time, no other event runs, and the current `run` does not reach its limit. */
   get quietUntilUs(): Micros {
-    return Math.min(this.#limit, this.nextUs);
+    return Math.min(Math.max(this.#limit, this.goesOnUntilUs), this.nextUs);
   }
 
   /** Runs all events up to and including `limit`, while `condition` holds after each. */

@@ -134,6 +134,19 @@ export class World {
     return (this.pacer ?? this.#kernel).run(time);
   }
 
+  /**
+   * Calls `run`, whose stops before `untilUs` only look at the world. A real process runs ahead up
+   * to the next stop, so without this each look would change its timing.
+   */
+  async withPauses<Result>(untilUs: Micros, run: () => Promise<Result>): Promise<Result> {
+    this.#kernel.goesOnUntilUs = untilUs;
+    try {
+      return await run();
+    } finally {
+      this.#kernel.goesOnUntilUs = 0;
+    }
+  }
+
   /** Runs events while `condition` holds (checked after each), at most until `limit`. */
   async runWhile(condition: () => boolean, limit: Micros): Promise<void> {
     if (condition()) await (this.pacer ?? this.#kernel).run(limit, condition);

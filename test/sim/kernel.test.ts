@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { Kernel } from '../../src/sim/kernel.ts';
 import type { TraceEntry } from '../../src/sim/trace.ts';
 import { World } from '../../src/sim/world.ts';
 
@@ -20,6 +21,18 @@ describe('the kernel', () => {
     expect(seen).toEqual(['first 10', 'second 20', 'late 3000000000000']);
     expect(world.now).toBe(4_000_000_000_000);
     expect(world.events).toBe(3);
+  });
+
+  it('lets a real process run ahead of a pause, but not of a stop', async () => {
+    const run = vi.spyOn(Kernel.prototype, 'run');
+    const world = new World({ seed: '1' });
+    const quiet: number[] = [];
+    const look = (): void => void quiet.push((run.mock.contexts[0] as Kernel).quietUntilUs);
+    for (const atUs of [50, 150]) world.schedule(atUs, 'look', look);
+    await world.withPauses(120, () => world.runUntil(100));
+    await world.runUntil(160);
+    run.mockRestore();
+    expect(quiet).toEqual([120, 160]);
   });
 
   it('runs what is due at the limit, and nothing after it', async () => {

@@ -65,7 +65,7 @@ async function chaos(trial: Trial): Promise<void> {
   /** Returns false if chaos is to end before `untilUs`. */
   const reaches = async (untilUs: Micros): Promise<boolean> => {
     while (lookUs <= untilUs) {
-      await trial.runUntil(lookUs);
+      await world.withPauses(untilUs, () => trial.runUntil(lookUs));
       const lastedUs = lookUs - times.chaosUs;
       if (earlyEnd!.isDue(lastedUs)) return false;
       // A look reads every record, so its interval grows with the trial.
